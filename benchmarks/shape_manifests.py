@@ -7,7 +7,10 @@ more than linear: long paths, many entries, hubs, flows that share all they use,
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
+from functools import partial
 from random import Random
+
+from benchmarks.busy_manifests import busy
 
 HEADER = """\
 archlint: 1
@@ -174,4 +177,6 @@ SHAPES: dict[str, Callable[[int], str]] = {
     "topics": topics,
     "alternatives": alternatives,
     "findings": findings,
+    "busy": busy,
+    "cycles": partial(busy, cycles=True),
 }

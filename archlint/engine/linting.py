@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.engine.acceptance.admission import Admits, everything
@@ -23,6 +24,9 @@ from archlint.manifest.loading import Loaded
 from archlint.records import dataclass, replace
 from archlint.system.workspace import Workspace, link
 
+if TYPE_CHECKING:
+    from archlint.manifest.dial import Dial
+
 
 @dataclass(frozen=True, slots=True)
 class Linked:
@@ -40,17 +44,23 @@ class Linked:
         return Checked(self.files, self.workspace, checks, today, self.assumptions, registry.rules(checks), settings_of)
 
 
-def linked_from(
-    sources: Sequence[Source], request: Request, registry: Registry, known: Catalogue | None = None
-) -> Linked:
-    """`known`: the catalogue of an earlier run of the request."""
+def linked_from(sources: Sequence[Source], request: Request, registry: Registry) -> Linked:
     loaded, assumptions = loaded_from(sources, request)
     files, faults = judged_blocks(loaded, registry)
-    catalogue = _catalogue(request) if known is None else known
+    catalogue = _catalogue(request)
     workspace = link(files, catalogue)
     _read_settings(workspace, catalogue)
     analyses = Analyses(workspace.systems, catalogue, request.today, request.drafted)
     return Linked(files, workspace, analyses, assumptions, faults)
+
+
+def analyses_on(dial: Dial, analyses: Analyses) -> Analyses:
+    """Of a copy of the systems whose loads follow the dial."""
+    systems = analyses.systems.values()
+    files = [Loaded(system.document, dial.attached(system.document, system.manifest)) for system in systems]
+    workspace = link(files, analyses.knowledge)
+    _read_settings(workspace, analyses.knowledge)
+    return Analyses(workspace.systems, analyses.knowledge, analyses.today, analyses.drafted)
 
 
 def _read_settings(workspace: Workspace, catalogue: Catalogue) -> None:

@@ -50,5 +50,3 @@ class Request:
     prices: tuple[Path, ...] = ()
     drafted: bool = False
     configured: frozenset[str] = frozenset()
-    growth: str | None = None
-    """Multiplies every load last, also one of `overrides`: `headroom` grows what the run takes for today."""

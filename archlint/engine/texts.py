@@ -63,12 +63,12 @@ def files(request: Request, note: Note = unheard) -> list[Path]:
 
 def loaded_from(sources: Iterable[Source], request: Request) -> tuple[list[Loaded], tuple[str, ...]]:
     """Read and validate; the assumptions are those of `--set` and `--scale-load`, each told once."""
-    if not request.overrides and request.scale_load is None and request.growth is None:
+    if not request.overrides and request.scale_load is None:
         return [load(source.content, source.name) for source in sources], ()
     from archlint.manifest.overrides import OverrideError, parse_overrides, raise_unmatched
 
     try:
-        overrides = parse_overrides(request.overrides, request.scale_load, request.growth)
+        overrides = parse_overrides(request.overrides, request.scale_load)
         files = [load(source.content, source.name, overrides) for source in sources]
         raise_unmatched([loaded.unmatched for loaded in files if loaded.document.data is not None])
     except OverrideError as error:

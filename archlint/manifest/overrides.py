@@ -59,7 +59,6 @@ class Overrides:
 
     assignments: tuple[Assignment, ...] = ()
     scale_load: Decimal | None = None
-    growth: Decimal | None = None
 
 
 @dataclass(slots=True)
@@ -88,10 +87,10 @@ class AssumedSpans(SpanIndex):
         return super()._find(path)
 
 
-def parse_overrides(assignments: Sequence[str], scale_load: str | None = None, growth: str | None = None) -> Overrides:
+def parse_overrides(assignments: Sequence[str], scale_load: str | None = None) -> Overrides:
     """From the texts of the options. Raises OverrideError."""
-    first, last = (None if text is None else parse_scale(text) for text in (scale_load, growth))
-    return Overrides(tuple(parse_assignment(text) for text in assignments), first, last)
+    factor = None if scale_load is None else parse_scale(scale_load)
+    return Overrides(tuple(parse_assignment(text) for text in assignments), factor)
 
 
 def parse_assignment(text: str) -> Assignment:
@@ -134,8 +133,6 @@ def apply_overrides(data: dict[str, Any], overrides: Overrides) -> Applied:
             _assign(tree, applied, assignment)
         except RouteError as error:
             applied.unmatched.append(OverrideError(assignment.option, error.message))
-    if overrides.growth is not None:
-        scale_loads(tree, overrides.growth)
     return applied
 
 

@@ -65,7 +65,7 @@ def _side(request: Request, sources: Sequence[Source]) -> _Side:
     analyses = linked_from(sources, request, load_registry(deferred=True)).analyses if sources else None
     if analyses is None:
         return _Side({})
-    room, systems = headroom(analyses, request, TO, sources=sources), tuple(analyses.systems)
+    room, systems = headroom(analyses, request, TO), tuple(analyses.systems)
     costs = {(system.system, flow.flow): flow.month for system in cost(analyses).systems for flow in system.flows}
     flows = {}
     for one in objectives(analyses).flows:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
@@ -12,9 +12,10 @@ from archlint.analysis.outages.limits import use_at_peak
 from archlint.analysis.values import Known
 from archlint.engine.places import route_of
 from archlint.engine.request import Request
-from archlint.engine.sources.discovery import Source
-from archlint.queries.load_sweep import Sweep
-from archlint.queries.walls import RESOURCES, Wall, Walls
+from archlint.queries.walls import RESOURCES, Wall
+from archlint.queries.walls.all_walls import with_all_zones, without_a_zone
+from archlint.queries.walls.sweep import Sweep
+from archlint.queries.walls.wall import WallMaker
 from archlint.records import dataclass
 
 SIZED = ("service", "datastore", "cache")
@@ -54,19 +55,11 @@ class Headroom:
     after: str | None = None
 
 
-def headroom(
-    analyses: Analyses,
-    request: Request,
-    to: float,
-    loss: str | None = None,
-    sources: Sequence[Source] | None = None,
-    *,
-    exact: bool = False,
-) -> Headroom:
-    """`request` is the run at today's load; its own multiple counts as today. `sources` stand for its files."""
-    sweep = Sweep(analyses, request, RESOURCES, sources, to, exact=exact)
-    made = Walls(analyses, sweep, to)
-    walls = made.without_a_zone() if loss else made.with_all_zones()
+def headroom(opened: Analyses, request: Request, to: float, loss: str | None = None) -> Headroom:
+    """`opened` are the analyses of the request; its own multiple counts as today."""
+    sweep = Sweep(opened, request, RESOURCES, to)
+    analyses, maker = sweep.today, WallMaker(sweep.today)
+    walls = list((without_a_zone if loss else with_all_zones)(sweep, maker).values())
     walls.sort(key=lambda wall: (wall.at, wall.component, wall.resource))
     busy = [one for one, amount in analyses.load.solution.handled.items() if amount.total.value]
     named = {wall.component for wall in walls}
@@ -77,7 +70,7 @@ def headroom(
         tuple(sorted(_disks(analyses), key=lambda one: one.month)),
         tuple(sweep.missing)[:10],
         loaded=bool(busy),
-        measured=tuple(sorted({flow for one in known for flow in made.flows_at(one)})),
+        measured=tuple(sorted(set[str]().union(*{maker.flows.loading(one) for one in known}))),
         unknown=tuple(sorted(one.label for one in busy if one not in known and one.kind in SIZED)),
         stopped=tuple(_stopped_by_a_zone(analyses)) if loss else (),
         after=loss,

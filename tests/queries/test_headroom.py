@@ -103,3 +103,53 @@ def test_consumers_beyond_the_partitions_do_not_help(tmp_path: Path, partitions:
     (wall,) = asked(file).walls
     assert (wall.at, wall.limit) == (pytest.approx(2), "4 x 50/s")
     assert wall.field == f"services.mailer.consumes[bus/orders].{field}"
+
+
+def walls_of(tmp_path: Path, text: str, after: str | None = None):
+    file = tmp_path / "shop.archlint.yaml"
+    file.write_text(f"archlint: 1\nsystem: {{name: shop}}\n{text}")
+    return asked(file, after=after).walls
+
+
+def test_a_limit_and_a_job_bend_the_way_to_a_wall(tmp_path: Path) -> None:
+    """db gets 100/s of the job, 100/s x m of `b`, and 100/s x m of `a` up to 200/s: 800/s at 5x, not at 2.7x."""
+    walls = walls_of(
+        tmp_path,
+        "services: {a: {rate_limit: 200/s, calls: [db]}, b: {calls: [db]}, "
+        "db: {replicas: 8, capacity: {per_replica: 100/s}}}\n"
+        "jobs: {sync: {every: 1s, calls: [{to: db, per_request: 100}]}}\n"
+        "flows: {one: {entry: a, peak: 100/s}, two: {entry: b, peak: 100/s}}",
+    )
+    assert [(wall.component, wall.at, wall.used) for wall in walls] == [
+        ("a", pytest.approx(2), pytest.approx(0.5)),
+        ("db", pytest.approx(5), pytest.approx(300 / 800)),
+    ]
+
+
+def test_a_rate_limit_takes_the_walls_behind_it_away(tmp_path: Path) -> None:
+    text = "services: {a: {rate_limit: 200/s, calls: [b]}, b: {replicas: 3, capacity: {per_replica: 100/s}}}\n"
+    assert [wall.component for wall in walls_of(tmp_path, text + "flows: {f: {entry: a, peak: 100/s}}")] == ["a"]
+
+
+@pytest.mark.parametrize(("hold", "at"), [("100.5ms", 8 / 1.005), ("105ms", 1.6 / 1.05)])
+def test_an_overload_that_the_next_replica_ends_at_once_is_no_wall(tmp_path: Path, hold: str, at: float) -> None:
+    """Each replica starts at 80/s for one, when its 8 connections are 100.5% or 105% full. The last is the tenth."""
+    scales = "replicas: {min: 2, max: 10}, autoscaling: {target: 80%}, capacity: {per_replica: 100/s}"
+    web = f"{scales}, load: {{peak: 100/s}}, calls: [{{to: x, pool: {{size: 8, hold: {hold}}}}}]"
+    first = walls_of(tmp_path, f"services: {{web: {{{web}}}, x: {{}}}}")[0]
+    assert (first.resource, first.at) == ("pool", pytest.approx(at))
+
+
+def test_shedding_by_priority_makes_the_wall_without_a_zone_later(tmp_path: Path) -> None:
+    """Two of three replicas serve 200/s: the 80/s of `buy` fit 2.5 times, with the 20/s of `ads` only twice."""
+    web = "replicas: 3, zones: [a, b, c], capacity: {per_replica: 100/s}, load_shedding: {policy: priority}"
+    flows = "buy: {entry: web, peak: 80/s, slo: 99.9%}, ads: {entry: web, peak: 20/s, tier: best-effort}"
+    (wall,) = walls_of(tmp_path, f"services: {{web: {{{web}}}}}\nflows: {{{flows}}}", "zone-loss")
+    assert (wall.code, wall.at) == ("LAW125", pytest.approx(2.5, rel=2e-4))
+
+
+def test_each_of_many_flows_has_its_wall(tmp_path: Path) -> None:
+    flows = ", ".join(f"f{n}: {{entry: web, peak: 1/s}}" for n in range(200))
+    services = "web: {calls: [{to: db, in: [f199]}]}, db: {replicas: 1, capacity: {per_replica: 4/s}}"
+    (wall,) = walls_of(tmp_path, f"services: {{{services}}}\nflows: {{{flows}}}")
+    assert (wall.at, wall.flows, wall.stops) == (pytest.approx(4), ("f199",), ("f199",))

@@ -4,16 +4,20 @@ from __future__ import annotations
 
 import datetime
 import random
+import re
+from functools import cache
 from pathlib import Path
 
 import pytest
 
 from archlint.engine.opening import opened
+from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.queries.headroom import headroom
 from archlint.queries.walls import RESOURCES
 from archlint.records import replace
+from benchmarks.busy_manifests import busy
 
 FIXTURES = Path(__file__).resolve().parents[2] / "fixtures"
 SYSTEMS = sorted(file for folder in ("systems", "answers") for file in (FIXTURES / folder).glob("*.archlint.yaml"))
@@ -21,18 +25,34 @@ CODES = sorted({*RESOURCES, "LAW022", "LAW027", "LAW125", "LAW133"})
 NEAR = 0.003
 
 
+def asking(text):
+    return Request(today=datetime.date(2026, 12, 1), paths=("-",), stdin=text.encode())
+
+
+@cache
+def hiding(code):
+    """The check, and those whose findings may replace its own."""
+    return (code, *(check.code for check in load_registry(deferred=True).checks if code in check.subsumes))
+
+
+def subject_of(route):
+    if "]" in route:
+        return route[: route.index("]") + 1]
+    return ".".join(route.split(".")[: 4 if ".topics." in route else 2])
+
+
 def reports(request, wall, at):
     """Whether its check reports demand over the limit there."""
-    report = run(replace(request, select=(wall.code,), scale_load=f"{at:.9f}x"))
-    subject = wall.field[: wall.field.index("]") + 1] if "]" in wall.field else ".".join(wall.field.split(".")[:2])
+    report = run(replace(request, select=hiding(wall.code), scale_load=f"{at:.9f}x"))
+    report = replace(report, findings=[one for one in report.findings if one.code == wall.code])
     if wall.code == "LAW022":
-        found = (one for one in report.findings if f" to {wall.component}" in one.message)
+        found = (one for one in report.findings if re.search(f" to {wall.component}[,;]", one.message))
         return any(one.path.endswith("pool.size") or not wall.by_load for one in found)
     if wall.resource == "connections":
         return any(one.component == wall.component and "connections" in one.message for one in report.findings)
     is_exact = wall.code in ("LAW027", "LIM001", "LIM002", "LIM170") and wall.resource != "consumers"
     return any(
-        (one.path == wall.field if is_exact else one.path.startswith(subject))
+        (one.path == wall.field if is_exact else subject_of(one.path) == subject_of(wall.field))
         and (one.exposure is None or one.exposure >= 1)
         and (one.severity.label == "error" or wall.code not in ("LAW025", "LAW032", "LAW040", "LAW080", "LAW130"))
         for one in report.findings
@@ -41,7 +61,7 @@ def reports(request, wall, at):
 
 def verdicts(text):
     """Each wall, with all zones and without one, and whether the check confirms it."""
-    request = Request(today=datetime.date(2026, 12, 1), paths=("-",), stdin=text.encode())
+    request = asking(text)
     found = opened(request)
     assert not found.mistakes.findings
     walls = (wall for after in (None, "zone-loss") for wall in headroom(found.analyses, request, 10, after).walls)
@@ -134,15 +154,60 @@ def test_random_systems(seed):
     assert not [wall for wall, confirmed in found.items() if not confirmed]
 
 
+@pytest.mark.parametrize("seed", [0, 1, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(2, 40))])
+def test_systems_with_limits_of_every_kind(seed):
+    assert not unconfirmed(busy(10, seed, cycles=bool(seed % 2)))
+
+
 @pytest.mark.slow
-def test_what_a_large_system_estimates_can_be_computed(monkeypatch):
-    monkeypatch.setattr("archlint.queries.load_sweep.WORK", 0)
-    estimated = 0
-    for seed in range(4):
-        request = Request(today=datetime.date(2026, 12, 1), paths=("-",), stdin=random_system(seed).encode())
-        analyses = opened(request).analyses
-        estimated += sum(wall.estimated for wall in headroom(analyses, request, 10).walls)
-        for wall in (one for one in headroom(analyses, request, 10, exact=True).walls if one.by_load):
-            assert not wall.estimated
-            assert [reports(request, wall, wall.at * side) for side in (1 - NEAR, 1 + NEAR)] == [False, True]
-    assert estimated
+@pytest.mark.parametrize("cycles", [False, True])
+def test_a_large_system(cycles):
+    """Each run of `check` takes a second here: one wall of each check, and ten more."""
+    request = asking(busy(400, cycles=cycles))
+    walls = [one for one in headroom(opened(request).analyses, request, 10, "zone-loss").walls if one.by_load]
+    assert len(walls) > 500
+    for wall in (*{one.code: one for one in walls}.values(), *random.Random(0).sample(walls, 10)):
+        assert [reports(request, wall, wall.at * side) for side in (1 - NEAR, 1 + NEAR)] == [False, True], wall
+
+
+@pytest.mark.parametrize("services", [40, pytest.param(400, marks=pytest.mark.slow)])
+def test_no_overload_is_without_a_wall(services):
+    request = asking(busy(services, 3, cycles=True))
+    walls = headroom(opened(request).analyses, request, 10).walls
+    for at in (1.9, 4.1, 9):
+        findings = run(replace(request, select=("LAW021", "LAW130", "LIM009"), scale_load=f"{at}x")).findings
+        over = {one.component for one in findings if one.severity.label == "error"}
+        assert over
+        assert over <= {wall.component for wall in walls if wall.at <= at}
+
+
+@pytest.mark.parametrize(
+    ("web", "flow"),
+    [
+        ("capacity: {per_replica: 90/s, concurrency: 21}, latency: {mean: 186ms}", ""),
+        ("capacity: {per_replica: 90/s, concurrency: 10, service_time: 50ms}", ", slo: {latency_p99: 60ms}"),
+    ],
+    ids=["slots that are 80% full", "a long wait"],
+)
+def test_a_milder_finding_does_not_hide_the_overload(web, flow):
+    text = f"services: {{web: {{replicas: 4, {web}}}}}\nflows: {{buy: {{entry: web, peak: 100/s{flow}}}}}"
+    first, confirmed = next(verdicts(f"archlint: 1\nsystem: {{name: s}}\n{text}"))
+    assert (first.code, first.at, confirmed) == ("LAW130", pytest.approx(3.6), True)
+
+
+def test_polls_that_fit_do_not_hide_the_overload():
+    """90 polls and 5 requests a second come to a service that serves 100."""
+    services = (
+        "{web: {replicas: 1, capacity: {per_replica: 100/s}}, agent: {replicas: 90, calls: [{to: web, every: 1s}]}}"
+    )
+    text = f"archlint: 1\nsystem: {{name: s}}\nservices: {services}\nflows: {{buy: {{entry: web, peak: 5/s}}}}"
+    ((wall, confirmed),) = verdicts(text)
+    assert (wall.at, wall.used, confirmed) == (pytest.approx(2), pytest.approx(0.95), True)
+
+
+def test_an_overload_of_slots_stays_an_error():
+    """The mean latency alone makes a warning, but 400/s are also more than 4 x 90/s."""
+    web = "replicas: 4, load: {peak: 400/s}, capacity: {per_replica: 90/s, concurrency: 10}, latency: {mean: 200ms}"
+    request = asking(f"archlint: 1\nsystem: {{name: s}}\nservices: {{web: {{{web}}}}}")
+    (finding,) = run(replace(request, select=("LAW020", "LAW130"))).findings
+    assert (finding.code, finding.severity.label) == ("LAW020", "error")

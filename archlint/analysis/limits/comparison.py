@@ -123,6 +123,13 @@ class Measures:
         self._compared: dict[Component, Comparison | None] = {}
         self._limits: dict[tuple[Running, str | None, frozenset[str]], TechnologyLimits | None] = {}
 
+    def under(self, inputs: Inputs) -> Measures:
+        """Of the same systems at another load. Settings, limits and accounts are looked up once for both."""
+        other = Measures(inputs)
+        other._settings, other._limits = self._settings, self._limits
+        other.involved, other._accounts = self.involved, self._accounts
+        return other
+
     def compare(self, component: Component) -> Comparison | None:
         """None where neither its technology nor a protocol that it speaks is in the catalogue."""
         if component not in self._compared:

@@ -95,6 +95,11 @@ def crowded(store: Component, load: Load, to: float, measures: Measures | None =
     return Crowded(at, most, one, replicas, _opened(callers, before) - one.size * replicas, today, True, callers)
 
 
+def opened_at_peak(store: Component, load: Load) -> int:
+    """Connections in the pools that can be counted, with the replicas that the peak needs."""
+    return _opened(tuple(_callers(store, load)), 1.0)
+
+
 def shards_sharing(store: Component) -> int:
     """Shards over which the connections of a pool spread; 1 where clients keep a whole pool for each node."""
     if not isinstance(store, Datastore) or runs(store, "cassandra", "mongodb", "redis", "scylladb", "valkey"):

@@ -18,6 +18,12 @@ class Capacity:
         self.load = load
         self._at_peak: dict[Component, Known[int] | Unknown] = {}
 
+    def under(self, load: Load) -> Capacity:
+        """Of the same systems at another load."""
+        other = Capacity(load)
+        other._of_flows = self._of_flows
+        return other
+
     def instances_at_peak(self, component: Component) -> Known[int] | Unknown:
         """n(peak). Unknown only where the answer depends on what is missing."""
         known = self._at_peak.get(component)

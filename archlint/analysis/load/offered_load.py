@@ -213,12 +213,11 @@ class Load:
 
     @cached_property
     def _solved(self) -> Solution:
-        return solve(self._map.collect(), handled, lambda component: stated_requests(component) is not None)
+        return solve(self._map.collect(), handled, states_peak)
 
     @cached_property
     def _on_average(self) -> Solution:
-        traffic = TrafficMap(self.systems, on_average=True).collect()
-        return solve(traffic, _handled_on_average, lambda component: stated(component.spec, "load.mean") is not None)
+        return solve(TrafficMap(self.systems, on_average=True).collect(), handled_on_average, states_mean)
 
 
 STORES = (Datastore, Cache)
@@ -240,6 +239,14 @@ def stated_requests(component: Component) -> float | None:
     if not isinstance(component, STORES):
         return load.peak  # type: ignore[no-any-return]
     return None if load.reads is None or load.writes is None else load.reads + load.writes
+
+
+def states_peak(component: Component) -> bool:
+    return stated_requests(component) is not None
+
+
+def states_mean(component: Component) -> bool:
+    return stated(component.spec, "load.mean") is not None
 
 
 def admitted(component: Component) -> float:
@@ -272,7 +279,8 @@ def handled(component: Component, arriving: Amount) -> Amount:
     return amount
 
 
-def _handled_on_average(component: Component, arriving: Amount) -> Amount:
+def handled_on_average(component: Component, arriving: Amount) -> Amount:
+    """As `handled`, over 30 days."""
     mean = stated(component.spec, "load.mean")
     if mean is None and arriving.total.value > admitted(component):
         mean = admitted(component)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Container, Mapping
+from collections.abc import Callable, Container, Iterator, Mapping
 
 from archlint.analysis.formulas.graph import Graph, strongly_connected_components
 from archlint.analysis.values import Known
@@ -99,42 +99,61 @@ class Traffic:
 Handled = Callable[[Component, Amount], Amount]
 """What a component handles of what arrives: another amount only where it states its load or refuses some."""
 
+Cut = Callable[[Component], bool]
+"""Whether the load of a component is stated: what arrives at it goes no further."""
+
 
 @dataclass(slots=True)
 class Solution:
     """Per component: what arrives at it, whatever it states, and what it therefore handles."""
 
-    arriving: dict[Component, Amount] = field(default_factory=dict)
-    handled: dict[Component, Amount] = field(default_factory=dict)
+    arriving: Mapping[Component, Amount] = field(default_factory=dict)
+    handled: Mapping[Component, Amount] = field(default_factory=dict)
 
 
-def solve(traffic: Mapping[Component, Traffic], handled: Handled, cut: Callable[[Component], bool]) -> Solution:
-    """Every load. `cut` tells components whose load is stated: what arrives at them goes no further."""
+def solve(traffic: Mapping[Component, Traffic], handled: Handled, cut: Cut) -> Solution:
+    """Every load."""
     propagation = _Propagation(traffic, handled)
+    for members, is_cycle in sources_first(traffic, cut):
+        if is_cycle:
+            propagation.settle_cycle(members)
+        else:
+            propagation.settle(members[0])
+    return Solution(propagation.arriving, propagation.amounts)
+
+
+def solve_cycle(traffic: Mapping[Component, Traffic], handled: Handled) -> Solution:
+    """The loads of one cycle of `sources_first`, in its order. `handled` also knows the sources outside of it."""
+    propagation = _Propagation(traffic, handled)
+    propagation.settle_cycle(list(traffic))
+    return Solution(propagation.arriving, propagation.amounts)
+
+
+def sources_first(traffic: Mapping[Component, Traffic], cut: Cut) -> Iterator[tuple[list[Component], bool]]:
+    """Single components and cycles, each after all that send it load, and whether it is a cycle."""
     graph: Graph[Component] = Graph(traffic)
     for target, arriving in traffic.items():
         for inflow in arriving.inflows:
             if inflow.source in traffic and not cut(inflow.source):
                 graph.add_edge(target, inflow.source)
     for members in strongly_connected_components(graph):
-        if len(members) == 1 and members[0] not in graph.successors(members[0]):
-            propagation.settle(members[0])
-        else:
-            propagation.settle_cycle(list(members))
-    return propagation.solution
+        yield members, len(members) > 1 or members[0] in graph.successors(members[0])
 
 
 class _Propagation:
+    """`amounts` are what the components handle."""
+
     def __init__(self, traffic: Mapping[Component, Traffic], handled: Handled) -> None:
         self.traffic = traffic
         self.handled = handled
-        self.solution = Solution()
+        self.arriving: dict[Component, Amount] = {}
+        self.amounts: dict[Component, Amount] = {}
         self._stated: dict[Component, Amount] = {}
 
     def settle(self, component: Component) -> None:
         arriving = self._sum(component)
-        self.solution.arriving[component] = arriving
-        self.solution.handled[component] = self.handled(component, arriving)
+        self.arriving[component] = arriving
+        self.amounts[component] = self.handled(component, arriving)
 
     def settle_cycle(self, members: list[Component]) -> None:
         """Repeat until nothing moves. A cycle that amplifies has no fixed point: its load is unknown.
@@ -143,14 +162,14 @@ class _Propagation:
         that the spectral radius is at least 1 (Collatz 1942), so that no further round can settle.
         """
         for member in members:
-            self.solution.handled[member] = self.handled(member, Amount(sources=1))
+            self.amounts[member] = self.handled(member, Amount(sources=1))
         if not self._settles(members) or not self._is_entered(members):
             inside = set(members)
             for member in members:
                 amount = self._sum(member, without=inside)  # at least what enters the cycle
                 amount.add(MISSING, None)
-                self.solution.arriving[member] = amount
-                self.solution.handled[member] = self.handled(member, amount)
+                self.arriving[member] = amount
+                self.amounts[member] = self.handled(member, amount)
 
     def _settles(self, members: list[Component]) -> bool:
         before, last = self._state(members), None
@@ -168,7 +187,7 @@ class _Propagation:
         return False
 
     def _state(self, members: list[Component]) -> list[tuple[float, bool]]:
-        amounts = [self.solution.handled[member] for member in members]
+        amounts = [self.amounts[member] for member in members]
         return [(part.value, part.complete) for a in amounts for part in (a.total, a.reads, a.writes)]
 
     def _is_entered(self, members: list[Component]) -> bool:
@@ -196,7 +215,7 @@ class _Propagation:
     def _of_source(self, inflow: Inflow) -> Part:
         """A source that has not been settled states its load: what arrives at it does not matter."""
         source = inflow.source
-        handled = self.solution.handled.get(source) or self._stated.get(source)
+        handled = self.amounts.get(source) or self._stated.get(source)
         if handled is None:
             handled = self._stated[source] = self.handled(source, NOTHING)
         return handled.part(inflow.part)

@@ -105,7 +105,7 @@ def shifted(
         return offered(healthy, component, arriving, 1.0 - refused.get(component, 0.0))
 
     moved = solve(traffic, handled, lambda component: False)
-    return Solution(healthy.arriving | moved.arriving, healthy.handled | moved.handled)
+    return Solution({**healthy.arriving, **moved.arriving}, {**healthy.handled, **moved.handled})
 
 
 def offered(healthy: Solution, component: Component, arriving: Amount, accepted: float = 1.0) -> Amount:

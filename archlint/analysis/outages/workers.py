@@ -24,13 +24,18 @@ def edges_of(entry: Entry, ways: Ways) -> Iterator[Dependency]:
     seen, waiting = {start}, [start]
     for component in waiting:
         for edge in ways.out_of(component, flow, entered=component is start):
-            if edge.phase != "runtime" or edge.kind in _BACKWARDS or _is_on_a_timer(edge):
+            if not causes_work(edge):
                 continue
             yield edge
             for other in (*edge.targets, *consumers_behind(edge)):
                 if other not in seen:
                     seen.add(other)
                     waiting.append(other)
+
+
+def causes_work(edge: Dependency) -> bool:
+    """Whether requests to its source cause work at its targets."""
+    return edge.phase == "runtime" and edge.kind not in _BACKWARDS and not _is_on_a_timer(edge)
 
 
 def consumers_behind(edge: Dependency) -> list[Component]:

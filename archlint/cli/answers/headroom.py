@@ -42,7 +42,7 @@ def _level(text: str) -> str | float:
     help="Search up to this multiple of the load.",
 )
 @click.option("--after", type=click.Choice(("zone-loss",)), help="Show the headroom after this failure.")
-@click.option("--exact", is_flag=True, help="Estimate nothing in a large system, however long that takes.")
+@click.option("--exact", is_flag=True, hidden=True)  # a released option; every wall is exact
 @format_option("text", "json")
 @gate_options("error: over today; warning: 70% of the way; info: any wall; 2x: a wall below that.", _level, "LEVEL")
 @query_options
@@ -59,10 +59,7 @@ def command(context: click.Context, /, to: float, after: str | None, format: str
     given = context.params["fail_on"]
     needed, level = (given, "error") if isinstance(given, float) else (1.0, given)
     with progress("computing"):
-        answer = replace(
-            headroom(found.analyses, request, max(to, needed), after, exact=context.params["exact"]),
-            assumptions=found.assumptions,
-        )
+        answer = replace(headroom(found.analyses, request, max(to, needed), after), assumptions=found.assumptions)
     every = context.get_parameter_source("to") is click.core.ParameterSource.COMMANDLINE
     put(
         as_json("headroom", answer) if format == "json" else headroom_text(answer, every=every),

@@ -17,7 +17,7 @@ def headroom_text(found: Headroom, *, every: bool = False) -> str:
     shown = found.walls if every else found.walls[:ROWS]
     rows = [_row(one) for one in by_date(shown, found.disks if every else found.disks[:3])]
     without = ", each component without its fullest zone" if found.after else ""
-    heads = ("at", "what gives", "used today", "when", "moved by")
+    heads = ("at", "resource", "used today", "when", "moved by")
     lines = [f"Multiples of the stated peak load{without}", *columns([heads, *rows], "")] if rows else []
     if len(shown) < len(found.walls):
         lines.append(f"and {len(found.walls) - len(shown)} more (--to {found.to:g}x)")
@@ -48,12 +48,10 @@ def _notes(found: Headroom) -> Iterator[str]:
     yield from [f"{wall.note}." for wall in found.walls[:ROWS] if wall.note][:1]
     first: dict[str, str] = {}
     for wall in found.walls:
-        for flow in wall.flows:
-            first.setdefault(flow, f"{flow} {gives_at(wall) if wall.by_load else 'at any load'} ({wall.component})")
+        for flow in (flow for flow in wall.flows if flow not in first):
+            first[flow] = f"{flow} {gives_at(wall) if wall.by_load else 'at any load'} ({wall.component})"
     if len(first) > 1:
         yield f"First for each flow: {listed(first.values())}"
-    if any(wall.estimated for wall in found.walls):
-        yield "~ marks an estimate: --exact computes it, and takes longer."
     if found.stopped:
         yield f"Lost with one zone, at any load: {listed(found.stopped)}"
     if found.unknown:
@@ -68,7 +66,7 @@ def gives_at(wall: Wall) -> str:
     """Replicas are added before the old ones are full, so what they fill gives earlier."""
     if not wall.by_load:
         return "any"
-    return ("~" if wall.estimated else "<" if wall.by_replicas and wall.at > 1 else "") + _times(wall.at)
+    return ("<" if wall.by_replicas and wall.at > 1 else "") + _times(wall.at)
 
 
 def in_use(wall: Wall) -> str:

@@ -37,8 +37,9 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
     What it finds: Requests in flight = peak load x service time (Little's law). The slots are replicas x
     `capacity.concurrency`. More requests than slots is an error. Above 75% of the slots is a warning, because requests
     arrive in bursts. Without a service time, `latency.mean` or `latency.p50` replaces it, or the mean times of its
-    operations or of the calls that a request waits for; then the finding is a warning at most. No finding if
-    `capacity.per_replica` is the lower limit (LAW130 reports that), or if the service only consumes messages (LAW133).
+    operations or of the calls that a request waits for; then the finding is a warning, unless the load is also above
+    `capacity.per_replica`. No finding if that rate is exceeded and the lower limit (LAW130 reports that), or if the
+    service only consumes messages (LAW133).
 
     Why it matters: A request without a slot waits. The wait makes each request take longer, so more are in flight, and
     the queue grows until callers give up.
@@ -82,11 +83,13 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
     held = Known(by_calls) if by_calls else time_field
     time, slots, count = need(service, held, "capacity.concurrency", analyses.capacity.most_at_peak(service))
     offered, available = littles_concurrency(rate, time), count * slots
-    if not available or not exceeds(offered, HEADROOM * available) or _rate_binds(service, rate, count):
+    per_replica = stated(service.spec, "capacity.per_replica")
+    overloaded = per_replica is not None and rate >= count * per_replica
+    if not available or not exceeds(offered, HEADROOM * available) or (overloaded and per_replica * time < slots):
         need(service, load, exact, "capacity.service_time" if time_field == "latency.p50" else time_field)
         return
     known = isinstance(load, Known) and isinstance(exact, Known)
-    certain = exceeds(offered, available) and time_field == "capacity.service_time" and not by_calls
+    certain = overloaded or (exceeds(offered, available) and time_field == "capacity.service_time" and not by_calls)
     least = "" if known and not by_calls else "at least "
     yield Finding(
         at=service,
@@ -111,14 +114,6 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
         remedy=f"Add replicas or slots until {show(offered / HEADROOM)} requests fit. Or hold each slot for less time.",
         harm=of_overload(offered / available) if certain else 2,
     )
-
-
-def _rate_binds(service: Service, rate: float, count: int) -> bool:
-    """Whether the replicas get more than their stated rate, and that rate is lower than what their slots allow."""
-    per_replica, held = stated(service.spec, "capacity.per_replica"), stated(service.spec, "capacity.service_time")
-    if per_replica is None or not held or rate < count * per_replica:
-        return False
-    return bool(per_replica < stated(service.spec, "capacity.concurrency") / held)
 
 
 def _clears(service: Service, rate: float, time: float, slots: float, count: int) -> Iterator[Clear]:

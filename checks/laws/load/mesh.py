@@ -11,6 +11,7 @@ from archlint.analysis.formulas.thresholds import at_least, exceeds
 from archlint.analysis.limits.quotas import quota_of
 from archlint.analysis.load.instances import estimated_rate, greatest, instances_field, is_estimated, surge
 from archlint.analysis.load.surges import rate_limit
+from archlint.analysis.outages.limits import use_at_peak
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -190,7 +191,7 @@ def per_node_cost_times_nodes(component: Component, analyses: Analyses) -> Itera
     deploy. The check compares the sum with the capacity of the target: replicas x the rate of one, `capacity.reads` or
     `capacity.writes` of a store or cache, or the rate of a network or external. A `rate_limit` counts too. More than
     the capacity is an error, more than 80% a warning. LAW130 adds the load from requests and jobs, and checks the
-    components behind the target.
+    components behind the target; if that load is too much, its error replaces this warning.
 
     Why it matters: Agents poll whether there is work or not, and the fleet grows while the control plane stays the same
     size. After each restart of the target, all agents call at once.
@@ -230,7 +231,9 @@ def per_node_cost_times_nodes(component: Component, analyses: Analyses) -> Itera
         if missing:
             need(component, *missing)
         return
-    yield _finding(component, room, rates, rate, bool(missing))
+    whole = use_at_peak(component, analyses.load)
+    if exceeds(rate, room) or whole is None or whole.share < 1:  # else this warning would replace an error
+        yield _finding(component, room, rates, rate, bool(missing))
 
 
 def _rate(call: Call, analyses: Analyses) -> Known[float] | Unknown:

@@ -16,6 +16,7 @@ from archlint.analysis.load.instances import (
     instances_field,
     is_estimated,
     longest_in_queue,
+    rate_of_one,
     scale,
     servers,
 )
@@ -123,7 +124,7 @@ def queueing_delay_over_slo(service: Service, analyses: Analyses) -> Iterator[Fi
         "capacity.service_time",
         analyses.capacity.most_at_peak(service),
     )
-    if not count or not held or load * held >= count * each:
+    if not count or not held or load * held >= count * each or load >= count * need(service, rate_of_one(service)):
         raise NotApplicable  # utilisation reports the cause
     if count * each > MOST_SERVERS:
         raise NotApplicable  # more than the formula takes

@@ -93,7 +93,8 @@ def _of_account(means: str, count: Callable[[Subject], Found]) -> Callable[[Subj
         peers = subject.others.account_of(subject)
         if peers.first is not subject.component and len(peers.members) > 1:
             return
-        parts = [(member, found) for member in peers.members for found in count(member)]
+        members = (member._replace(others=subject.others) for member in peers.members)  # at the subject's load
+        parts = [(member, found) for member in members for found in count(member)]
         known = [(member, found) for member, found in parts if isinstance(found, Figure)]
         missing = [n for _, f in parts for n in (f.fields if isinstance(f, Unknown) else f.missing)]
         if not known:

@@ -1,0 +1,76 @@
+"""Functions of x >= 0 that are made of straight pieces and never fall. Sums and caps of them are such functions too."""
+
+from __future__ import annotations
+
+import math
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterable, Mapping, Sequence
+from functools import cached_property
+from itertools import pairwise
+
+FLAT = 1e-12
+"""Share of its steepest slope below which a piece is flat: the rest is the error of binary fractions."""
+
+
+class Polyline:
+    """Has the value `start` and the `slope` at 0. `bends` says by how much the slope changes at each x."""
+
+    def __init__(self, start: float = 0.0, slope: float = 0.0, bends: Mapping[float, float] | None = None) -> None:
+        self.start, self.slope, self.bends = start, slope, bends or {}
+
+    @classmethod
+    def through(cls, points: Sequence[tuple[float, float]]) -> Polyline:
+        """At least two points, from left to right. The first and the last piece continue beyond them."""
+        slopes = [(y2 - y1) / (x2 - x1) for (x1, y1), (x2, y2) in pairwise(points)]
+        corners = zip(points[1:-1], pairwise(slopes), strict=True)
+        bends = {x: after - before for (x, _), (before, after) in corners if after != before}
+        return cls(points[0][1] - slopes[0] * points[0][0], slopes[0], bends)
+
+    @classmethod
+    def sum(cls, terms: Iterable[tuple[Polyline, float]]) -> Polyline:
+        """Of each line times its factor, which is not negative."""
+        start, slope, bends = 0.0, 0.0, dict[float, float]()
+        for line, factor in terms:
+            start, slope = start + line.start * factor, slope + line.slope * factor
+            for x, change in line.bends.items():
+                bends[x] = bends.get(x, 0.0) + change * factor
+        return cls(start, slope, bends)
+
+    def at(self, x: float) -> float:
+        if not self.bends:
+            return self.start + self.slope * x
+        xs, values, slopes = self._pieces
+        piece = bisect_right(xs, x) - 1
+        return values[piece] + slopes[piece] * (x - xs[piece])
+
+    def passes(self, level: float) -> float:
+        """The x from which on it is above the level: -inf if it is so at 0, inf if it never is."""
+        if self.start > level or level == math.inf:
+            return -math.inf if self.start > level else math.inf
+        xs, values, slopes = self._pieces
+        piece = bisect_right(values, level) - 1
+        return xs[piece] + (level - values[piece]) / slopes[piece] if slopes[piece] else math.inf
+
+    def capped(self, level: float) -> Polyline:
+        """The smaller of this line and the level."""
+        end = self.passes(level)
+        if end == math.inf:
+            return self
+        if end <= 0:
+            return Polyline(level)
+        xs, _, slopes = self._pieces
+        before = {x: change for x, change in self.bends.items() if x < end}
+        return Polyline(self.start, self.slope, {**before, end: -slopes[bisect_left(xs, end) - 1]})
+
+    @cached_property
+    def _pieces(self) -> tuple[list[float], list[float], list[float]]:
+        """Where each piece starts, its value there, and its slope."""
+        xs, values, slopes = [0.0], [self.start], [self.slope]
+        slope = steepest = self.slope
+        for x in sorted(self.bends):
+            values.append(values[-1] + slopes[-1] * (x - xs[-1]))
+            xs.append(x)
+            slope += self.bends[x]
+            steepest = max(steepest, slope)
+            slopes.append(slope if slope > FLAT * steepest else 0.0)
+        return xs, values, slopes

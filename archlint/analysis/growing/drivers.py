@@ -1,0 +1,57 @@
+"""The loads that the use of a resource may follow, as functions of the multiple."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+
+from archlint.analysis.analyses import Analyses
+from archlint.analysis.growing.growing_analyses import GrowingAnalyses
+from archlint.analysis.load.instances import rate_of_one, scale
+from archlint.analysis.values import Known
+from archlint.system.elements import Broker, Cache, Call, Component, Datastore, Element, System, stated
+
+APART = 1.002
+"""Replicas that start closer to each other than this factor of load count as one step."""
+
+Driver = Callable[[Analyses], float]
+
+
+def drivers_of(element: Element) -> Iterator[Driver]:
+    """The most probable first."""
+    component = element.component
+    if isinstance(element, System):
+        yield lambda analyses: analyses.costs.of(element).least
+    if isinstance(element, Call):
+        yield lambda analyses: getattr(analyses.load.of_call_at_least(element), "value", 0.0)
+    if component is None:
+        return
+    if isinstance(component, Datastore | Cache):
+        yield lambda analyses: _busy(component, analyses)
+        yield lambda analyses: analyses.load.access_at_least(component, "writes")
+        yield lambda analyses: analyses.load.access_at_least(component, "reads")
+    parts = tuple(component.topics.values()) if isinstance(component, Broker) else (component,)
+    yield lambda analyses: sum(map(analyses.load.at_least, parts))
+    yield lambda analyses: sum(analyses.load.solution.arriving[part].total.value for part in parts)
+    yield lambda analyses: sum(getattr(analyses.load.mean_of(part), "value", 0.0) for part in parts)
+
+
+def _busy(store: Component, analyses: Analyses) -> float:
+    """The share of its capacity that reads, writes and other requests use."""
+    load, busy = analyses.load, analyses.load.use_without_access(store)
+    for part in ("reads", "writes"):
+        if capacity := stated(store.spec, f"capacity.{part}"):
+            busy += load.access_at_least(store, part) / capacity
+    return busy
+
+
+def replica_steps(component: Component | None, growing: GrowingAnalyses) -> list[float]:
+    """The multiples at which autoscaling starts another replica, or at which the number becomes known."""
+    size, rate = (None, None) if component is None else (scale(component), rate_of_one(component))
+    if component is None or not isinstance(size, Known) or not isinstance(rate, Known):
+        return []
+    each, requests = rate.value * (size.value.target or 0.0), growing.at_peak.handled(component).part("total")
+    steps, count = [requests.known_above], size.value.least
+    while each and count < size.value.most and (at := requests.line.passes(count * each)) < growing.top:
+        steps.append(at)
+        count = max(count + 1, int(count * APART))
+    return sorted(at for at in steps if 0 < at < growing.top)

@@ -1,0 +1,103 @@
+"""The analyses of a run at another multiple of its load. What does not depend on load is computed once for all."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from archlint.analysis.analyses import Analyses
+from archlint.analysis.growing.load_curves import LoadCurves
+from archlint.analysis.load.capacity import Capacity
+from archlint.analysis.load.offered_load import Load, handled, handled_on_average, states_mean, states_peak
+from archlint.analysis.load.propagation import Amount, Handled, Solution
+from archlint.analysis.load.traffic import TrafficMap
+from archlint.manifest.dial import Dial
+from archlint.system.elements import Component
+
+if TYPE_CHECKING:
+    from archlint.analysis.limits.comparison import Measures
+
+STEADY = frozenset({"geography", "latencies", "objectives", "promises", "retries"})
+"""Analyses that read no load. All others are made again at each multiple."""
+
+
+class GrowingAnalyses:
+    """For multiples up to `top`. The systems of `today` must follow the dial."""
+
+    def __init__(self, today: Analyses, dial: Dial, top: float) -> None:
+        self.today, self._dial, self.top = today, dial, top
+        self._steady = {name: getattr(today, name) for name in STEADY}
+
+    @contextmanager
+    def at(self, multiple: float) -> Iterator[Analyses]:
+        """They hold only inside of the block, because all multiples share the elements."""
+        with self._dial.at(multiple):
+            analyses = self.today if multiple == 1 else _Grown(self, multiple)
+            vars(analyses).update(self._steady)
+            yield analyses
+
+    @cached_property
+    def at_peak(self) -> LoadCurves:
+        return LoadCurves(TrafficMap(self.today.systems), handled, states_peak, self._dial, self.top)
+
+    @cached_property
+    def on_average(self) -> LoadCurves:
+        traffic = TrafficMap(self.today.systems, on_average=True)
+        return LoadCurves(traffic, handled_on_average, states_mean, self._dial, self.top)
+
+
+class _Grown(Analyses):
+    def __init__(self, growing: GrowingAnalyses, multiple: float) -> None:
+        today = self._today = growing.today
+        super().__init__(today.systems, today.knowledge, today.today, today.drafted)
+        self.load = _GrownLoad(growing, multiple)
+
+    @cached_property
+    def capacity(self) -> Capacity:
+        return self._today.capacity.under(self.load)
+
+    @cached_property
+    def measures(self) -> Measures:
+        return self._today.measures.under(self)
+
+
+class _GrownLoad(Load):
+    def __init__(self, growing: GrowingAnalyses, multiple: float) -> None:
+        today = growing.today.load
+        super().__init__(today.systems)
+        self._growing, self._multiple = growing, multiple
+        self._map, self._states_means = today._map, today._states_means
+
+    @cached_property
+    def _solved(self) -> Solution:
+        return _solution(self._growing.at_peak, handled, self._multiple)
+
+    @cached_property
+    def _on_average(self) -> Solution:
+        return _solution(self._growing.on_average, handled_on_average, self._multiple)
+
+
+def _solution(curves: LoadCurves, rule: Handled, multiple: float) -> Solution:
+    arriving = _Amounts(curves, lambda component: curves.arriving[component].at(multiple))
+    return Solution(arriving, _Amounts(curves, lambda component: rule(component, arriving[component])))
+
+
+class _Amounts(Mapping[Component, Amount]):
+    """Each is computed when it is first asked for."""
+
+    def __init__(self, curves: LoadCurves, compute: Callable[[Component], Amount]) -> None:
+        self._components, self._compute = curves.arriving, compute
+        self._known: dict[Component, Amount] = {}
+
+    def __getitem__(self, component: Component) -> Amount:
+        if component not in self._known:
+            self._known[component] = self._compute(component)
+        return self._known[component]
+
+    def __iter__(self) -> Iterator[Component]:
+        return iter(self._components)
+
+    def __len__(self) -> int:
+        return len(self._components)

@@ -1,0 +1,94 @@
+"""The walls that checks report today or at the highest multiple."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Mapping, Sequence
+
+from archlint.analysis.load.instances import greatest, rate_of_one
+from archlint.analysis.values import Known
+from archlint.plugin import Finding, show
+from archlint.queries.walls.probes import ABOVE, Place, place_of
+from archlint.queries.walls.sweep import Crossing, Sweep
+from archlint.queries.walls.wall import Resource, Wall, WallMaker, finite
+from archlint.records import replace
+from archlint.system.elements import Component
+
+RESOURCES: Mapping[str, str] = {
+    "DEC004": "budget",
+    "LAW020": "slots",
+    "LAW021": "pool",
+    "LAW025": "memory",
+    "LAW026": "ports",
+    "LAW032": "scalability",
+    "LAW040": "serial work",
+    "LAW041": "single writer",
+    "LAW042": "lock",
+    "LAW080": "hot partition",
+    "LAW083": "hot key",
+    "LAW130": "capacity",
+    "LIM001": "hard limit",
+    "LIM002": "quota",
+    "LIM007": "ceiling",
+    "LIM009": "rate limit",
+    "LIM106": "partitions",
+    "LIM107": "disk",
+    "LIM170": "partition rate",
+    "PRM102": "bulkhead",
+    "PRM121": "rate limit",
+}
+"""What is full, by the check that reports it."""
+
+
+def walls_of_checks(sweep: Sweep, maker: WallMaker) -> dict[Resource, Wall]:
+    walls: dict[Resource, Wall] = {}
+    for one in _causes(sorted(sweep.crossings(), key=lambda one: one.multiple.at)):
+        finding, code = one.raised.finding, one.raised.check.code
+        key = finding.field if code == "LIM170" else finding.key  # of its limits in one field, the first counts
+        walls.setdefault((place_of(finding.at), RESOURCES[code], key), _wall(one, maker))
+    return walls
+
+
+def _causes(crossings: Sequence[Crossing]) -> Iterator[Crossing]:
+    """Without what another resource of the same component explains, which is full no later: `check` shows that."""
+    explained: dict[tuple[str, Place], float] = {}
+    for one in crossings:
+        for code in one.raised.check.subsumes:
+            for element in one.raised.finding.concerns or (one.raised.finding.at,):
+                key = code, place_of(element)
+                explained[key] = min(one.multiple.at, explained.get(key, math.inf))
+    for one in crossings:
+        elements = one.raised.finding.concerns or (one.raised.finding.at,)
+        latest = one.multiple.at * ABOVE
+        if all(explained.get((one.raised.check.code, place_of(at)), math.inf) > latest for at in elements):
+            yield one
+
+
+def _wall(crossing: Crossing, maker: WallMaker) -> Wall:
+    finding, code = crossing.raised.finding, crossing.raised.check.code
+    resource = f"{finding.key} {RESOURCES[code]}" if finding.key and code.startswith("LIM00") else RESOURCES[code]
+    wall = maker.wall(finding.at, finding.field, resource, crossing.multiple, code)
+    clears = finding.clears if crossing.is_of_today and wall.at < 1 else ()
+    enough = next((one.text for one in clears if one.field == finding.field and one.at in (None, finding.at)), "")
+    limit = (_capacity(finding.at.component) if code == "LAW130" else "") or _limit(finding)
+    return replace(wall, used=finite(crossing.used), limit=limit, enough=enough)
+
+
+def _capacity(component: Component | None) -> str:
+    """Of a service: the most replicas x what one can serve."""
+    if component is None:
+        return ""
+    count, rate = greatest(component), rate_of_one(component)
+    if isinstance(count, Known) and isinstance(rate, Known):
+        return f"{count.value} x {show(rate.value, '/s')}"
+    return ""
+
+
+def _limit(finding: Finding) -> str:
+    """The figure that demand is compared with: the exposure is demand over limit. Evidence names demand first."""
+    figures = [(float(row.value), row) for row in finding.evidence if isinstance(row.value, float | int) and row.value]
+    for demand, row in figures:
+        for value, limit in figures:
+            if row is not limit and row.unit == limit.unit and math.isclose(demand / value, finding.exposure or 0.0):
+                return limit.text
+    return ""

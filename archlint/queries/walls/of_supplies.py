@@ -1,0 +1,84 @@
+"""The walls of what each instance brings along, where autoscaling adds instances or a zone takes them away."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Mapping
+from functools import partial
+
+from archlint.analysis.formulas.thresholds import at_least, fewest
+from archlint.analysis.growing.supply_curves import SupplyCurve, supply_curves
+from archlint.analysis.load.consumers import in_zone, sharing
+from archlint.analysis.load.instances import zones
+from archlint.analysis.outages.supplies import Supply
+from archlint.plugin import show
+from archlint.queries.walls.probes import ABOVE, Multiple, multiple_of, place_of
+from archlint.queries.walls.sweep import Sweep
+from archlint.queries.walls.wall import Resource, Wall, WallMaker, finite
+from archlint.records import replace
+from archlint.system.elements import Component, Consume, stated
+
+CODES: Mapping[str, str] = {
+    "bulkhead": "PRM102",
+    "consumers": "LAW133",
+    "memory": "LAW025",
+    "pool": "LAW021",
+    "ports": "LAW026",
+    "slots": "LAW020",
+}
+"""The check of a supply while all zones are up."""
+
+
+def walls_of_supplies(
+    component: Component, sweep: Sweep, maker: WallMaker, *, without_a_zone: bool
+) -> Iterator[tuple[Resource, Wall]]:
+    """With all zones only what a run at the highest load may not show: autoscaling has steps, consumers two limits."""
+    ports = sweep.options(component.system, "LAW027" if without_a_zone else "LAW026").new_connections
+    for curve in supply_curves(component, sweep.growing, ports, without_a_zone=without_a_zone):
+        code = "LAW027" if without_a_zone else CODES[curve.today.resource]
+        if (found := _full_from(curve, code, component, sweep)) is not None:
+            yield (place_of(curve.today.element), curve.today.resource, ""), _wall(curve, code, found, maker)
+
+
+def _full_from(curve: SupplyCurve, code: str, component: Component, sweep: Sweep) -> Multiple | None:
+    """Where the check knows more than the analysis, such as the lag that a flow allows, the check decides."""
+    supply, found = curve.today, multiple_of(curve.use, sweep.end, curve.steps)
+    if found is None and (curve.without_a_zone or supply.resource != "consumers"):
+        return None
+    probe = sweep.probe(code, component if curve.without_a_zone else supply.element)
+    key = code, place_of(supply.element), supply.resource if curve.without_a_zone else ""
+    if found is not None and (not found.at or probe.confirms(key, found)):
+        return found
+    if curve.without_a_zone:
+        return None  # all zones together are full just as early
+    return multiple_of(partial(probe.use, key), sweep.end, curve.steps)
+
+
+def _wall(curve: SupplyCurve, code: str, found: Multiple, maker: WallMaker) -> Wall:
+    supply, without_a_zone = curve.today, curve.without_a_zone
+    if without_a_zone and not supply.left:  # today's only replica stops with its zone
+        supply = replace(supply, left=curve.at(found.at * ABOVE).left)
+    count = supply.left if without_a_zone else supply.count
+    field, enough = supply.field, supply.enough(without_a_zone=without_a_zone)
+    if isinstance(supply.element, Consume):
+        field, enough = _more_consumers(supply.element, supply, without_a_zone=without_a_zone)
+    wall = maker.wall(supply.element, field, supply.resource, found, code)
+    return replace(
+        wall,
+        used=finite(supply.used(without_a_zone=without_a_zone)),
+        limit=f"{show(count)} x {show(supply.each, supply.unit)}",
+        enough=enough if found.at < 1 else "",
+        stops=() if isinstance(supply.element, Consume) else wall.stops,  # messages wait
+    )
+
+
+def _more_consumers(consume: Consume, supply: Supply, *, without_a_zone: bool) -> tuple[str, str]:
+    """The field that moves the wall, and the value that would do where the service reads alone."""
+    active, alone = supply.left if without_a_zone else supply.count, len(sharing(consume)) == 1
+    partitions = None if consume.topic is None else stated(consume.topic.spec, "partitions")
+    needed = max(int(active) + 1, math.ceil(supply.demand / supply.each - 1e-9)) if supply.each else None
+    if needed is None or needed > (partitions or needed):  # more consumers would find no partition
+        return "per_instance", at_least(supply.demand / active, "/s").text if alone and active else ""
+    lost = zones(consume.consumer) if without_a_zone else ()
+    count = fewest(lambda n: all(n - in_zone(consume, n, zone) >= needed for zone in lost), needed)
+    return "instances", str(count) if alone and count else ""

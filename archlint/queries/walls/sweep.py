@@ -1,0 +1,169 @@
+"""The multiples of the load at which checks begin to report demand over a limit.
+
+All checks run twice: today, and at the highest multiple. The load that a finding follows then tells where it starts,
+and its check, on that element alone, confirms this. Where it does not, the check is asked until the start is found.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Collection, Iterator, Mapping
+from functools import cache
+from typing import Any, TypeVar
+
+from archlint.analysis.analyses import Analyses
+from archlint.analysis.formulas.onset import BRIEF, Use, is_over
+from archlint.analysis.growing.drivers import drivers_of, replica_steps
+from archlint.analysis.growing.growing_analyses import GrowingAnalyses
+from archlint.engine.linting import analyses_on, settings_finder
+from archlint.engine.registration import load_registry
+from archlint.engine.request import Request
+from archlint.engine.running.deferral import loaded
+from archlint.engine.running.outcomes import Raised
+from archlint.engine.running.runner import run_checks
+from archlint.manifest.dial import Dial
+from archlint.plugin import Check
+from archlint.queries.walls.probes import (
+    ABOVE,
+    BELOW,
+    ONLY_OF_LOAD,
+    Key,
+    Multiple,
+    Probe,
+    exposure,
+    multiple_of,
+    overloads,
+)
+from archlint.records import dataclass, replace
+from archlint.system.elements import Element, System
+
+T = TypeVar("T")
+
+HIDE_EACH_OTHER = ("LIM001", "LIM002", "LIM170")
+"""Checks that report one of several limits of an element: another may show just below."""
+
+CONFIRM_OTHERS = ("LAW027", "LAW125", "LAW133")
+"""Checks of the walls that an analysis finds."""
+
+
+@dataclass(frozen=True, slots=True)
+class Crossing:
+    """`raised` is the finding: that of today if it `is_of_today`, else the first. `used`: the share today."""
+
+    multiple: Multiple
+    used: float
+    raised: Raised
+    is_of_today: bool
+
+
+class Sweep:
+    """Searches up to the multiple `to`. `analyses` are those of the request: its load counts as 1.
+
+    All elements that go in and come out are those of `today`, a copy whose load can grow.
+    """
+
+    def __init__(self, analyses: Analyses, request: Request, codes: Collection[str], to: float) -> None:
+        dial = Dial()
+        self.today, self.end = analyses_on(dial, analyses), to * ABOVE
+        self.growing = GrowingAnalyses(self.today, dial, to * (1 + 2 * BRIEF))
+        self._codes = codes
+        request = replace(request, select=(*codes, *CONFIRM_OTHERS), extend_select=(), ignore=())
+        settings_of = settings_finder(request, load_registry(deferred=True))
+        self._settings = {system: settings_of(system.document.name) for system in self.today.systems.values()}
+        self._checks = {check.code: check for settings in self._settings.values() for check in settings.checks}
+        self._probes: dict[tuple[str, Element], Probe] = {}
+        self.missing: dict[str, None] = {}
+
+    def read(self, multiple: float, figure: Callable[[Analyses], T]) -> T:
+        with self.growing.at(multiple) as analyses:
+            return figure(analyses)
+
+    def options(self, system: System, code: str) -> Any:
+        """Those of a check, as configured for the system."""
+        kind: Any = self._check(code).options
+        return self._settings[system].options.get(code) or kind()
+
+    def probe(self, code: str, subject: Element) -> Probe:
+        if (code, subject) not in self._probes:
+            options = self._settings[subject.system].options.get(code)
+            self._probes[code, subject] = Probe(self.growing, self._check(code), options, subject)
+        return self._probes[code, subject]
+
+    def _check(self, code: str) -> Check:
+        check = self._checks[code] = loaded(self._checks[code])
+        return check
+
+    def crossings(self) -> Iterator[Crossing]:
+        """Of all that the checks report up to the end."""
+        today, last = self._run(1.0), self._run(self.end)
+        waiting = [(multiple, *found) for multiple, run in ((1.0, today), (self.end, last)) for found in run.items()]
+        done: set[Key] = set()
+        for seen, key, raised in waiting:  # the list grows on the way
+            found = None if key in done else self._crossing(key, raised, seen)
+            done.add(key)
+            if found is None:
+                continue
+            if not found.multiple.by_load and not _is_of_load(raised, last.get(key)):
+                continue
+            yield found
+            if found.multiple.by_load and key[0] in HIDE_EACH_OTHER:
+                below = found.multiple.at * BELOW
+                others = (self.probe(code, raised.subject).at(below) for code in HIDE_EACH_OTHER)
+                waiting += [(below, *hidden) for findings in others for hidden in findings.items()]
+
+    def _run(self, multiple: float) -> Mapping[Key, Raised]:
+        raised: list[Raised] = []
+        with self.growing.at(multiple) as analyses:
+            for system, settings in self._settings.items():
+                checks = [check for check in settings.checks if check.code in self._codes]
+                outcomes = run_checks(checks, (system,), analyses, settings.options)
+                self.missing.update((field, None) for _, fields in outcomes.unknown for field in fields)
+                raised += outcomes.raised
+        return overloads(raised)
+
+    def _crossing(self, key: Key, raised: Raised, seen: float) -> Crossing | None:
+        """Of a finding that is there at the multiple `seen`."""
+        probe, over = self.probe(key[0], raised.subject), exposure(raised)
+
+        def crossing(found: Multiple, use: Use | None) -> Crossing:
+            if seen == 1 or not found.by_load:
+                return Crossing(found, over, raised, is_of_today=seen == 1)
+            used = self._used_today(raised.subject, found.at, reported) if use is None else use(1.0)
+            return Crossing(found, used, probe.at(found.at * ABOVE).get(key, raised), is_of_today=False)
+
+        def reported(multiple: float) -> float:
+            return over if multiple >= seen else probe.use(key, multiple)
+
+        for use in self._guesses(raised, seen):
+            found = multiple_of(use, seen * ABOVE) if is_over(use(1.0)) == (seen <= 1) else None
+            if found is not None and probe.confirms(key, found):
+                return crossing(found, use)
+        found = multiple_of(reported, seen * ABOVE, replica_steps(raised.subject.component, self.growing))
+        return None if found is None else crossing(found, None)
+
+    def _guesses(self, raised: Raised, seen: float) -> Iterator[Use]:
+        """What the use would be if it grew in proportion to one of the loads."""
+        over = exposure(raised)
+        for load in self._loads(raised.subject) if over < math.inf else ():
+            if load(seen):
+                yield lambda multiple, load=load: over * load(multiple) / load(seen)  # type: ignore[misc]
+
+    def _loads(self, subject: Element) -> Iterator[Callable[[float], float]]:
+        """Each as a function of the multiple; the last is the multiple itself."""
+        for driver in drivers_of(subject):
+            yield cache(lambda multiple, driver=driver: self.read(multiple, driver))
+        yield lambda multiple: multiple
+
+    def _used_today(self, subject: Element, wall: float, reported: Use) -> float:
+        """Where a part of the use does not follow load, such as a working set: by its slope beyond the wall."""
+        first, second = wall * ABOVE, wall * ABOVE * ABOVE
+        load = next(load for load in self._loads(subject) if load(second) > load(first))
+        slope = (reported(second) - reported(first)) / (load(second) - load(first))
+        used = reported(first) - slope * (load(first) - load(1.0))
+        return used if used > 0 and is_over(used) == (wall < 1) else 1 / wall
+
+
+def _is_of_load(today: Raised, last: Raised | None) -> bool:
+    """Whether what is over at any load is a resource that load uses, and not a size or a timeout."""
+    grows = last is not None and exposure(last) > exposure(today) * ABOVE
+    return grows or today.check.code in ONLY_OF_LOAD or exposure(today) == math.inf
