@@ -95,7 +95,7 @@ def measure(kind: str, rounds: int, folder: Path) -> Doubled:
         for title, text in texts.items():
             (place / f"{title}.archlint.yaml").write_text(text, encoding="utf-8")
         sizes.append(sum(map(len, texts.values())))
-        times.append(min(seconds(place, "json", "--check-timeout", "0") for _ in range(rounds)))
+        times.append(min(seconds(place, "check", "--format", "json", "--check-timeout", "0") for _ in range(rounds)))
     return Doubled((sizes[0], sizes[1]), (times[0], times[1]))
 
 

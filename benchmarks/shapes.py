@@ -38,9 +38,9 @@ class Growth:
         return self.large / self.small
 
 
-def seconds(file: Path, format: str, *options: str) -> float:
+def seconds(file: Path, *arguments: str) -> float:
     """Of one run. Raises RuntimeError where it ends otherwise than clean or with findings."""
-    command = [sys.executable, "-m", "archlint", "check", str(file), "--today", TODAY, "--format", format, *options]
+    command = [sys.executable, "-m", "archlint", *arguments, str(file), "--today", TODAY]
     with open(os.devnull, "wb") as nowhere:
         process = subprocess.Popen(command, stdout=nowhere, cwd=ROOT)
         _, status, usage = os.wait4(process.pid, 0)
@@ -55,7 +55,7 @@ def measure(shape: str, services: int, rounds: int, folder: Path) -> Iterator[Gr
     for file, size in zip(files, (services // 10, services), strict=True):
         file.write_text(ALL_SHAPES[shape](size), encoding="utf-8")
     for format in FORMATS:
-        small, large = (min(seconds(file, format) for _ in range(rounds)) for file in files)
+        small, large = (min(seconds(file, "check", "--format", format) for _ in range(rounds)) for file in files)
         yield Growth(shape, format, small, large)
 
 

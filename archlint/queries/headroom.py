@@ -13,7 +13,7 @@ from archlint.analysis.values import Known
 from archlint.engine.places import route_of
 from archlint.engine.request import Request
 from archlint.queries.walls import RESOURCES, Wall
-from archlint.queries.walls.all_walls import with_all_zones, without_a_zone
+from archlint.queries.walls.all_walls import all_walls
 from archlint.queries.walls.sweep import Sweep
 from archlint.queries.walls.wall import WallMaker
 from archlint.records import dataclass
@@ -59,8 +59,8 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
     """`opened` are the analyses of the request; its own multiple counts as today."""
     sweep = Sweep(opened, request, RESOURCES, to)
     analyses, maker = sweep.today, WallMaker(sweep.today)
-    walls = list((without_a_zone if loss else with_all_zones)(sweep, maker).values())
-    walls.sort(key=lambda wall: (wall.at, wall.component, wall.resource))
+    walls = all_walls(sweep, maker, zone_loss=loss is not None)
+    walls.sort(key=lambda wall: (wall.at, wall.component, wall.resource, wall.field))
     busy = [one for one, amount in analyses.load.solution.handled.items() if amount.total.value]
     named = {wall.component for wall in walls}
     known = dict.fromkeys(one for one in busy if one.label in named or use_at_peak(one, analyses.load))

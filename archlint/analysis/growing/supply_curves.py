@@ -30,9 +30,9 @@ class SupplyCurve:
 
 
 def supply_curves(
-    component: Component, growing: GrowingAnalyses, new_connections: float, *, without_a_zone: bool
+    component: Component, growing: GrowingAnalyses, new_connections: float, *, zone_loss: bool
 ) -> Iterator[SupplyCurve]:
-    """Those of which a zone takes a part; with all zones, consumers and those that grow with autoscaling."""
+    """With `zone_loss` first all that a zone takes a part of. Then consumers, and what grows with autoscaling."""
 
     @cache
     def all_at(multiple: float) -> list[Supply]:
@@ -43,9 +43,10 @@ def supply_curves(
         same = (one for one in all_at(multiple) if one.element is today.element and one.resource == today.resource)
         return next(same, None) or replace(today, demand=0.0)
 
-    found = [one for one in all_at(1.0) if (_is_spread(one) if without_a_zone else _has_steps(one))]
+    found = [(one, True) for one in all_at(1.0) if zone_loss and _is_spread(one)]
+    found += [(one, False) for one in all_at(1.0) if _has_steps(one)]
     steps = replica_steps(component, growing) if found else []
-    for today in found:
+    for today, without_a_zone in found:
         at = partial(one_at, today)
         if today.growth and all(_follows_requests(today, at(multiple)) for multiple in (LEAST, growing.top)):
             use = _by_requests(today, today.growth, growing, without_a_zone=without_a_zone)

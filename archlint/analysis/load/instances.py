@@ -199,4 +199,7 @@ def surge(component: Component, instances: int) -> int:
 
 def fullest_zone(component: Component, instances: int) -> int:
     """How many of `instances` stand in the zone that holds most of them; 0 where no zone is stated."""
+    names = getattr(component.spec, "zones", None)
+    if names and type(names) is list:  # the usual case, which searches ask for again and again
+        return -(-instances // len(names))
     return max(placement(component, instances).values(), default=0)

@@ -5,36 +5,27 @@ from __future__ import annotations
 from archlint.queries.walls.of_checks import walls_of_checks
 from archlint.queries.walls.of_connections import wall_of_connections
 from archlint.queries.walls.of_replicas import wall_of_replicas
-from archlint.queries.walls.of_supplies import walls_of_supplies
-from archlint.queries.walls.probes import ABOVE, place_of
+from archlint.queries.walls.of_supplies import CODES, walls_of_supplies
+from archlint.queries.walls.probes import Key, place_of
 from archlint.queries.walls.sweep import Sweep
 from archlint.queries.walls.wall import Resource, Wall, WallMaker
-from archlint.system.elements import Component, Service, stated
+from archlint.system.elements import Service, stated
 
 
-def with_all_zones(sweep: Sweep, maker: WallMaker) -> dict[Resource, Wall]:
-    walls = walls_of_checks(sweep, maker)
-    for component in _components(sweep):
-        walls.update(walls_of_supplies(component, sweep, maker, without_a_zone=False))
+def all_walls(sweep: Sweep, maker: WallMaker, *, zone_loss: bool) -> list[Wall]:
+    """With `zone_loss`, what a zone takes along is full earlier; all else stays where it is."""
+    walls: dict[Resource, Wall] = {}
+    known: list[Key] = []
+    for component in (one for system in sweep.today.systems.values() for one in system.components.values()):
+        place, found = place_of(component), walls_of_supplies(component, sweep, maker, zone_loss=zone_loss)
+        # Slots are searched again, because their finding may replace that of the capacity.
+        known += ((CODES[name], at, "") for at, name, _ in found if name in CODES and name != "slots")
         if component.kind in ("datastore", "cache") and (wall := wall_of_connections(component, sweep, maker)):
-            walls[place_of(component), wall.resource, ""] = wall
-    return walls
-
-
-def without_a_zone(sweep: Sweep, maker: WallMaker) -> dict[Resource, Wall]:
-    """What a zone takes along is full earlier; all else stays where it is."""
-    walls = with_all_zones(sweep, maker)
-    for component in _components(sweep):
-        found = dict(walls_of_supplies(component, sweep, maker, without_a_zone=True))
-        if isinstance(component, Service) and (wall := wall_of_replicas(component, sweep, maker)):
-            found[place_of(component), "capacity", ""] = wall
-            if stated(component.spec, "capacity.service_time") is not None:  # the rate of a replica has them
-                walls.pop((place_of(component), "slots", ""), None)
-        for key, wall in found.items():
-            if key not in walls or (walls[key].by_load and wall.at * ABOVE < walls[key].at):
-                walls[key] = wall
-    return walls
-
-
-def _components(sweep: Sweep) -> list[Component]:
-    return [one for system in sweep.today.systems.values() for one in system.components.values()]
+            found[place, wall.resource, ""] = wall
+        if zone_loss and isinstance(component, Service) and (wall := wall_of_replicas(component, sweep, maker)):
+            found[place, "capacity", ""] = wall
+            known.append(("LAW130", place, ""))
+            if stated(component.spec, "capacity.service_time") is not None:  # the rate of a replica has its slots
+                known.append(("LAW020", place, ""))
+        walls.update(found)
+    return list((walls_of_checks(sweep, maker, known) | walls).values())

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.values import Known
 from archlint.plugin import Finding, show
-from archlint.queries.walls.probes import ABOVE, Place, place_of
+from archlint.queries.walls.probes import ABOVE, Key, Place, place_of
 from archlint.queries.walls.sweep import Crossing, Sweep
 from archlint.queries.walls.wall import Resource, Wall, WallMaker, finite
 from archlint.records import replace
@@ -40,9 +40,9 @@ RESOURCES: Mapping[str, str] = {
 """What is full, by the check that reports it."""
 
 
-def walls_of_checks(sweep: Sweep, maker: WallMaker) -> dict[Resource, Wall]:
+def walls_of_checks(sweep: Sweep, maker: WallMaker, known: Iterable[Key]) -> dict[Resource, Wall]:
     walls: dict[Resource, Wall] = {}
-    for one in _causes(sorted(sweep.crossings(), key=lambda one: one.multiple.at)):
+    for one in _causes(sorted(sweep.crossings(known), key=lambda one: one.multiple.at)):
         finding, code = one.raised.finding, one.raised.check.code
         key = finding.field if code == "LIM170" else finding.key  # of its limits in one field, the first counts
         walls.setdefault((place_of(finding.at), RESOURCES[code], key), _wall(one, maker))

@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import cache
 
-from archlint.analysis.failures.zone_capacity import ZoneLoss, loss_at
+from archlint.analysis.failures.zone_capacity import ZoneLoss
 from archlint.analysis.formulas.onset import is_over
 from archlint.analysis.growing.drivers import replica_steps
-from archlint.analysis.load.instances import fullest_zone, greatest, measured_rate, rate_of_one
+from archlint.analysis.load.instances import fullest_zone, greatest, measured_rate, rate_of_one, scale
 from archlint.analysis.values import Known
 from archlint.plugin import show
 from archlint.queries.walls.probes import ABOVE, Multiple, multiple_of, place_of
@@ -28,15 +28,15 @@ def wall_of_replicas(service: Service, sweep: Sweep, maker: WallMaker) -> Wall |
     today = load.at_least(service)
     if not today or not rate.value or not 0 < fullest_zone(service, most.value) < most.value:
         return None
-    requests, follows_load = sweep.growing.at_peak.handled(service).part("total"), rate == rate_of_one(service)
+    requests, size = sweep.growing.at_peak.handled(service).part("total"), scale(service)
+    follows = size.value if isinstance(size, Known) and rate == rate_of_one(service) else None
 
     @cache
     def losing(multiple: float) -> ZoneLoss:
         known = requests.at(multiple)
         offered = known.value if known.complete else sweep.read(multiple, lambda one: one.load.at_least(service))
-        if known.complete and follows_load:
-            return loss_at(service, offered, rate.value)
-        return ZoneLoss.of(service, offered, rate.value, most.value)  # all replicas may run
+        count = follows.at(offered, rate.value) if follows and known.complete else None
+        return ZoneLoss.of(service, offered, rate.value, count or most.value)  # else all replicas may run
 
     found = _too_few_from(service, losing, sweep)
     if found is None:

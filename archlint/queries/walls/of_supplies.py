@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from functools import partial
 
 from archlint.analysis.formulas.thresholds import at_least, fewest
@@ -14,7 +14,7 @@ from archlint.analysis.outages.supplies import Supply
 from archlint.plugin import show
 from archlint.queries.walls.probes import ABOVE, Multiple, multiple_of, place_of
 from archlint.queries.walls.sweep import Sweep
-from archlint.queries.walls.wall import Resource, Wall, WallMaker, finite
+from archlint.queries.walls.wall import Resource, Wall, WallMaker, finite, keep_first
 from archlint.records import replace
 from archlint.system.elements import Component, Consume, stated
 
@@ -29,15 +29,18 @@ CODES: Mapping[str, str] = {
 """The check of a supply while all zones are up."""
 
 
-def walls_of_supplies(
-    component: Component, sweep: Sweep, maker: WallMaker, *, without_a_zone: bool
-) -> Iterator[tuple[Resource, Wall]]:
+def walls_of_supplies(component: Component, sweep: Sweep, maker: WallMaker, *, zone_loss: bool) -> dict[Resource, Wall]:
     """With all zones only what a run at the highest load may not show: autoscaling has steps, consumers two limits."""
-    ports = sweep.options(component.system, "LAW027" if without_a_zone else "LAW026").new_connections
-    for curve in supply_curves(component, sweep.growing, ports, without_a_zone=without_a_zone):
-        code = "LAW027" if without_a_zone else CODES[curve.today.resource]
+    ports = sweep.options(component.system, "LAW027" if zone_loss else "LAW026").new_connections
+    walls: dict[Resource, Wall] = {}
+    for curve in supply_curves(component, sweep.growing, ports, zone_loss=zone_loss):
+        key = place_of(curve.today.element), curve.today.resource, ""
+        if key in walls and curve.today.left:
+            continue  # its wall without a zone comes no later
+        code = "LAW027" if curve.without_a_zone else CODES[curve.today.resource]
         if (found := _full_from(curve, code, component, sweep)) is not None:
-            yield (place_of(curve.today.element), curve.today.resource, ""), _wall(curve, code, found, maker)
+            keep_first(walls, key, _wall(curve, code, found, maker))
+    return walls
 
 
 def _full_from(curve: SupplyCurve, code: str, component: Component, sweep: Sweep) -> Multiple | None:

@@ -7,7 +7,7 @@ and its check, on that element alone, confirms this. Where it does not, the chec
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import cache
 from typing import Any, TypeVar
 
@@ -93,11 +93,11 @@ class Sweep:
         check = self._checks[code] = loaded(self._checks[code])
         return check
 
-    def crossings(self) -> Iterator[Crossing]:
-        """Of all that the checks report up to the end."""
+    def crossings(self, known: Iterable[Key]) -> Iterator[Crossing]:
+        """Of all that the checks report up to the end, but for the `known` findings."""
         today, last = self._run(1.0), self._run(self.end)
         waiting = [(multiple, *found) for multiple, run in ((1.0, today), (self.end, last)) for found in run.items()]
-        done: set[Key] = set()
+        done = set(known)
         for seen, key, raised in waiting:  # the list grows on the way
             found = None if key in done else self._crossing(key, raised, seen)
             done.add(key)

@@ -73,6 +73,12 @@ class WallMaker:
         )
 
 
+def keep_first(walls: dict[Resource, Wall], key: Resource, wall: Wall) -> None:
+    """Of two walls of one resource. One that no load moves comes before all others."""
+    if key not in walls or (wall.by_load, wall.at) < (walls[key].by_load, walls[key].at):
+        walls[key] = wall
+
+
 def finite(share: float) -> float | None:
     return share if share < math.inf else None
 

@@ -20,12 +20,14 @@ def as_json(kind: str, answer: object) -> str:
 
 
 def _plain(value: object) -> Any:
-    if is_dataclass(value) and not isinstance(value, type):
-        return {field.name: _plain(getattr(value, field.name)) for field in fields(value)}
-    if isinstance(value, tuple | list):
-        return [_plain(item) for item in value]
+    if isinstance(value, (str, int)) or value is None:
+        return value
+    if isinstance(value, (tuple, list)):
+        return [item if type(item) is str else _plain(item) for item in value]
     if isinstance(value, float):
         return None if not math.isfinite(value) else float(f"{value:.{DIGITS}g}")
+    if is_dataclass(value) and not isinstance(value, type):
+        return {field.name: _plain(getattr(value, field.name)) for field in fields(value)}
     return value
 
 
