@@ -30,11 +30,12 @@ if TYPE_CHECKING:
     from archlint.analysis.load.surges import Surges
     from archlint.analysis.load.waiting import SlowWork
     from archlint.analysis.outages.cascade import Figures
+    from archlint.analysis.outages.stand_in_load import TakenOver
     from archlint.analysis.ownership import Ownership
     from archlint.analysis.tiers import Tiers
     from archlint.analysis.uses import Uses
     from archlint.knowledge.catalogue import Catalogue
-    from archlint.system.elements import System
+    from archlint.system.elements import Component, System
 
 
 class Analyses:
@@ -161,6 +162,13 @@ class Analyses:
         return Figures(
             self.single_failures.losses, self.availability.parts, self.capacity, self.retries, self.amplification
         )
+
+    @cached_property
+    def further_overloads(self) -> Mapping[Component, TakenOver]:
+        """What a loss overloads behind a fallback, or through the fallbacks of several calls."""
+        from archlint.analysis.outages.further_load import further_overloads
+
+        return further_overloads(self.load, lambda: self.outages)
 
     @cached_property
     def measures(self) -> Measures:

@@ -15,12 +15,12 @@ from archlint.analysis.outages.cascade import Cascade, Loss, OutOfSlots, cascade
 from archlint.analysis.outages.delays import NO_WAIT
 from archlint.analysis.outages.expiry import Expired, in_time
 from archlint.analysis.outages.minimal_sets import FailureSet, failure_sets
-from archlint.analysis.outages.transitions import running_short, scaling_up
+from archlint.analysis.outages.transitions import running_short
 from archlint.analysis.outages.workers import consumers_behind, edges_of, start_of
 from archlint.analysis.values import Known
-from archlint.engine.places import route_of
 from archlint.plugin import show
-from archlint.queries.response import cold_caches, first_steps, owners, with_a_survivor
+from archlint.queries.impact_notes import notes, of_overload
+from archlint.queries.response import cold_caches, first_steps, owners
 from archlint.records import dataclass
 from archlint.system.elements import Call, Client, Component, Element, Flow, Publish, Topic, stated
 
@@ -109,7 +109,7 @@ def _impact(analyses: Analyses, found: Cascade) -> Impact:
         call=tuple(owners(analyses, found)),
         first=tuple(first_steps(analyses, found, waiting, at_risk=any(one.state == "at risk" for one in flows))),
         leave=tuple(cold_caches(analyses, found, (entry for entry, one in seen.items() if one.state not in QUIET))),
-        notes=tuple(_notes(analyses, found)),
+        notes=tuple(notes(analyses, found)),
         clients=tuple(_clients(found)),
     )
 
@@ -248,7 +248,7 @@ class _View:
         last = path[-1] if path else None
         over = None if last is None else self._found.overloaded.get(last)
         if over is not None:
-            return _of_overload(over.component, over.use.load, over.use.capacity)
+            return of_overload(over.component, over.use.load, over.use.capacity)
         held = None if last is None else self._found.out_of_slots.get(last)
         return "" if held is None else _of_slots(held)
 
@@ -350,15 +350,11 @@ def _of_expiry(one: Expired) -> str:
 def _failed(found: Cascade) -> Iterator[Failed]:
     for over in found.overloaded.values():
         use = over.use
-        text = _of_overload(over.component, use.load, use.capacity)
+        text = of_overload(over.component, use.load, use.capacity)
         yield Failed(over.component.label, "overload", use.load, use.capacity, over.refused, text)
     for held in found.out_of_slots.values():
         demand = held.slots if held.waiting == math.inf else held.waiting
         yield Failed(held.component.label, "slots", demand, held.slots, 1.0, _of_slots(held))
-
-
-def _of_overload(component: Component, load: float, capacity: float) -> str:
-    return f"{component.label} gets {show(load, '/s')}, can serve {show(capacity, '/s')}"
 
 
 def _of_slots(held: OutOfSlots) -> str:
@@ -373,31 +369,6 @@ def _clients(found: Cascade) -> Iterator[HitClient]:
     for one in found.answers.touched:
         if isinstance(one, Client) and found.answers.failing(one) > SLIGHT:
             yield HitClient(one.label, found.answers.failing(one))
-
-
-def _notes(analyses: Analyses, found: Cascade) -> Iterator[str]:
-    """What the answer rests on, where that may surprise."""
-    losses, loss = analyses.outages.losses, found.loss
-    for store in with_a_survivor(analyses, found):
-        yield f"{store.label} loses its primary: writes fail until the failover ends"
-    for service, use in scaling_up(analyses.outages, found):
-        yield f"{_of_overload(service, use.load, use.capacity)} until autoscaling adds replicas"
-    down = (one for one in found.answers.touched if found.answers.is_down(one))
-    for edge in (edge for one in down for edge in one.incoming if edge.kind == "call" and edge.phase == "startup"):
-        is_needed = edge.item.spec.required and edge.item.spec.fallback in (None, "none")
-        if is_needed and all(map(found.answers.is_down, edge.targets)) and not found.answers.is_down(edge.source):
-            yield f"Do not restart or deploy {edge.source.label}: it needs {edge.targets[0].label} to start"
-    if loss.slow:
-        delays = delays_of(analyses.outages, found.answers, None)
-        fields = [route_of(call, "timeout") for call in delays.unknown]
-        callers = dict.fromkeys(call.caller for call in delays.of_call if delays.hangs(call))
-        slots = "capacity.concurrency"
-        fields += [route_of(one, slots) for one in callers if stated(one.spec, slots) is None]
-        if fields:
-            yield f"To see who runs out of slots, state {', '.join(fields[:2])}"
-    for component in losses.components if loss.domains else ():
-        if getattr(component.spec, "own", None) is not None and not loss.domains.isdisjoint(losses.shares(component)):
-            yield f"{component.label} states its own availability, so that copies it loses do not change that figure"
 
 
 @dataclass(frozen=True, slots=True)
@@ -435,10 +406,10 @@ def ranking(analyses: Analyses, of: Flow | Component | None = None) -> Ranking:
     """What stops flows; with `of` only that flow."""
     found = failure_sets(analyses.outages, entries(analyses) if of is None else [of])
     sets = sorted((_ranked(analyses, one) for one in found.sets), key=_order)
-    notes = [f"{entry.label} has too many alternatives to try all pairs" for entry in found.without_pairs]
+    remarks = [f"{entry.label} has too many alternatives to try all pairs" for entry in found.without_pairs]
     if not found.followed:
-        notes.append("the system is large: the load that a loss moves was followed for zones, hosts and caches first")
-    return Ranking(tuple(sets), tuple(notes))
+        remarks.append("the system is large: the load that a loss moves was followed for zones, hosts and caches first")
+    return Ranking(tuple(sets), tuple(remarks))
 
 
 def _order(one: RankedSet) -> tuple[float, float, int, tuple[str, ...]]:

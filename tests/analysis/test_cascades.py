@@ -278,6 +278,20 @@ def test_cascades_end_as_in_the_simulator(part: int) -> None:
     assert cascades > 5
 
 
+def test_calls_for_the_only_flow_move_load_as_all_calls_do() -> None:
+    """The simulator does not know `in`: with one flow it must change nothing."""
+    cascades = 0
+    for seed in range(100):
+        rng = random.Random(seed)
+        data = random_system(rng)
+        del data["flows"]["two"]
+        nearly_full(rng, data)
+        for call in (call for service in data["services"].values() for call in service["calls"]):
+            call.update({"in": ["one"]} if "share" in call or rng.random() < 0.5 else {})
+        cascades += bool(agree(data, *random_loss(rng, data), seed).overloaded)
+    assert cascades > 10
+
+
 def test_callers_run_out_of_slots_as_in_the_simulator() -> None:
     stuck = 0
     for seed in range(150):

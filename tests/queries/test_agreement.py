@@ -1,4 +1,4 @@
-"""`slo` and `headroom` say the same as the checks on their subjects; `impact` is compared in test_failure_sets.py."""
+"""The answers say the same as the checks on their subjects; test_failure_sets.py compares the ranking of `impact`."""
 
 from __future__ import annotations
 
@@ -7,10 +7,12 @@ from pathlib import Path
 
 import pytest
 
+from archlint.analysis.outages.cascade import Loss
 from archlint.engine.opening import opened
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.queries.headroom import headroom
+from archlint.queries.impact import impact
 from archlint.queries.slo import objectives
 
 FIXTURES = Path(__file__).resolve().parents[2] / "fixtures"
@@ -47,3 +49,12 @@ def test_growth_reaches_a_limit_in_the_same_month(file: Path) -> None:
         limit = wall.resource.partition(" ")[0]
         if wall.code in ("LIM001", "LIM002") and wall.month is not None and wall.month < "2027-11":
             assert f"in {wall.month} it reaches" in known[wall.component, limit]
+
+
+@pytest.mark.parametrize("file", of_check("LAW137"), ids=named)
+def test_a_loss_overloads_what_the_check_reports(file: Path) -> None:
+    request = Request(today=TODAY, paths=(str(file),), select=("LAW137",))
+    analyses = opened(request).analyses
+    components = [one for system in analyses.systems.values() for one in system.components.values()]
+    first = (one for lost in components for one in impact(analyses, Loss((lost,))).failed[:1])
+    assert {one.component for one in first} == {one.component for one in run(request).findings}

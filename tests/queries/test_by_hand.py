@@ -31,6 +31,9 @@ class Asked:
     def without(self, name, *, slow=False):
         return impact(self.analyses, Loss((self.analyses.systems["s"].components[name],), slow=slow))
 
+    def without_a_zone(self):
+        return impact(self.analyses, Loss(domains=frozenset({Domain("zone", "a")})))
+
     def states(self, name, *, slow=False):
         return {flow.flow: flow.state for flow in self.without(name, slow=slow).flows}
 
@@ -222,3 +225,44 @@ def test_the_picture_has_the_way_in_and_what_a_start_needs():
     rest = "networks: {lb: {}}\nflows: {f: {entry: web, through: [lb]}}"
     asked = Asked("web: {calls: [{to: x, phase: startup}]}, x: {}", rest=rest)
     assert graph(asked.analyses).lines == (Line("lb", "web", "call"), Line("web", "x", "needs"))
+
+
+API = "api: {replicas: 2, zones: [a, b], capacity: {per_replica: 140/s}}"
+
+
+@pytest.mark.parametrize("call", ["{to: api}", "{to: api, in: [buy]}", "{to: api, rate: 100/s}"])
+def test_a_caller_that_is_down_sends_nothing(call):
+    """The replica that is left serves the 50/s of `look`, but not 150/s."""
+    rest = "flows: {buy: {entry: web, peak: 100/s}, look: {entry: api, peak: 50/s}}"
+    found = Asked(f"web: {{replicas: 1, zones: [a], calls: [{call}]}}", API, rest=rest).without_a_zone()
+    assert [(one.flow, one.state) for one in found.flows] == [("buy", "down"), ("look", "untouched")]
+
+
+def test_a_flow_is_followed_over_several_ways():
+    """Each request of `buy` comes to mid twice, those of `look` and of admin make no call: 200/s."""
+    services = "web: {calls: [mid, other]}, other: {calls: [mid]}, admin: {calls: [mid]}"
+    (failed,) = Asked(services, "mid: {calls: [{to: api, in: [buy]}]}", API, rest=TWO).without_a_zone().failed
+    assert (failed.component, failed.demand, failed.capacity) == ("api", 200, 140)
+
+
+def test_a_load_that_is_not_known_is_a_question():
+    """Half of the requests go to mid: those of `buy`, those of `look`, or some of each."""
+    asked = Asked("web: {calls: [{to: mid, share: 50%}]}, mid: {calls: [{to: api, in: [buy]}]}", API, rest=TWO)
+    assert asked.without_a_zone().notes == ("To see whether the rest can serve the load, state services.api.load.peak",)
+
+
+@pytest.mark.parametrize(("first", "second"), [("cache", "x"), ("x", "cache")])
+def test_a_lost_cache_passes_requests_on_in_a_chain_of_fallbacks(first, second):
+    rest = "datastores: {db: {capacity: {reads: 50/s}}}\n"
+    rest += "caches: {cache: {backed_by: db, hit_ratio: 90%, on_error: pass-through}}\n" + ONE
+    web = f"web: {{calls: [{{to: {first}, access: read, fallback: {{use: alternate, to: {second}}}}}]}}, x: {{}}"
+    for capacity, state in (("50/s", "down"), ("100/s", "slower")):
+        analyses = Asked(web, rest=rest.replace("50/s", capacity)).analyses
+        lost = tuple(analyses.systems["s"].components[name] for name in ("cache", "x"))
+        assert impact(analyses, Loss(lost)).flows[0].state == state
+
+
+def test_cached_answers_end():
+    asked = Asked("web: {calls: [{to: x, fallback: {use: cached, max_age: 1m}}]}, x: {}")
+    assert asked.without("x").notes == ("After 1m the cached answers of x are too old: web then fails",)
+    assert Asked("web: {calls: [{to: x, fallback: {use: cached}}]}, x: {}").without("x").notes == ()

@@ -71,5 +71,7 @@ def share_of_a_node(store: Datastore) -> float:
     if isinstance(shards, int) and shards > 1:
         if nodes and runs(store, "elasticsearch", "opensearch", "solr"):  # each node holds many shards
             return float(min(1, max(1 / shards, (copies if isinstance(copies, int) else 1) / nodes)))
+        if nodes and isinstance(copies, int) and copies < nodes:  # else `nodes` may be those of one shard
+            return max(1 / shards, copies / nodes)
         return 1 / shards
     return copies / nodes if isinstance(copies, int) and nodes and copies < nodes else 1.0

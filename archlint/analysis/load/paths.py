@@ -69,7 +69,8 @@ def alternatives(edge: Dependency) -> tuple[Component, ...]:
             return edge.targets
         return tuple(dict.fromkeys(other for target in edge.targets for other in _behind(target)))
     if edge.fallback is not None and None not in edge.stand_ins:
-        return tuple(dict.fromkeys((*edge.targets, *(other for other in edge.stand_ins if other is not None))))
+        asked = (*edge.targets, *filter(None, edge.stand_ins))
+        return tuple(dict.fromkeys(other for target in asked for other in _behind(target)))
     return ()
 
 
@@ -87,8 +88,7 @@ def full_alternatives(edge: Dependency) -> tuple[Component, ...]:
     full = [component for stand_in, component in chain if answers_fully(stand_in)]
     if None in full:
         return ()
-    targets = (other for target in edge.targets for other in _behind(target))
-    return tuple(dict.fromkeys((*targets, *(other for other in full if other is not None))))
+    return tuple(dict.fromkeys(other for target in (*edge.targets, *filter(None, full)) for other in _behind(target)))
 
 
 def answers_fully(stand_in: Any) -> bool:

@@ -33,6 +33,9 @@ NOT_AT_PEAK = frozenset({"startup", "recovery", "deploy"})
 CHAIN = 8
 """Calls in a row that are followed back to the entry of a flow."""
 
+CALLERS = 50
+"""Callers that are looked at on the way, of one component and in total."""
+
 
 class TrafficMap:
     """The constant rates and the inflows of every component of a workspace: at peak, or on average over 30 days."""
@@ -151,9 +154,10 @@ class TrafficMap:
         flows = self._flows_of(item)
         if flows is None:
             return None
-        rates = [rate for flow in flows if (rate := self._of_flow(flow)) is not None]
+        pairs = [(self._of_flow(flow), self._handled(flow, item.owner, {}, CHAIN)) for flow in flows]
+        rates = [rate * times for rate, times in pairs if rate is not None and times is not None]
         factor = _per_request(item)
-        if factor is None or not flows or len(rates) < len(flows):
+        if factor is None or len(rates) < len(flows) or not any(times for _, times in pairs):
             return Unknown("rate" if isinstance(item, Publish) else "share")
         return Known(sum(rates) * factor, "derived")
 
@@ -183,11 +187,36 @@ class TrafficMap:
         named = [item.system.flows[name] for name in only_in if name in item.system.flows]
         operations = _operations_of(item)
         if named:
-            decidable = not operations and all(_arrives_once(flow, item.owner) for flow in named)
-            return named if decidable else []
+            return [] if operations else named
         if not operations or self.factor(item) is not None or not self._only_flows_enter(item.owner):
             return None
         return [flow for flow in entering if flow.spec.operation in operations] or None
+
+    def serving(self, component: Component) -> float:
+        """The share of its requests that a component works on."""
+        return 1.0
+
+    def _handled(
+        self, flow: Flow, component: Component, seen: dict[Component, float | None], calls: int
+    ) -> float | None:
+        """How often a component works on one request of the flow; None where so many `calls` do not tell."""
+        if flow.entry is component:
+            return self.serving(component)
+        if component not in seen and calls and max(len(seen), len(component.incoming)) <= CALLERS:
+            seen[component] = None  # in a cycle
+            terms = [self._brought(flow, call, component, seen, calls - 1) for call in _calls_to(component)]
+            total = sum(filter(None, terms))
+            if None not in terms and (total or not getattr(component, "consumes", ())):  # or it comes as a message
+                seen[component] = total * self.serving(component)
+        return seen.get(component)
+
+    def _brought(
+        self, flow: Flow, call: Call, target: Component, seen: dict[Component, float | None], calls: int
+    ) -> float | None:
+        """How often one request of the flow comes to the target by this call."""
+        made, share = _made_for(flow, call), sum(1 / split for one, split in self.reached(call) if one is target)
+        before = self._handled(flow, call.caller, seen, calls) if made != 0 and share else 0.0
+        return before if not before else None if made is None else before * made * share
 
     def _only_flows_enter(self, component: Component) -> bool:
         """Whether the operation of every request is known, because each comes from a flow that names it."""
@@ -211,21 +240,20 @@ def _passed_on(call: Call) -> tuple[str, ...]:
     return (READ, WRITE) if known and _each_call(call.spec) == 1 and periodic_rate(call) is None else ()
 
 
-def _arrives_once(flow: Flow, component: Component) -> bool:
-    """Whether each request of the flow comes to the component once: as its entry, or by one chain of calls."""
-    for _ in range(CHAIN):
-        if flow.entry is component:
-            return True
-        calls = (edge.item for edge in component.incoming if edge.kind == "call" and isinstance(edge.item, Call))
-        call = next(calls, None)
-        if call is None or next(calls, None) is not None or call.target is not component or is_off_peak(call):
-            return False
-        names = {call.operation} if call.operation else set(call.spec.only_in or (flow.name,))
-        own = {flow.name, flow.spec.operation if flow.entry is call.caller else None}
-        if _each_call(call.spec) != 1 or periodic_rate(call) is not None or names.isdisjoint(own):
-            return False
-        component = call.caller
-    return False
+def _calls_to(component: Component) -> Iterator[Call]:
+    return (edge.item for edge in component.incoming if edge.kind == "call" and isinstance(edge.item, Call))
+
+
+def _made_for(flow: Flow, call: Call) -> float | None:
+    """How often the caller makes the call for one request of the flow; None where the manifest does not tell."""
+    names = {call.operation} if call.operation else set(call.spec.only_in or ())
+    operation = flow.spec.operation if flow.entry is call.caller else None
+    if is_off_peak(call) or periodic_rate(call) is not None:
+        return 0.0
+    if names and names.isdisjoint((flow.name, operation)):
+        return 0.0 if operation or names <= call.system.flows.keys() else None
+    # Without `in`, a share may be any of the requests.
+    return _each_call(call.spec) if names or call.spec.share == 1 else None
 
 
 def _answering(call: Call, target: Component) -> list[Component]:

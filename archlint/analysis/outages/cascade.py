@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.failures.domains import Domain
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.propagation import Amount
+from archlint.analysis.load.propagation import Amount, Part
 from archlint.analysis.load.waiting import requests_making
 from archlint.analysis.outages.answers import Answers
 from archlint.analysis.outages.delays import Delays, mean
@@ -35,6 +35,9 @@ ROUNDS = 200
 """Rounds after which shares that still grow by little are taken as settled."""
 
 SETTLED = 1e-6
+
+_SOME = Amount(Part(1.0), Part(1.0))
+"""A load that shows whether a component has a known capacity."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -144,6 +147,21 @@ def _is_more(now: Amount, before: Amount | None) -> bool:
         or now.reads.value > before.reads.value
         or now.writes.value > before.writes.value
     )
+
+
+def unknown_loads(figures: Figures, end: Cascade) -> list[Component]:
+    """Who states a capacity, loses a part of it or takes over, and may get more than what is known of its load."""
+    load, answers, topologies = figures.capacity.load, end.answers, figures.losses.topologies
+    asked = (edge for one in answers.touched if answers.is_down(one) for edge in one.incoming if edge.kind == "call")
+    others = dict.fromkeys(one for edge in asked for one in (*edge.targets, *edge.stand_ins) if one is not None)
+    found = []
+    for one in dict.fromkeys((*others, *(answers.touched if end.loss.domains else ()))):
+        whole = use_of(one, _SOME, frozenset(), topologies)
+        if whole is None or one in end.refused or answers.is_down(one) or isinstance(load.requests(one), Known):
+            continue
+        if one in others or use_of(one, _SOME, end.loss.domains, topologies) != whole:
+            found.append(one)
+    return found
 
 
 def if_hanging(figures: Figures, end: Cascade) -> Cascade:

@@ -95,21 +95,26 @@ def _limited(component: Component, load: Amount, left: float = 1.0) -> Use | Non
 
 
 def _of_store(store: Component, load: Amount, left: float) -> Use | None:
-    """Reads and writes each use their share of the store; in units of the kind that uses more."""
-    parts = [
-        (part.value, float(capacity))
-        for part, capacity in (
-            (load.reads, (stated(store.spec, "capacity.reads") or 0.0) * left),
-            (load.writes, stated(store.spec, "capacity.writes")),
-        )
-        if isinstance(capacity, float) and capacity and part.value
-    ]
+    """Reads and writes each use their share of the store; in units of the kind that uses most.
+
+    Calls that state no `access` count as the cheaper kind.
+    """
+    reads, writes = (stated(store.spec, "capacity.reads") or 0.0) * left, stated(store.spec, "capacity.writes") or 0.0
+    others = without_access(load), max(reads, writes) if reads else 0.0
+    kinds = (load.reads.value, reads), (load.writes.value, writes), others
+    parts = [(value, float(capacity)) for value, capacity in kinds if value and capacity]
     if not parts:
         return None
     busy = sum(value / capacity for value, capacity in parts)
     value, capacity = max(parts, key=lambda pair: pair[0] / pair[1])
     rest = busy - value / capacity
     return Use(value, max(0.0, capacity * (1.0 - rest)))
+
+
+def without_access(load: Amount) -> float:
+    """Requests a second that are known neither as reads nor as writes."""
+    rest = load.total.value - load.reads.value - load.writes.value
+    return rest if rest > 1e-9 * load.total.value else 0.0
 
 
 def lost_instances(component: Component, count: int, lost: Set[Domain], topologies: Topologies) -> int:

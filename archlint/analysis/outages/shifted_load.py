@@ -12,7 +12,8 @@ from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.propagation import Amount, Part, Solution, Traffic, solve
 from archlint.analysis.load.traffic import TrafficMap
 from archlint.analysis.outages.answers import Answers
-from archlint.system.elements import Cache, Call, Component, System
+from archlint.analysis.values import Known, Unknown
+from archlint.system.elements import Cache, Call, Component, Publish, System
 
 LEAST = 1e-12
 """Shares below it are rounding."""
@@ -21,8 +22,15 @@ LEAST = 1e-12
 class ShiftedTraffic(TrafficMap):
     """What arrives where, given who answers."""
 
-    def __init__(self, systems: Mapping[str, System], answers: Answers, tries: Callable[[Call], float]) -> None:
+    def __init__(
+        self,
+        systems: Mapping[str, System],
+        answers: Answers,
+        tries: Callable[[Call], float],
+        refused: Mapping[Component, float] | None = None,
+    ) -> None:
         super().__init__(systems)
+        self._refused = refused or {}
         self._answers = answers
         self._tries = tries
         self._calls: set[Call] | None = None
@@ -35,11 +43,25 @@ class ShiftedTraffic(TrafficMap):
             now, before = self.reached(call), super().reached(call)
             moved.update((one, None) for one, _ in (*now, *before) if now != before)
         for component in (waiting := list(moved)):
-            new = {one: None for one in load.downstream.get(component, ()) if one not in moved}
+            new = {one: None for one in self._fed_by(component, load) if one not in moved}
             moved.update(new)
             waiting.extend(new)
         self._calls = {*calls, *(call for one in moved for call in _calls_for(one))}
         return {one: traffic for one, traffic in self.collect().items() if one in moved}
+
+    def _fed_by(self, component: Component, load: Load) -> Iterator[Component]:
+        """Also by rates that do not follow its load: they end when it is down."""
+        yield from load.downstream.get(component, ())
+        for call in getattr(component, "calls", ()):
+            yield from (*(one for one, _ in (*self.reached(call), *super().reached(call))), *call.through)
+        yield from (publish.topic for publish in getattr(component, "publishes", ()) if publish.topic is not None)
+
+    def serving(self, component: Component) -> float:
+        return 0.0 if self._answers.is_down(component) else 1.0 - self._refused.get(component, 0.0)
+
+    def constant_rate(self, item: Call | Publish) -> Known[float] | Unknown | None:
+        rate = super().constant_rate(item)
+        return Known(0.0, "derived") if rate is not None and self._answers.is_down(item.owner) else rate
 
     def _add_call(self, call: Call, traffic: dict[Component, Traffic]) -> None:
         if self._calls is None or call in self._calls:
@@ -68,8 +90,7 @@ class ShiftedTraffic(TrafficMap):
             if stand_in is None or left <= LEAST:
                 return
             tried = (*tried, stand_in)
-            if not answers.is_down(stand_in):
-                yield stand_in, left
+            yield from ((one, left) for one in self._in_place_of(stand_in))
 
     def _in_place_of(self, target: Component) -> tuple[Component, ...]:
         """The target while it is up; else what takes over, or the store behind a cache."""
@@ -95,7 +116,7 @@ def shifted(
     `tries`: how often a request makes a call whose target answers with errors.
     """
     healthy = load.solution
-    traffic = ShiftedTraffic(load.systems, answers, tries).below((*refused, *answers.down_with_domains), load)
+    traffic = ShiftedTraffic(load.systems, answers, tries, refused).below((*refused, *answers.down_with_domains), load)
 
     def handled(component: Component, arriving: Amount) -> Amount:
         if component not in traffic:

@@ -5,14 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.failures.survival import stand_ins
+from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import estimated_rate, greatest
 from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.propagation import Amount, Part
 from archlint.analysis.load.traffic import is_off_peak
-from archlint.analysis.outages.limits import Use, refuses_excess, use_of
+from archlint.analysis.outages.limits import Use, refuses_excess, use_of, without_access
 from archlint.analysis.values import Known
 from archlint.records import dataclass, field
-from archlint.system.elements import Cache, Call, Component, stated
+from archlint.system.elements import Cache, Call, Component
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,6 +25,11 @@ class TakenOver:
     before: float
     use: Use
     refuses: bool
+
+    @property
+    def overloads(self) -> bool:
+        """Whether it is the loss that makes the load too much."""
+        return exceeds(self.use.load, self.use.capacity) and not exceeds(self.before, self.use.capacity)
 
 
 @dataclass(slots=True)
@@ -51,24 +57,32 @@ def taken_over(component: Component, load: Load) -> list[TakenOver]:
         after = Amount(sources=1)
         for name in ("total", "reads", "writes"):
             getattr(after, name).value = getattr(usual, name).value + getattr(one.amount, name).value
-        use = _use(component, after)
-        if use is not None:
-            # The use of a store is in reads or in writes: the load before must be of the same kind.
-            kind = next((name for name in ("reads", "writes") if getattr(after, name).value == use.load), "total")
-            found.append(TakenOver(lost, tuple(one.calls), getattr(usual, kind).value, use, refuses_excess(component)))
-    return sorted(found, key=lambda one: -one.use.share)
+        found.append(taking(component, lost, tuple(one.calls), usual, after))
+    return sorted(filter(None, found), key=lambda one: -one.use.share)
+
+
+def taking(
+    component: Component, lost: Component, calls: tuple[Call, ...], usual: Amount, after: Amount
+) -> TakenOver | None:
+    """None where its capacity is not known."""
+    use = _use(component, after)
+    if use is None:
+        return None
+    # The use of a store is in reads, in writes or in the rest: the load before must be of the same kind.
+    kind = next((name for name in ("reads", "writes", "total") if getattr(after, name).value == use.load), None)
+    before = without_access(usual) if kind is None else getattr(usual, kind).value
+    return TakenOver(lost, calls, before, use, refuses_excess(component))
 
 
 def _use(component: Component, load: Amount) -> Use | None:
-    """Else by an estimate of a replica's rate, or with calls that state no `access` as the cheaper kind."""
+    """Else by an estimate of a replica's rate."""
     use = use_of(component, load, frozenset(), None)
     if use is not None:
         return use
     rate, most = estimated_rate(component), greatest(component)
     if isinstance(rate, Known) and isinstance(most, Known):
         return Use(load.total.value, rate.value * most.value, most.value)
-    reads, writes = (stated(component.spec, f"capacity.{part}") or 0.0 for part in ("reads", "writes"))
-    return Use(load.total.value - load.writes.value, max(reads, writes)) if reads else None
+    return None
 
 
 def _moved(component: Component, load: Load) -> Iterator[tuple[Component, Call, float]]:

@@ -45,10 +45,10 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
 
     What it finds: a surge that must be survived (`flows.*.surge`, or `system.surge`) is more than the replicas at peak
     serve; `autoscaling.target` gives their number. New ones come after `autoscaling.reaction` + `startup`. Until then
-    the excess waits, and there is a finding if it is more than the queues of these replicas hold (`queue.depth`;
-    `queue: none` holds nothing; else what they serve before a timeout, or in 60 s if none is known). LAW135 reports a
-    surge that not even the maximum number of replicas can serve. No finding with scaling by `schedule`. Load shedding
-    does not silence it: rejected requests fail too.
+    the excess waits, and there is a finding if it is more than the queues of these replicas hold (`queue.depth`, as
+    far as they serve it within `queue.timeout`; `queue: none` holds nothing; else what they serve before a timeout, or
+    in 60 s if none is known). LAW135 reports a surge that not even the maximum number of replicas can serve. No finding
+    with scaling by `schedule`. Load shedding does not silence it: rejected requests fail too.
 
     Why it matters: a campaign or a push message brings its load within seconds, and instances take minutes. The maximum
     is high enough, but requests fail until the new instances serve.
@@ -134,13 +134,13 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
 
 
 def _places(service: Service, rate: float, analyses: Analyses) -> Known[float] | Unknown:
-    """Requests that wait in one replica; without a stated depth, those that it serves before they time out."""
+    """Requests that wait in one replica: up to its depth, and those that it serves before they time out."""
     queue, depth = stated(service.spec, "queue"), stated(service.spec, "queue.depth")
     if queue == NONE:
         return Known(0.0)
     unbounded = queue == "unbounded" or depth == math.inf
     if depth is not None and not unbounded:
-        return Known(float(depth))
+        return Known(min(float(depth), rate * (stated(service.spec, "queue.timeout") or math.inf)))
     deadline = analyses.retries.caller_deadline(service)
     longest = stated(service.spec, "queue.timeout") or (deadline.value if isinstance(deadline, Known) else math.inf)
     if longest == math.inf:

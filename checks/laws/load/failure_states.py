@@ -38,11 +38,15 @@ def _may_take_over(component: Component) -> bool:
     )
 
 
+def _is_judged(component: Component) -> bool:
+    return _may_take_over(component) or any(getattr(component.spec, name, None) for name in ("capacity", "rate_limit"))
+
+
 @check(
     "LAW137",
     "failure-state-overload",
     severity=ERROR,
-    applies=_may_take_over,
+    applies=_is_judged,
     mentions=("any_of", "fallback", "failover", "failover_to"),
     harm=3,
     when=2,
@@ -54,7 +58,8 @@ def failure_state_overload(component: Component, analyses: Analyses) -> Iterator
     it is the fallback of these calls, the alternative that is left, or the target of a failover. More than it can serve
     (replicas x the rate of one, `capacity`, or a rate limit) is an error. It is a warning if it refuses the excess
     (`load_shedding`, `rate_limit`), because then it keeps serving the rest. PRM112 reports the load of a lost cache on
-    its store.
+    its store. The check also follows the load to what the fallback calls, and tries the loss of what several targets
+    need. Of these further losses it tries 50 in a system of 1,000 components, more in a smaller one.
 
     Why it matters: a fallback that fails under the load turns one outage into two: its usual callers fail as well.
 
@@ -90,19 +95,22 @@ def failure_state_overload(component: Component, analyses: Analyses) -> Iterator
           personal: {replicas: 9, capacity: {per_replica: 150/s}}
           popular: {replicas: 4, capacity: {per_replica: 300/s}}
     """
+    if (further := analyses.further_overloads.get(component)) is not None:
+        yield _overload(component, further, f"{component.label} is overloaded if {further.lost.label} fails")
+        return
+    if not _may_take_over(component):
+        raise NotApplicable
     found = taken_over(component, analyses.load)
     if not found:
         need(component, analyses.load.requests(component))
         raise NotApplicable
-    worst = found[0]
-    if exceeds(worst.before, worst.use.capacity) or not exceeds(worst.use.load, worst.use.capacity):
-        if not analyses.load.solution.handled[component].total.complete:
-            need(component, analyses.load.requests(component))
-        return
-    yield _overload(component, worst)
+    if found[0].overloads:
+        yield _overload(component, found[0], f"{component.label} cannot take over for {found[0].lost.label}")
+    elif not analyses.load.solution.handled[component].total.complete:
+        need(component, analyses.load.requests(component))
 
 
-def _overload(component: Component, found: TakenOver) -> Finding:
+def _overload(component: Component, found: TakenOver, summary: str) -> Finding:
     name, lost, use = component.label, found.lost.label, found.use
     gets, serves, usual = (show(rate, "/s") for rate in (use.load, use.capacity, found.before))
     effect = "it refuses the rest" if found.refuses else "it fails too"
@@ -111,7 +119,7 @@ def _overload(component: Component, found: TakenOver) -> Finding:
         field=_field(component),
         severity=WARNING if found.refuses or is_estimated(component) else ERROR,
         message=f"If {lost} fails, {name} gets {gets} instead of {usual}, and can serve {serves}: {effect}",
-        summary=f"{name} cannot take over for {lost}",
+        summary=summary,
         exposure=use.load / use.capacity if use.capacity else None,
         evidence=(
             Evidence("load at peak", found.before, "/s"),
