@@ -16,7 +16,7 @@ from archlint.analysis.values import Known
 from archlint.engine.results import Report, ReportedFinding
 from archlint.plugin import ERROR, WARNING
 from archlint.records import dataclass, replace
-from archlint.system.elements import Caller, Client, Component, Dependency, Job, Outside, Topic
+from archlint.system.elements import Call, Caller, Client, Component, Dependency, DependsOn, Job, Outside, Topic
 
 Kind: TypeAlias = Literal["call", "message", "fallback", "needs"]
 By: TypeAlias = Literal["team", "zone", "none"]
@@ -52,11 +52,22 @@ class Part:
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """Who needs whom, by their names."""
+    """Who needs whom, by their names.
+
+    `optional`: it states `required: false`. `asynchronous`: it states `async: true`. Of several calls between two
+    components, the one that a request needs most counts.
+    """
 
     source: str
     target: str
     kind: Kind
+    optional: bool = False
+    asynchronous: bool = False
+
+    @property
+    def style(self) -> str:
+        """What pictures tell apart: `async`, `optional`, or else its kind."""
+        return "async" if self.asynchronous else "optional" if self.optional else self.kind
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,9 +88,9 @@ def graph(analyses: Analyses, by: By = "team", around: Component | None = None) 
         for component in system.components.values()
         if not isinstance(component, Topic)
     ]
-    lines = tuple(dict.fromkeys(_lines(components)))
+    lines = _strongest(_lines(components))
     joined = {(line.source, line.target) for line in lines}
-    lines += tuple(dict.fromkeys(one for one in _other_lines(components) if (one.source, one.target) not in joined))
+    lines += _strongest(one for one in _other_lines(components) if (one.source, one.target) not in joined)
     if around is not None:
         kept = _near((around.broker if isinstance(around, Topic) else around).label, lines)
         components = [component for component in components if component.label in kept]
@@ -138,6 +149,14 @@ def part_of(finding: ReportedFinding, names: Container[str]) -> str:
     return led if led in names else name
 
 
+def _strongest(lines: Iterable[Line]) -> tuple[Line, ...]:
+    """One line of each kind between two components: a required call before an optional one, and that before async."""
+    same: dict[tuple[str, str, Kind], list[Line]] = {}
+    for line in lines:
+        same.setdefault((line.source, line.target, line.kind), []).append(line)
+    return tuple(min(some, key=lambda line: (line.asynchronous, line.optional)) for some in same.values())
+
+
 def _lines(components: Iterable[Component]) -> Iterator[Line]:
     for component in components:
         for edge in component.outgoing:
@@ -166,10 +185,19 @@ def _drawn(edge: Dependency) -> Iterator[Line]:
     kinds: dict[str, Kind] = {"call": "call", "publish": "message", "backed_by": "fallback"}
     for target in edge.targets:
         if not isinstance(target, Outside):
-            yield from _between(edge.source, target, kinds.get(edge.kind, "needs"))
+            yield from (_as_stated(one, edge) for one in _between(edge.source, target, kinds.get(edge.kind, "needs")))
     for stand_in in edge.stand_ins:
         if stand_in is not None:
             yield from _between(edge.source, stand_in, "fallback")
+
+
+def _as_stated(line: Line, edge: Dependency) -> Line:
+    item = edge.item
+    if not isinstance(item, Call | DependsOn):
+        return line
+    return Line(
+        line.source, line.target, line.kind, not item.spec.required, isinstance(item, Call) and item.spec.asynchronous
+    )
 
 
 def _between(source: Component, target: Component, kind: Kind) -> Iterator[Line]:

@@ -144,7 +144,7 @@ def _branch(
     is_new = part.name not in seen
     seen.add(part.name)
     lines: Sequence[Line] = below.get(part.name, ()) if is_new and depth < DEEP else ()
-    rows = [_branch(parts[line.target], line.kind, parts, below, seen, depth + 1) for line in lines]
+    rows = [_branch(parts[line.target], line.style, parts, below, seen, depth + 1) for line in lines]
     note = tag("i", f" {kind}") if kind not in ("call", "needs") else ""
     used = "" if part.used is None else f"{100 * part.used:.0f}%"
     name = tag("span", part.name, note, class_="what")

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import TypeAlias
 
 from archlint.queries.graph import Line, Part
+from archlint.report.picture.lines import sample, styles_of
 from archlint.report.picture.shapes import glyph, sign, text_width
 
 ROW, SPACE = 18.0, 18.0
@@ -13,7 +14,8 @@ ROW, SPACE = 18.0, 18.0
 Entry: TypeAlias = tuple[str, float, str]
 """A symbol whose corner stands at 0 0, its width, and what it means."""
 
-LINES = {"call": "call", "message": "message", "fallback": "fallback", "needs": "needs"}
+LINES = {"call": "required call", "optional": "optional", "async": "async call"}
+"""The other styles go by their names."""
 SHAPES = {
     "service": "service",
     "datastore": "store",
@@ -43,8 +45,8 @@ def _present(known: dict[str, str], used: Iterable[str]) -> Iterator[tuple[str, 
 
 
 def _lines(lines: Sequence[Line]) -> Iterator[Entry]:
-    for kind, text in _present(LINES, (line.kind for line in lines)):
-        yield f'<path class="edge {kind}" d="M0 5h24"/>', 24, text
+    for style in styles_of(lines):
+        yield sample(style), 28, LINES.get(style, style)
 
 
 def _shapes(parts: Sequence[Part]) -> Iterator[Entry]:

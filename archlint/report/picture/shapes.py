@@ -19,6 +19,7 @@ text{font:12px Inter,system-ui,sans-serif;fill:var(--soft)}.bg,.shape{fill:var(-
 .shape{stroke:var(--ink);stroke-width:1.25}.member{fill:var(--ink)}.glyph{fill:var(--paper);stroke:var(--soft)}
 .edge{fill:none;stroke:var(--soft);stroke-width:1.25}.message{stroke-dasharray:6 4}
 .fallback{stroke-dasharray:1.5 3.5;stroke-width:1.75}.needs{stroke-width:.75}.tip{fill:var(--soft);fill:context-stroke}
+.optional{stroke-dasharray:9 2.5 2 2.5}.async{stroke-dasharray:3 3}.hollow{fill:var(--paper);stroke:var(--soft)}
 .use{stroke:var(--soft);stroke-width:3}.over{stroke:var(--bad)}.error{fill:var(--bad)}.warning{fill:var(--warn)}
 .idle{opacity:.4}.hit{stroke:var(--bad);stroke-width:2.25}.quiet .shape{stroke:var(--soft)}.quiet .name{font-weight:400}
 .down .shape{fill:var(--bad);stroke:var(--bad)}.down text{fill:var(--paper)}

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 
 from archlint.queries.graph import USERS, Graph, Line, Part, of_group
 from archlint.report.picture.components import Look, drawn_component, size_of
@@ -11,8 +11,8 @@ from archlint.report.picture.groups import drawn_group, size_of_group
 from archlint.report.picture.layered import Layout, layout
 from archlint.report.picture.legend import legend
 from archlint.report.picture.levels import Gaps
+from archlint.report.picture.lines import drawn_lines, markers
 from archlint.report.picture.shapes import STYLE
-from archlint.report.picture.tracks import path
 from archlint.report.style import escaped as escape
 
 LARGE = 60
@@ -34,23 +34,21 @@ def svg(found: Graph, heading: Sequence[str] = (), *, alone: bool = True) -> str
 def opened_groups(found: Graph) -> Iterator[tuple[str, str]]:
     """Of a picture that shows only groups: each group with its own lines and its neighbours, for the same page."""
     for number, group in enumerate(dict.fromkeys(part.group for part in found.parts) if _is_large(found) else ()):
-        drawn = _picture(of_group(found, group), (), large=False, alone=False)
-        tip = f"tip{number}"  # a browser draws no marker of a picture that is hidden
-        yield group, drawn.replace('id="tip"', f'id="{tip}"').replace(_TIP, _TIP.replace("tip", tip))
+        yield group, _picture(of_group(found, group), (), large=False, alone=False, number=str(number))
 
 
-def _picture(found: Graph, heading: Sequence[str], *, large: bool, alone: bool) -> str:
+def _picture(found: Graph, heading: Sequence[str], *, large: bool, alone: bool, number: str = "") -> str:
     lines = _between_groups(found) if large else found.lines
-    body, width, top, bottom = _by_groups(found, lines) if large else _by_components(found)
+    body, width, top, bottom = _by_groups(found, lines) if large else _by_components(found, number)
     full = max(width, NARROWEST)
     meaning, height = legend(found.parts, lines, width=full)
     top -= 20 * len(heading) + (12 if heading else 0)
-    for number, text in enumerate(heading):
-        style = "" if number else ' class="head"'
-        body.append(f'<text{style} x="0" y="{top + 12 + 20 * number:.1f}">{escape(text)}</text>')
+    for row, text in enumerate(heading):
+        style = "" if row else ' class="head"'
+        body.append(f'<text{style} x="0" y="{top + 12 + 20 * row:.1f}">{escape(text)}</text>')
     body.append(f'<g class="legend" transform="translate(0 {bottom + 16:.1f})">{meaning}</g>')
     box = -MARGIN, top - MARGIN, full + 2 * MARGIN, bottom - top + 16 + height + 2 * MARGIN
-    return _document(found.title, body, box, alone=alone)
+    return _document(found.title, [markers(number), *body], box, alone=alone)
 
 
 def _is_large(found: Graph) -> bool:
@@ -59,7 +57,7 @@ def _is_large(found: Graph) -> bool:
     return len(found.parts) > LARGE and members.most_common(1)[0][1] <= len(found.parts) / 2
 
 
-def _by_components(found: Graph) -> tuple[list[str], float, float, float]:
+def _by_components(found: Graph, number: str) -> tuple[list[str], float, float, float]:
     """What is drawn, its width, and where it begins and ends from top to bottom."""
     if not found.parts:
         return [], 0.0, 0.0, 0.0
@@ -71,8 +69,9 @@ def _by_components(found: Graph) -> tuple[list[str], float, float, float]:
     gaps = Gaps(lane=HEAD + PAD + 8) if grouped else Gaps()
     edges = [(line.source, line.target) for line in found.lines]
     users = [part.name for part in found.parts if part.group == USERS]
-    placed = layout(sizes, edges, [line.kind for line in found.lines], lanes, gaps, users)
-    body = [*(_bands(placed) if grouped else ()), *_edges(found.lines, placed, found.parts)]
+    placed = layout(sizes, edges, [line.style for line in found.lines], lanes, gaps, users)
+    hit = {part.name for part in found.parts if part.state}
+    body = [*(_bands(placed) if grouped else ()), *drawn_lines(found.lines, placed.pieces, hit, number)]
     body += [drawn_component(part, look, sizes[name], placed.corners[name]) for name, part in parts.items()]
     right = placed.width + (PAD if grouped else 0)
     return body, right, -HEAD if grouped else 0.0, placed.height + (PAD if grouped else 0)
@@ -102,31 +101,6 @@ def _bands(placed: Layout) -> Iterator[str]:
         )
 
 
-VERBS = {"call": "calls", "message": "sends messages to", "fallback": "falls back to", "needs": "needs"}
-
-
-def _edges(lines: Sequence[Line], placed: Layout, parts: Iterable[Part]) -> list[str]:
-    """Each piece once, those that a failure goes along last, so that they lie on top."""
-    hit = {part.name for part in parts if part.state}
-    under, above = list[str](), list[str]()
-    for piece in placed.pieces:
-        mine = [lines[number] for number in piece.edges]
-        sources, targets = (" ".join(dict.fromkeys(line.source for line in mine)), mine[0].target)
-        failing = any(line.source in hit and line.target in hit for line in mine)
-        state = "" if not hit else " hit" if failing else " idle"
-        who = mine[0].source if len(mine) == 1 else f"{len(mine)} components"
-        verb = VERBS[mine[0].kind] if len(mine) == 1 else f"({mine[0].kind}) to"
-        (above if failing else under).append(
-            f'<path class="edge {mine[0].kind}{state}" data-from="{escape(sources)}" data-to="{escape(targets)}" '
-            f'd="{path(piece.points)}"{_TIP if piece.arrives else ""}>'
-            f"<title>{escape(f'{who} {verb} {mine[0].target}')}</title></path>"
-        )
-    return under + above
-
-
-_TIP = ' marker-end="url(#tip)"'
-
-
 def _between_groups(found: Graph) -> tuple[Line, ...]:
     """Where groups call each other, their other lines are left out."""
     of = {part.name: part.group for part in found.parts}
@@ -145,10 +119,10 @@ def _by_groups(found: Graph, lines: Sequence[Line]) -> tuple[list[str], float, f
     edges = [(line.source, line.target) for line in lines]
     users = [group for group in groups if group == USERS]
     placed = layout(
-        sizes, edges, [line.kind for line in lines], gaps=Gaps(row=24, gutter=34, track=8), first=users
+        sizes, edges, [line.style for line in lines], gaps=Gaps(row=24, gutter=34, track=8), first=users
     )  # fmt: skip
     asked = any(part.state for part in found.parts)
-    body = _edges(lines, placed, ())
+    body = drawn_lines(lines, placed.pieces, (), "")
     body += [drawn_group(name, parts, placed.corners[name], asked=asked) for name, parts in groups.items()]
     return body, placed.width, 0.0, placed.height
 
@@ -162,8 +136,6 @@ def _document(title: str, body: Sequence[str], box: tuple[float, float, float, f
     lines = [
         f'<svg xmlns="http://www.w3.org/2000/svg" {view}>',
         f"<title>{escape(title)}</title>" + (f"<style>{STYLE}</style>" if alone else ""),
-        '<defs><marker id="tip" viewBox="0 0 8 8" refX="7.5" refY="4" markerWidth="8" markerHeight="8" '
-        'markerUnits="userSpaceOnUse" orient="auto"><path class="tip" d="M0 .5 8 4 0 7.5z"/></marker></defs>',
         f'<rect class="bg" x="{left:.0f}" y="{top:.0f}" width="100%" height="100%"/>' if alone else "",
         *body,
         "</svg>",

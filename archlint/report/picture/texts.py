@@ -7,8 +7,22 @@ from collections.abc import Iterator
 
 from archlint.queries.graph import Graph, Part
 
-_MERMAID = {"call": "-->", "message": "-.->", "fallback": "-. fallback .->", "needs": "---"}
-_DOT = {"call": "solid", "message": "dashed", "fallback": "dotted", "needs": "solid"}
+_MERMAID = {
+    "call": "-->",
+    "optional": "-. optional .->",
+    "async": "-. async .->",
+    "message": "-.->",
+    "fallback": "-. fallback .->",
+    "needs": "---",
+}
+_DOT = {
+    "call": "style=solid",
+    "optional": "style=dashed, arrowhead=empty, label=optional",
+    "async": "style=dashed, arrowhead=empty, label=async",
+    "message": "style=dashed",
+    "fallback": "style=dotted",
+    "needs": "style=solid, penwidth=0.5, label=needs",
+}
 _SHAPES = {
     "datastore": ("[(", ")]"),
     "cache": ("[(", ")]"),
@@ -31,7 +45,7 @@ def mermaid(found: Graph) -> str:
             lines.append(f"    {number[part.name]}{left}{json.dumps(_plain(_label(part)), ensure_ascii=False)}{right}")
         if group:
             lines.append("  end")
-    lines += [f"  {number[line.source]} {_MERMAID[line.kind]} {number[line.target]}" for line in found.lines]
+    lines += [f"  {number[line.source]} {_MERMAID[line.style]} {number[line.target]}" for line in found.lines]
     hit = [number[part.name] for part in found.parts if part.errors or part.state == "down"]
     if hit:
         lines += ["  classDef bad stroke:#b63200,stroke-width:2px", f"  class {','.join(hit)} bad"]
@@ -50,7 +64,7 @@ def dot(found: Graph) -> str:
             lines.append(f"    {_quoted(part.name)} [label={_quoted(_label(part))}, shape={shape}{color}];")
         if group:
             lines.append("  }")
-    lines += [f"  {_quoted(one.source)} -> {_quoted(one.target)} [style={_DOT[one.kind]}];" for one in found.lines]
+    lines += [f"  {_quoted(one.source)} -> {_quoted(one.target)} [{_DOT[one.style]}];" for one in found.lines]
     return "\n".join([*lines, "}"]) + "\n"
 
 

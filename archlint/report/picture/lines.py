@@ -1,0 +1,71 @@
+"""How each line is drawn: its style, its arrowhead, and the words for it."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+
+from archlint.queries.graph import Line
+from archlint.report.picture.layered import Piece
+from archlint.report.picture.tracks import path
+from archlint.report.style import escaped as escape
+
+VERBS = {
+    "call": "calls",
+    "optional": "can answer without",
+    "async": "does not wait for",
+    "message": "sends messages to",
+    "fallback": "falls back to",
+    "needs": "needs",
+}
+"""By style, in the order of the legend."""
+
+HOLLOW = ("optional", "async")
+"""Styles whose target a request does not need."""
+
+_HEADS = {"tip": "M0 .5 8 4 0 7.5z", "hollow": "M.6 1 7.2 4 .6 7z"}
+
+
+def _head(style: str) -> str:
+    return "hollow" if style in HOLLOW else "tip"
+
+
+def markers(number: str) -> str:
+    """The arrowheads. Each picture of a page has its own `number`: a browser draws no marker of a hidden picture."""
+    found = (
+        f'<marker id="{head}{number}" viewBox="0 0 8 8" refX="7.5" refY="4" markerWidth="8" markerHeight="8" '
+        f'markerUnits="userSpaceOnUse" orient="auto"><path class="{head}" d="{shape}"/></marker>'
+        for head, shape in _HEADS.items()
+    )
+    return f"<defs>{''.join(found)}</defs>"
+
+
+def sample(style: str) -> str:
+    """A short line, 28 pixels wide and 10 high, whose corner stands at 0 0."""
+    head = _head(style)
+    return (
+        f'<path class="edge {style}" d="M0 5h21"/><path class="{head}" transform="translate(20 1)" d="{_HEADS[head]}"/>'
+    )
+
+
+def styles_of(lines: Iterable[Line]) -> Iterator[str]:
+    """Those that the lines have, in the order of the legend."""
+    used = {line.style for line in lines}
+    return (style for style in VERBS if style in used)
+
+
+def drawn_lines(lines: Sequence[Line], pieces: Iterable[Piece], hit: Collection[str], number: str) -> list[str]:
+    """Each piece once, those that a failure goes along last, so that they lie on top."""
+    under, above = list[str](), list[str]()
+    for piece in pieces:
+        mine = [lines[edge] for edge in piece.edges]
+        style, target = mine[0].style, mine[0].target
+        sources = " ".join(dict.fromkeys(line.source for line in mine))
+        failing = target in hit and any(line.source in hit for line in mine)
+        state = "" if not hit else " hit" if failing else " idle"
+        who = f"{mine[0].source} {VERBS[style]}" if len(mine) == 1 else f"{len(mine)} components ({style}) to"
+        head = f' marker-end="url(#{_head(style)}{number})"' if piece.arrives else ""
+        (above if failing else under).append(
+            f'<path class="edge {style}{state}" data-from="{escape(sources)}" data-to="{escape(target)}" '
+            f'd="{path(piece.points)}"{head}><title>{escape(f"{who} {target}")}</title></path>'
+        )
+    return under + above
