@@ -2,6 +2,7 @@
 
 A line that passes a column gets a slot there, as a node does, so that none runs under a label. Lines of one kind to one
 node share their slots: they join on the way, and a node that all others call has a few lines and not one from each.
+Lines that go back, in a cycle, never share anything with lines that go forward.
 
 K. Sugiyama, S. Tagawa, M. Toda, "Methods for visual understanding of hierarchical system structures", IEEE Transactions
 on Systems, Man, and Cybernetics 11(2), 1981.
@@ -9,41 +10,46 @@ on Systems, Man, and Cybernetics 11(2), 1981.
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Mapping, Sequence
 from itertools import pairwise
 from typing import TypeVar
 
-from archlint.records import dataclass
+from archlint.records import NamedTuple, dataclass
 from archlint.report.picture.columns import Edge, Node, columns
 from archlint.report.picture.levels import Bands, Gaps, Size, levels
 from archlint.report.picture.order import arranged
-from archlint.report.picture.tracks import Point, ports_of, tracks_of
+from archlint.report.picture.ports import Link, Ports, Trunks, ports_of, trunks_of
+from archlint.report.picture.tracks import Point, row_of, step_aside, tracks_of
 
 N = TypeVar("N", bound=Hashable)
 
 
 JOINT = 7.0
 """Pixels behind the edge of a slot at which lines join."""
-ROOM = 7.2
-"""Height of a slot for each line that joins there."""
+ROOM, JOINING = 8.0, 4
+"""Height of a slot for each line that joins there, and for how many lines at most."""
 
 
-@dataclass(frozen=True, slots=True)
-class Slot:
-    """Where lines pass a column: those of one kind to a node, or a single one that goes back."""
+class Slot(NamedTuple):
+    """Where the lines of one kind to one node pass a column."""
 
-    of: Hashable
+    to: Node
+    kind: Hashable
     column: int
 
 
 @dataclass(frozen=True, slots=True)
 class Piece:
-    """What is drawn once: a line, or a part that the lines of several edges share. `arrives`: it ends at their node."""
+    """What is drawn once: a line, or a part that the lines of several edges share.
+
+    `arrives`: it ends at their node. `joins`: other pieces may lie on its end, not on its start.
+    """
 
     edges: tuple[int, ...]
     points: list[Point]
     arrives: bool
+    joins: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,28 +82,23 @@ def layout(
     lane: dict[Node, str] = {node: "" if lanes is None else lanes[node] for node in sizes}
     order = list(dict.fromkeys(lane.values()))
     column, turned = columns(list(sizes), edges, first)
+    chains = [_chain(edge, kinds[number], column, back=number in turned) for number, edge in enumerate(edges)]
+    links = list(dict.fromkeys(link for chain in chains for link in chain))
     size: dict[Node, Size] = dict(sizes.items())
-    chains, trunks = list[list[Node]](), dict[Edge, Hashable]()
-    for number, (a, b) in enumerate(edges):
-        start, end = (b, a) if number in turned else (a, b)
-        shared: Hashable = number if number in turned else (end, kinds[number])
-        slots = [Slot(shared, step) for step in range(column[start] + 1, column[end])]
-        for slot in slots:
-            column[slot], lane[slot] = slot.column, lane[end]
-        chains.append([start, *slots, end])
-        links = pairwise(chains[-1])
-        trunks.update({link: (link[0], kinds[number]) for link in links})
-    joining = Counter(after for _, after in trunks)
-    size.update({node: (0, ROOM * joining[node]) for node in column if isinstance(node, Slot)})
-    ranks = arranged(column, lane, list(trunks), order)
-    y, bands = levels(ranks, size, lane, list(trunks), order, gaps)
-    x, turns, width = _across(ranks, column, size, trunks, y, gaps)
-    drawn = _drawn(list(trunks), trunks, turns, x, y, size)
-    corners: dict[Node, Point] = {node: (x[node], y[node]) for node in sizes}
+    for slot, joining in Counter(link.right for link in links).items():
+        if isinstance(slot, Slot):
+            column[slot], lane[slot], size[slot] = slot.column, lane[slot.to], (0, ROOM * min(joining, JOINING))
+    pairs = list(dict.fromkeys((link.left, link.right) for link in links))
+    ranks = arranged(column, lane, pairs, order)
+    y, bands = levels(ranks, size, lane, pairs, order, gaps)
+    trunks, ports = trunks_of(links, size), ports_of(links, y, size)
+    tracks = _tracks(trunks, column, ports, y, size)
+    x, turns, width = _across(ranks, tracks, size, gaps)
+    drawn = _drawn(ports, turns, x, size)
     return Layout(
-        corners,
-        [_whole(chain, drawn, back=number in turned) for number, chain in enumerate(chains)],
-        _pieces(chains, turned, drawn),
+        {node: (x[node], y[node]) for node in sizes},
+        [_whole(chain, drawn) for chain in chains],
+        _pieces(chains, trunks, drawn),
         bands,
         min((x[node] for node in sizes if column[node]), default=0.0) if first else 0.0,
         width,
@@ -105,73 +106,79 @@ def layout(
     )
 
 
-def _drawn(
-    links: list[Edge],
-    trunks: Mapping[Edge, Hashable],
-    turns: Mapping[Edge, float],
-    x: Mapping[Node, float],
-    y: Mapping[Node, float],
-    size: Mapping[Node, Size],
-) -> dict[Edge, list[Point]]:
-    """The points of each link, to where it leaves its slot."""
-    ports = ports_of(links, trunks, y, size)
-    leaves = {link[0]: start for link, (start, _) in ports.items()}
+def _chain(edge: Edge, kind: Hashable, column: Mapping[Node, int], *, back: bool) -> list[Link]:
+    """The links of an edge from left to right."""
+    left, right = edge[::-1] if back else edge
+    slots = [Slot(edge[1], kind, step) for step in range(column[left] + 1, column[right])]
+    return [Link(a, b, kind, back) for a, b in pairwise([left, *slots, right])]
+
+
+def _tracks(
+    trunks: Trunks, column: Mapping[Node, int], ports: Ports, y: Mapping[Node, float], size: Mapping[Node, Size]
+) -> dict[int, dict[Link, int]]:
+    """The track of each link, by the column on its left. Ports move where lines would lie on each other."""
+    between = defaultdict(list)
+    for link in trunks:
+        between[column[link.left]].append(link)
     found = {}
-    for link, (start, end) in ports.items():
-        source, target = link
-        left = x[source] + (0.0 if isinstance(source, Slot) else size[source][0])
-        points = [(left, start), (turns[link], start), (turns[link], end), (x[target], end)]
-        if isinstance(target, Slot):
-            joint = x[target] + JOINT
-            points = [*points[:-1], (joint, end), (joint, leaves[target]), (x[target] + 2 * JOINT, leaves[target])]
-        if isinstance(source, Slot):
-            points[0] = (left + 2 * JOINT, start)
-        found[link] = points
+    for number, links in between.items():
+        row = row_of(links, trunks, ports)
+        step_aside(links, row, ports, y, size)
+        places = tracks_of(row, ports)
+        found[number] = {link: places.get(trunks[link], 0) for link in links}
     return found
 
 
-def _whole(chain: list[Node], drawn: Mapping[Edge, list[Point]], *, back: bool) -> list[Point]:
-    points = [point for link in pairwise(chain) for point in drawn[link]]
-    return points[::-1] if back else points
+def _across(
+    ranks: Sequence[Sequence[Node]], tracks: Mapping[int, Mapping[Link, int]], size: Mapping[Node, Size], gaps: Gaps
+) -> tuple[dict[Node, float], dict[Link, float], float]:
+    """The left edge of each node, where each link turns, and the width."""
+    x, turns, left = dict[Node, float](), dict[Link, float](), 0.0
+    for number, rank in enumerate(ranks):
+        x.update(dict.fromkeys(rank, left))
+        left += max(size[node][0] for node in rank)
+        if number < len(ranks) - 1:
+            places = tracks.get(number, {})
+            turns.update({link: left + gaps.gutter / 2 + place * gaps.track for link, place in places.items()})
+            left += gaps.gutter + max(places.values(), default=0) * gaps.track
+    return x, turns, left
 
 
-def _pieces(chains: list[list[Node]], turned: Collection[int], drawn: Mapping[Edge, list[Point]]) -> list[Piece]:
+def _drawn(
+    ports: Ports, turns: Mapping[Link, float], x: Mapping[Node, float], size: Mapping[Node, Size]
+) -> dict[Link, list[Point]]:
+    """The points of each link from left to right, to where it leaves its slot."""
+    leaves = {link.left: start for link, (start, _) in ports.items()}
+    found = {}
+    for link, (start, end) in ports.items():
+        left = x[link.left] + (2 * JOINT if isinstance(link.left, Slot) else size[link.left][0])
+        right = x[link.right]
+        found[link] = [(left, start), (turns[link], start), (turns[link], end)]
+        if isinstance(link.right, Slot):
+            level = leaves[link.right]
+            found[link] += (right + JOINT, end), (right + JOINT, level), (right + 2 * JOINT, level)
+        else:
+            found[link].append((right, end))
+    return found
+
+
+def _whole(chain: Sequence[Link], drawn: Mapping[Link, list[Point]]) -> list[Point]:
+    points = [point for link in chain for point in drawn[link]]
+    return points[::-1] if chain[0].back else points
+
+
+def _pieces(chains: Sequence[Sequence[Link]], trunks: Trunks, drawn: Mapping[Link, list[Point]]) -> list[Piece]:
     """Each link once for all edges that it is part of."""
-    edges: dict[tuple[Edge, bool], list[int]] = {}
+    edges = defaultdict(list)
     for number, chain in enumerate(chains):
-        for link in pairwise(chain):
-            edges.setdefault((link, number in turned), []).append(number)
+        for link in chain:
+            edges[link].append(number)
     return [
         Piece(
             tuple(numbers),
-            drawn[link][::-1] if back else drawn[link],
-            arrives=not isinstance(link[0] if back else link[1], Slot),
+            drawn[link][::-1] if link.back else drawn[link],
+            arrives=not isinstance(link.left if link.back else link.right, Slot),
+            joins=trunks[link].gathers != link.back,
         )
-        for (link, back), numbers in edges.items()
+        for link, numbers in edges.items()
     ]
-
-
-def _across(
-    ranks: list[list[Node]],
-    column: Mapping[Node, int],
-    size: dict[Node, Size],
-    trunks: Mapping[Edge, Hashable],
-    y: Mapping[Node, float],
-    gaps: Gaps,
-) -> tuple[dict[Node, float], dict[Edge, float], float]:
-    """The left edge of each node, where each link turns, and the width. Slots become as wide as their column."""
-    x, turns, left = dict[Node, float](), dict[Edge, float](), 0.0
-    ports = ports_of(list(trunks), trunks, y, size)
-    for number, rank in enumerate(ranks):
-        width = max(size[node][0] for node in rank)
-        for node in rank:
-            x[node] = left
-            if isinstance(node, Slot):
-                size[node] = (width, size[node][1])
-        between = [link for link in trunks if column[link[0]] == number]
-        places = tracks_of(between, trunks, ports)
-        for link in between:
-            turns[link] = left + width + gaps.gutter / 2 + places.get(trunks[link], 0) * gaps.track
-        last = number == len(ranks) - 1
-        left += width + (0 if last else gaps.gutter + max(places.values(), default=0) * gaps.track)
-    return x, turns, left

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from archlint.queries.graph import Line
 from archlint.report.picture.layered import Piece
-from archlint.report.picture.tracks import path
+from archlint.report.picture.tracks import length, path
 from archlint.report.style import escaped as escape
 
 VERBS = {
@@ -64,8 +64,10 @@ def drawn_lines(lines: Sequence[Line], pieces: Iterable[Piece], hit: Collection[
         state = "" if not hit else " hit" if failing else " idle"
         who = f"{mine[0].source} {VERBS[style]}" if len(mine) == 1 else f"{len(mine)} components ({style}) to"
         head = f' marker-end="url(#{_head(style)}{number})"' if piece.arrives else ""
+        # Dashes of lines that lie on each other must fall together, or they fill each other's gaps.
+        phase = f' stroke-dashoffset="-{length(piece.points):.1f}"' if piece.joins else ""
         (above if failing else under).append(
             f'<path class="edge {style}{state}" data-from="{escape(sources)}" data-to="{escape(target)}" '
-            f'd="{path(piece.points)}"{head}><title>{escape(f"{who} {target}")}</title></path>'
+            f'd="{path(piece.points)}"{phase}{head}><title>{escape(f"{who} {target}")}</title></path>'
         )
     return under + above
