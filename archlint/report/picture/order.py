@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
+from bisect import bisect_right, insort
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
-from itertools import combinations
 
 from archlint.report.picture.columns import Edge, Node
 
 SWEEPS = 24
 MANY = 600
-"""Lines from which on fewer sweeps are made: each compares all pairs of lines between two columns."""
+"""Lines from which on fewer sweeps are made: such a picture gains little from more."""
 
 
 def arranged(
@@ -64,7 +64,9 @@ class _Arrangement:
         return sum(self.at[i] > self.at[j] for side in (0, 1) for i in self.near[p][side] for j in self.near[q][side])
 
     def _crossings(self) -> int:
-        pairs = defaultdict(list)
-        for a, b in self.links:
-            pairs[self.column[a]].append((self.at[a], self.at[b]))
-        return sum((a - c) * (b - d) < 0 for one in pairs.values() for (a, b), (c, d) in combinations(one, 2))
+        """From top to bottom, a line crosses those before it that end lower."""
+        count, ends = 0, defaultdict[int, list[int]](list)
+        for column, _, end in sorted((self.column[a], self.at[a], self.at[b]) for a, b in self.links):
+            count += len(ends[column]) - bisect_right(ends[column], end)
+            insort(ends[column], end)
+        return count
