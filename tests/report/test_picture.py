@@ -87,7 +87,7 @@ def test_names_of_any_kind_are_escaped() -> None:
     found = Graph("t<i>tle", parts, (Line(parts[0].name, parts[1].name, "call"),))
     texts = [text.text or "" for text in ElementTree.fromstring(svg(found)).iter("{http://www.w3.org/2000/svg}text")]
     assert 'a"b<c>&' in texts
-    assert any(text.endswith("…") and text_width(text) < 245 for text in texts)
+    assert any("x…x" in text and text_width(text) < 245 for text in texts)
     assert '"a\'b(c)and (50%)"' in mermaid(found)
     assert '"a\\"b<c>&"' in dot(found)
 

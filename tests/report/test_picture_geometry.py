@@ -5,11 +5,14 @@ from __future__ import annotations
 import random
 import re
 import xml.etree.ElementTree as ElementTree
+from collections.abc import Iterator
 from itertools import combinations, pairwise
 
 import pytest
 
 from archlint.queries.graph import Graph, Line, Part
+from archlint.report.picture.names import shortened
+from archlint.report.picture.shapes import text_width
 from archlint.report.picture.svg import svg
 
 SPACE = "{http://www.w3.org/2000/svg}"
@@ -99,3 +102,103 @@ def test_many_lines_to_one_component_share_a_trunk_and_their_dashes() -> None:
     drawn = [one for one in pieces(ElementTree.fromstring(svg(found))) if one.get("data-to") == "bus"]
     assert len({stroke[0] for one in drawn for stroke in strokes(one) if stroke[0] == stroke[2]}) == 1
     assert all(one.get("stroke-dashoffset") for one in drawn)
+
+
+def labels(element: ElementTree.Element, x: float = 0, y: float = 0) -> Iterator[tuple[str, tuple[float, ...]]]:
+    """Each text with its box. Plain letters are narrower than the bold ones that `text_width` measures."""
+    if moved := re.fullmatch(r"translate\((\S+) (\S+)\)", element.get("transform", "")):
+        x, y = x + float(moved[1]), y + float(moved[2])
+    if element.tag == f"{SPACE}text" and element.text:
+        size = {"head": 16, "name": 13}.get(element.get("class", ""), 10.5)
+        wide, base = text_width(element.text, size), y + float(element.attrib["y"])
+        left = x + float(element.get("x", 0)) - (wide if element.get("text-anchor") == "end" else 0)
+        yield element.text, (left, base - size, left + wide, base + 3)
+    for child in element:
+        yield from labels(child, x, y)
+
+
+def meet(a, b) -> bool:
+    return a[0] < b[2] and b[0] < a[2] and a[1] < b[3] and b[1] < a[3]
+
+
+def has_clear_labels(picture: str) -> None:
+    """No line and no other label lies on a label, and each is inside the picture."""
+    root = ElementTree.fromstring(picture)
+    left, top, width, height = map(float, root.attrib["viewBox"].split())
+    found, lines = list(labels(root)), [stroke for one in pieces(root) for stroke in strokes(one)]
+    for text, box in found:
+        assert left <= box[0] < box[2] <= left + width, text
+        assert top <= box[1] < box[3] <= top + height, text
+        assert not any(meet(box, line) for line in lines), text
+    assert [(one, other) for (one, a), (other, b) in combinations(found, 2) if meet(a, b)] == []
+
+
+def test_a_line_passes_behind_the_name_of_a_team() -> None:
+    teams = {"web": "team-web", "pay": "team-payments-platform", "db": "team-data"}
+    parts = tuple(Part(name, "service", team, None, 0, 0) for name, team in teams.items())
+    picture = svg(Graph("s", parts, (Line("web", "pay", "call"), Line("web", "db", "call"))))
+    has_clear_labels(picture)
+    assert ">team-payments-platform</text>" in picture
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_labels_of_random_systems_are_clear(seed: int) -> None:
+    has_clear_labels(svg(system(seed, 2 + seed), ("If " + "a long name " * 9 + "is down",) * (seed % 2)))
+
+
+TWELVE = (*TEAMS, *(f"team-{number}" for number in range(7)))
+
+
+def test_groups_that_all_call_each_other_fit_a_screen_and_list_every_line() -> None:
+    found = system(1, 200, TWELVE)
+    picture = svg(found)
+    has_clear_labels(picture)
+    root = ElementTree.fromstring(picture)
+    assert int(root.attrib["width"]) <= 1840
+    assert int(root.attrib["height"]) <= 1600
+    assert "each group lists where its lines go" in picture
+    cards = [one for one in root if one.find(f"{SPACE}text[@data-group]") is not None]
+    named = {card.findtext(f"{SPACE}text"): card.findtext(f"{SPACE}title") for card in cards}
+    listed = {
+        (card.findtext(f"{SPACE}title"), named[title], row.get("data-style"))
+        for card in cards
+        for row in card.iterfind(f"{SPACE}g[@data-style]")
+        for title in row[-1].text.split(" · ")
+    }
+    of = {part.name: part.group for part in found.parts}
+    assert listed == {
+        (of[one.source], of[one.target], one.style) for one in found.lines if of[one.source] != of[one.target]
+    }
+    members = [one.findtext(f"{SPACE}text") for one in root.iterfind(f".//{SPACE}g[@data-name]")]
+    assert len(set(members)) == len(found.parts)
+
+
+def test_groups_with_few_lines_keep_them_and_say_what_is_left_out() -> None:
+    parts = system(0, 100, TWELVE).parts
+    first = [next(part.name for part in parts if part.group == team) for team in TWELVE]
+    tree = [Line(first[(number - 1) // 3], first[number], "call") for number in range(1, 12)]
+    picture = svg(Graph("s", parts, (*tree, Line(first[5], first[0], "call"), Line(first[0], first[1], "message"))))
+    has_clear_labels(picture)
+    root = ElementTree.fromstring(picture)
+    assert int(root.attrib["width"]) <= 1840
+    assert sum(bool(one.get("marker-end")) for one in pieces(root)) == 12
+    assert "its other lines to that group are not shown" in picture
+
+
+def test_members_that_a_failure_hits_have_their_signs_in_the_legend() -> None:
+    parts = tuple(Part(f"p{n}", "service", f"t{n % 3}", None, 0, 0, "down" if n == 1 else None) for n in range(61))
+    assert "down, or all its answers fail" in svg(Graph("s", parts, ()))
+
+
+@pytest.mark.parametrize(
+    ("names", "marks"),
+    [
+        (["recommendation-feature-materialization-2", "recommendation-feature-materialization-13"], ["n-2", "n-13"]),
+        (["payments-service-eu-reconciliation-worker", "payments-service-us-reconciliation-worker"], ["eu-", "us-"]),
+        (["x" * 50, "x" * 51, "x" * 30 + "a" + "x" * 30, "x" * 30 + "b" + "x" * 30], ["(1)", "(2)", "a", "b"]),
+    ],
+)
+def test_cut_names_differ(names: list[str], marks: list[str]) -> None:
+    texts = list(shortened(dict.fromkeys(names, 146), 11.5).values())
+    assert len(set(texts)) == len(names)
+    assert all(mark in text and text_width(text, 11.5) <= 147 for mark, text in zip(marks, texts, strict=True))

@@ -8,7 +8,7 @@ from archlint.plugin import show
 from archlint.queries.graph import Graph, Part
 from archlint.records import dataclass
 from archlint.report.picture.levels import Size
-from archlint.report.picture.shapes import FLAT, HEIGHT, cut, lid, outline, sign, text_width
+from archlint.report.picture.shapes import FLAT, HEIGHT, lid, outline, sign, text_width
 from archlint.report.picture.tracks import Point
 from archlint.report.style import escaped as escape
 
@@ -40,19 +40,22 @@ def size_of(part: Part, look: Look) -> Size:
     return min(MOST, max(LEAST, text_width(part.name) + 20, below + 20)), HEIGHT + lid(part.kind)
 
 
-def drawn_component(part: Part, look: Look, size: Size, corner: Point) -> str:
+def room_of(part: Part, look: Look, size: Size) -> float:
+    """Pixels for its name."""
+    return size[0] - 20 - (_marks_width(part) if look.flat else 0)
+
+
+def drawn_component(part: Part, label: str, look: Look, size: Size, corner: Point) -> str:
     width, height = size
     low = lid(part.kind)
     style = _CLASSES.get(part.state or "", "late" if part.state else "quiet" if look.asked else "")
     said = _said(part, look)
     counts = f"; {part.errors} errors, {part.warnings} warnings" if part.errors or part.warnings else ""
     facts = f"{part.name}, {part.kind}{'; ' if said else ''}{said}{' used at peak' if said.endswith('%') else ''}"
-    marks = 0.0 if look.asked else _marks_width(part)
-    room = width - 20 - (marks if look.flat else 0)
     out = [
         f'<g class="{style}" data-name="{escape(part.name)}" transform="translate({corner[0]:.1f} {corner[1]:.1f})">',
         f'<title>{escape(facts + counts)}</title><path class="shape" d="{outline(part.kind, width, height)}"/>',
-        f'<text class="name" x="10" y="{19 + low:g}">{escape(cut(part.name, room))}</text>',
+        f'<text class="name" x="10" y="{19 + low:g}">{escape(label)}</text>',
     ]
     if not look.flat:
         out.append(f'<text class="said" x="10" y="{34.5 + low:g}">{escape(said)}</text>')

@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Mapping, Sequence
 from itertools import pairwise
-from typing import TypeVar
+from typing import TypeAlias, TypeVar
 
 from archlint.records import NamedTuple, dataclass
 from archlint.report.picture.columns import Edge, Node, columns
@@ -23,6 +23,8 @@ from archlint.report.picture.ports import Link, Ports, Trunks, ports_of, trunks_
 from archlint.report.picture.tracks import Point, row_of, step_aside, tracks_of
 
 N = TypeVar("N", bound=Hashable)
+Tracks: TypeAlias = Mapping[int, Mapping[Link, int]]
+"""The track of each link, by the column on its left."""
 
 
 JOINT = 7.0
@@ -74,10 +76,13 @@ def layout(
     kinds: Sequence[Hashable],
     lanes: Mapping[N, str] | None = None,
     gaps: Gaps | None = None,
+    *,
     first: Collection[N] = (),
+    labels: Mapping[str, float] | None = None,
 ) -> Layout:
     """`lanes` keep nodes in horizontal bands, in the order of their first nodes; edges of one caller and one of the
-    `kinds` share a trunk. The `first` nodes have a column of their own on the left, as far as nothing calls them."""
+    `kinds` share a trunk. The `first` nodes have a column of their own on the left, as far as nothing calls them.
+    `labels`: the width of the text above each lane, which begins at `left` and which no line crosses."""
     gaps = gaps or Gaps()
     lane: dict[Node, str] = {node: "" if lanes is None else lanes[node] for node in sizes}
     order = list(dict.fromkeys(lane.values()))
@@ -93,15 +98,18 @@ def layout(
     y, bands = levels(ranks, size, lane, pairs, order, gaps)
     trunks, ports = trunks_of(links, size), ports_of(links, y, size)
     tracks = _tracks(trunks, column, ports, y, size)
-    x, turns, width = _across(ranks, tracks, size, gaps)
+    begin = int(len(ranks) > 1 and set(ranks[0]) <= set(first))
+    wide = {bands[name][0] - gaps.lane / 2: width for name, width in (labels or {}).items()}
+    x, turns, width = _across(ranks, tracks, size, gaps, begin, _crossed(tracks, ports, wide))
+    left = x[ranks[begin][0]]
     drawn = _drawn(ports, turns, x, size)
     return Layout(
         {node: (x[node], y[node]) for node in sizes},
         [_whole(chain, drawn) for chain in chains],
         _pieces(chains, trunks, drawn),
         bands,
-        min((x[node] for node in sizes if column[node]), default=0.0) if first else 0.0,
-        width,
+        left,
+        max(width, left + max(wide.values(), default=0.0)),
         max((bottom for _, bottom in bands.values()), default=0),
     )
 
@@ -115,8 +123,8 @@ def _chain(edge: Edge, kind: Hashable, column: Mapping[Node, int], *, back: bool
 
 def _tracks(
     trunks: Trunks, column: Mapping[Node, int], ports: Ports, y: Mapping[Node, float], size: Mapping[Node, Size]
-) -> dict[int, dict[Link, int]]:
-    """The track of each link, by the column on its left. Ports move where lines would lie on each other."""
+) -> Tracks:
+    """Ports move where lines would lie on each other."""
     between = defaultdict(list)
     for link in trunks:
         between[column[link.left]].append(link)
@@ -129,14 +137,31 @@ def _tracks(
     return found
 
 
+def _crossed(tracks: Tracks, ports: Ports, labels: Mapping[float, float]) -> dict[int, float]:
+    """For each column, the widest label that a line behind it passes. `labels` has their widths by their heights."""
+    found = {}
+    for number, links in tracks.items():
+        spans = [sorted(ports[link]) for link in links]
+        passed = (wide for level, wide in labels.items() if any(low < level < high for low, high in spans))
+        found[number] = max(passed, default=0.0)
+    return found
+
+
 def _across(
-    ranks: Sequence[Sequence[Node]], tracks: Mapping[int, Mapping[Link, int]], size: Mapping[Node, Size], gaps: Gaps
+    ranks: Sequence[Sequence[Node]],
+    tracks: Tracks,
+    size: Mapping[Node, Size],
+    gaps: Gaps,
+    begin: int,
+    crossed: Mapping[int, float],
 ) -> tuple[dict[Node, float], dict[Link, float], float]:
-    """The left edge of each node, where each link turns, and the width."""
+    """The left edge of each node, where each link turns, and the width. Labels start at the column `begin`."""
     x, turns, left = dict[Node, float](), dict[Link, float](), 0.0
     for number, rank in enumerate(ranks):
         x.update(dict.fromkeys(rank, left))
         left += max(size[node][0] for node in rank)
+        if number >= begin:
+            left = max(left, x[ranks[begin][0]] + crossed.get(number, 0.0))
         if number < len(ranks) - 1:
             places = tracks.get(number, {})
             turns.update({link: left + gaps.gutter / 2 + place * gaps.track for link, place in places.items()})

@@ -26,11 +26,12 @@ SHAPES = {
 }
 
 
-def legend(parts: Sequence[Part], lines: Sequence[Line], width: float) -> tuple[str, float]:
-    """The rows of the legend from 0 0 on, and their height."""
+def legend(parts: Sequence[Part], lines: Sequence[Line], width: float, *, grouped: bool) -> tuple[str, float]:
+    """The rows of the legend from 0 0 on, and their height. `grouped`: parts are drawn as members of groups."""
     out, x, y = list[str](), 0.0, 0.0
     asked = any(part.state for part in parts)
-    for symbol, size, text in (*_lines(lines), *_shapes(parts), *(_states(parts) if asked else _signs(parts))):
+    marks = _signs(parts) if not asked else _hit_members(parts) if grouped else _states(parts)
+    for symbol, size, text in (*_lines(lines), *_shapes(parts), *marks):
         wide = size + 6 + text_width(text, 10.5)
         if x and x + wide > width:
             x, y = 0.0, y + ROW
@@ -46,7 +47,7 @@ def _present(known: dict[str, str], used: Iterable[str]) -> Iterator[tuple[str, 
 
 def _lines(lines: Sequence[Line]) -> Iterator[Entry]:
     for style in styles_of(lines):
-        yield sample(style), 28, LINES.get(style, style)
+        yield sample(style), 36, LINES.get(style, style)
 
 
 def _shapes(parts: Sequence[Part]) -> Iterator[Entry]:
@@ -63,6 +64,14 @@ def _signs(parts: Sequence[Part]) -> Iterator[Entry]:
         yield '<path class="use" d="M0 5h16"/>', 16, "% of the fullest resource at peak"
     elif not any(part.rate for part in parts):
         yield "", -6, "No component states its load."
+
+
+def _hit_members(parts: Sequence[Part]) -> Iterator[Entry]:
+    states = {part.state for part in parts}
+    if states & {"down", "failing"}:
+        yield sign("error", 0, 1), 8, "down, or all its answers fail"
+    if states - {"down", "failing", None}:
+        yield sign("warning", 0, 1), 8, "some of its answers fail"
 
 
 def _states(parts: Sequence[Part]) -> Iterator[Entry]:

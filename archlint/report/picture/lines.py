@@ -40,11 +40,10 @@ def markers(number: str) -> str:
 
 
 def sample(style: str) -> str:
-    """A short line, 28 pixels wide and 10 high, whose corner stands at 0 0."""
+    """A short line, 36 pixels wide and 10 high, whose corner stands at 0 0."""
     head = _head(style)
-    return (
-        f'<path class="edge {style}" d="M0 5h21"/><path class="{head}" transform="translate(20 1)" d="{_HEADS[head]}"/>'
-    )
+    arrow = f'<path class="{head} sample" transform="translate(28 1)" d="{_HEADS[head]}"/>'
+    return f'<path class="edge {style}" d="M0 5h29"/>{arrow}'
 
 
 def styles_of(lines: Iterable[Line]) -> Iterator[str]:

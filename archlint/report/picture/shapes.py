@@ -19,7 +19,8 @@ text{font:12px Inter,system-ui,sans-serif;fill:var(--soft)}.bg,.shape{fill:var(-
 .shape{stroke:var(--ink);stroke-width:1.25}.member{fill:var(--ink)}.glyph{fill:var(--paper);stroke:var(--soft)}
 .edge{fill:none;stroke:var(--soft);stroke-width:1.25}.message{stroke-dasharray:6 4}
 .fallback{stroke-dasharray:1.5 3.5;stroke-width:1.75}.needs{stroke-width:.75}.tip{fill:var(--soft);fill:context-stroke}
-.optional{stroke-dasharray:9 2.5 2 2.5}.async{stroke-dasharray:3 3}.hollow{fill:var(--paper);stroke:var(--soft)}
+.optional{stroke-dasharray:9 2.5 2 2.5}.async{stroke-dasharray:12 4}.rule{stroke:var(--paper);stroke-width:2}
+.tip.sample{fill:var(--soft)}.hollow{fill:var(--paper);stroke:var(--soft)}
 .use{stroke:var(--soft);stroke-width:3}.over{stroke:var(--bad)}.error{fill:var(--bad)}.warning{fill:var(--warn)}
 .idle{opacity:.4}.hit{stroke:var(--bad);stroke-width:2.25}.quiet .shape{stroke:var(--soft)}.quiet .name{font-weight:400}
 .down .shape{fill:var(--bad);stroke:var(--bad)}.down text{fill:var(--paper)}
@@ -36,24 +37,20 @@ def _coloured(colours: Mapping[str, str]) -> str:
 STYLE = f"{_coloured(LIGHT)}\n@media(prefers-color-scheme:dark){{{_coloured(DARK)}}}"
 
 NARROW = frozenset("ijlftr.,:;|'!()[]/ I-")
-WIDE = frozenset("mwMW@%")
+WIDE = frozenset("mwMW@%…")
 
 
 def text_width(text: str, size: float = 13) -> float:
     """Pixels of a bold sans text, a little more than in Inter and as much as in DejaVu Sans."""
-    units = sum(
-        0.42 if char in NARROW else 0.98 if char in WIDE else 0.68 if char < "\u2e80" else 1.05 for char in text
-    )
-    return units * size
+    return size * sum(map(_units, text))
 
 
-def cut(text: str, width: float, size: float = 13) -> str:
-    """The text as far as it fits."""
-    if text_width(text, size) <= width + 1:
-        return text
-    while text and text_width(text + "…", size) > width:
-        text = text[:-1]
-    return text + "…"
+def _units(char: str) -> float:
+    if char in NARROW:
+        return 0.42
+    if char in WIDE or char >= "\u2e80":
+        return 1.05
+    return 0.8 if char.isupper() else 0.68
 
 
 def lid(kind: str) -> float:

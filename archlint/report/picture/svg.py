@@ -3,21 +3,25 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
-from archlint.queries.graph import USERS, Graph, Line, Part, of_group
-from archlint.report.picture.components import Look, drawn_component, size_of
-from archlint.report.picture.groups import drawn_group, size_of_group
+from archlint.queries.graph import USERS, Graph, of_group
+from archlint.report.picture.components import Look, drawn_component, room_of, size_of
+from archlint.report.picture.drawing import Drawing
 from archlint.report.picture.layered import Layout, layout
 from archlint.report.picture.legend import legend
 from archlint.report.picture.levels import Gaps
 from archlint.report.picture.lines import drawn_lines, markers
-from archlint.report.picture.shapes import STYLE
+from archlint.report.picture.names import shortened
+from archlint.report.picture.overview import PAGE, SCREEN, by_groups
+from archlint.report.picture.shapes import STYLE, text_width
 from archlint.report.style import escaped as escape
 
 LARGE = 60
 """Components from which on groups are drawn with their members, and only the lines between groups."""
 MARGIN, HEAD, PAD = 16.0, 24.0, 12.0
+TITLE = 400.0
+"""Most pixels for the name of a band."""
 NARROWEST = 480.0
 """Pixels that a legend needs at least."""
 
@@ -38,17 +42,18 @@ def opened_groups(found: Graph) -> Iterator[tuple[str, str]]:
 
 
 def _picture(found: Graph, heading: Sequence[str], *, large: bool, alone: bool, number: str = "") -> str:
-    lines = _between_groups(found) if large else found.lines
-    body, width, top, bottom = _by_groups(found, lines) if large else _by_components(found, number)
-    full = max(width, NARROWEST)
-    meaning, height = legend(found.parts, lines, width=full)
-    top -= 20 * len(heading) + (12 if heading else 0)
-    for row, text in enumerate(heading):
-        style = "" if row else ' class="head"'
+    drawn = by_groups(found, SCREEN if alone else PAGE) if large else _by_components(found, number)
+    rows = [(text, 12 if row else 16) for row, text in enumerate(heading)] + [(note, 12) for note in drawn.notes]
+    full = max(drawn.width, NARROWEST, *(text_width(text, size if size > 12 else 11) for text, size in rows))
+    meaning, height = legend(found.parts, drawn.lines, width=full, grouped=large)
+    top = drawn.top - 20 * len(rows) - (12 if rows else 0)
+    body = [markers(number), *drawn.body]
+    for row, (text, size) in enumerate(rows):
+        style = ' class="head"' if size > 12 else ""
         body.append(f'<text{style} x="0" y="{top + 12 + 20 * row:.1f}">{escape(text)}</text>')
-    body.append(f'<g class="legend" transform="translate(0 {bottom + 16:.1f})">{meaning}</g>')
-    box = -MARGIN, top - MARGIN, full + 2 * MARGIN, bottom - top + 16 + height + 2 * MARGIN
-    return _document(found.title, [markers(number), *body], box, alone=alone)
+    body.append(f'<g class="legend" transform="translate(0 {drawn.bottom + 16:.1f})">{meaning}</g>')
+    box = -MARGIN, top - MARGIN, full + 2 * MARGIN, drawn.bottom - top + 16 + height + 2 * MARGIN
+    return _document(found.title, body, box, alone=alone)
 
 
 def _is_large(found: Graph) -> bool:
@@ -57,24 +62,29 @@ def _is_large(found: Graph) -> bool:
     return len(found.parts) > LARGE and members.most_common(1)[0][1] <= len(found.parts) / 2
 
 
-def _by_components(found: Graph, number: str) -> tuple[list[str], float, float, float]:
-    """What is drawn, its width, and where it begins and ends from top to bottom."""
+def _by_components(found: Graph, number: str) -> Drawing:
     if not found.parts:
-        return [], 0.0, 0.0, 0.0
+        return Drawing((), (), 0.0, 0.0, 0.0)
     look = Look.of(found)
     parts = {part.name: part for part in found.parts}
     sizes = {name: size_of(part, look) for name, part in parts.items()}
+    labels = shortened({name: room_of(part, look, sizes[name]) for name, part in parts.items()}, 13)
     lanes = _lanes(found)
-    grouped = len(set(lanes.values())) > 1
-    gaps = Gaps(lane=HEAD + PAD + 8) if grouped else Gaps()
-    edges = [(line.source, line.target) for line in found.lines]
-    users = [part.name for part in found.parts if part.group == USERS]
-    placed = layout(sizes, edges, [line.style for line in found.lines], lanes, gaps, users)
+    titles = shortened(dict.fromkeys(lanes.values(), TITLE), 12) if len(set(lanes.values())) > 1 else {}
+    placed = layout(
+        sizes,
+        [(line.source, line.target) for line in found.lines],
+        [line.style for line in found.lines],
+        lanes,
+        Gaps(lane=HEAD + PAD + 8) if titles else Gaps(),
+        first=[part.name for part in found.parts if part.group == USERS],
+        labels={lane: text_width(title, 12) for lane, title in titles.items()},
+    )
     hit = {part.name for part in found.parts if part.state}
-    body = [*(_bands(placed) if grouped else ()), *drawn_lines(found.lines, placed.pieces, hit, number)]
-    body += [drawn_component(part, look, sizes[name], placed.corners[name]) for name, part in parts.items()]
-    right = placed.width + (PAD if grouped else 0)
-    return body, right, -HEAD if grouped else 0.0, placed.height + (PAD if grouped else 0)
+    body = [*_bands(placed, titles), *drawn_lines(found.lines, placed.pieces, hit, number)]
+    body += [drawn_component(one, labels[name], look, sizes[name], placed.corners[name]) for name, one in parts.items()]
+    pad = PAD if titles else 0.0
+    return Drawing(body, found.lines, placed.width + pad, -HEAD if titles else 0.0, placed.height + pad)
 
 
 def _lanes(found: Graph) -> dict[str, str]:
@@ -91,40 +101,15 @@ def _lanes(found: Graph) -> dict[str, str]:
     return {part.name: lanes[part.name] for part in (*others, *users)}
 
 
-def _bands(placed: Layout) -> Iterator[str]:
+def _bands(placed: Layout, titles: Mapping[str, str]) -> Iterator[str]:
     left = placed.left - PAD
-    for lane, (top, bottom) in placed.bands.items():
+    for lane, title in titles.items():
+        top, bottom = placed.bands[lane]
         yield (
             f'<rect class="band" x="{left:.1f}" y="{top - HEAD:.1f}" width="{placed.width + PAD - left:.1f}" '
-            f'height="{bottom - top + HEAD + PAD:.1f}"/>'
-            f'<text x="{placed.left:.1f}" y="{top - HEAD + 16:.1f}">{escape(lane)}</text>'
+            f'height="{bottom - top + HEAD + PAD:.1f}"><title>{escape(lane)}</title></rect>'
+            f'<text x="{placed.left:.1f}" y="{top - HEAD + 16:.1f}">{escape(title)}</text>'
         )
-
-
-def _between_groups(found: Graph) -> tuple[Line, ...]:
-    """Where groups call each other, their other lines are left out."""
-    of = {part.name: part.group for part in found.parts}
-    between = dict.fromkeys(
-        Line(of[line.source], of[line.target], line.kind) for line in found.lines if of[line.source] != of[line.target]
-    )
-    return tuple(one for one in between if one.kind == "call" or Line(one.source, one.target, "call") not in between)
-
-
-def _by_groups(found: Graph, lines: Sequence[Line]) -> tuple[list[str], float, float, float]:
-    """Groups with their members, and the lines between groups."""
-    groups: dict[str, list[Part]] = {}
-    for part in found.parts:
-        groups.setdefault(part.group, []).append(part)
-    sizes = {group: size_of_group(group, parts) for group, parts in groups.items()}
-    edges = [(line.source, line.target) for line in lines]
-    users = [group for group in groups if group == USERS]
-    placed = layout(
-        sizes, edges, [line.style for line in lines], gaps=Gaps(row=24, gutter=34, track=8), first=users
-    )  # fmt: skip
-    asked = any(part.state for part in found.parts)
-    body = drawn_lines(lines, placed.pieces, (), "")
-    body += [drawn_group(name, parts, placed.corners[name], asked=asked) for name, parts in groups.items()]
-    return body, placed.width, 0.0, placed.height
 
 
 def _document(title: str, body: Sequence[str], box: tuple[float, float, float, float], *, alone: bool) -> str:

@@ -1,0 +1,20 @@
+"""A picture before it has a heading and a legend."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from archlint.queries.graph import Line
+from archlint.records import dataclass
+
+
+@dataclass(frozen=True, slots=True)
+class Drawing:
+    """The elements of an svg, the lines that they show, and the room they take. `notes` say what is left out."""
+
+    body: Sequence[str]
+    lines: Sequence[Line]
+    width: float
+    top: float
+    bottom: float
+    notes: Sequence[str] = ()
