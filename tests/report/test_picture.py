@@ -15,6 +15,7 @@ from archlint.engine.opening import opened
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.queries.graph import Graph, Line, Part, counted, graph
+from archlint.report.picture import routes
 from archlint.report.picture.layered import Layout, layout
 from archlint.report.picture.shapes import text_width
 from archlint.report.picture.svg import svg
@@ -30,7 +31,7 @@ def clear(found: Layout, sizes: dict[str, tuple[float, float]]) -> None:
     for (one, a), (other, b) in combinations(boxes.items(), 2):
         apart = a[0] + a[2] <= b[0] or b[0] + b[2] <= a[0] or a[1] + a[3] <= b[1] or b[1] + b[3] <= a[1]
         assert apart, (one, other)
-    for points in found.lines:
+    for points in (piece.points for piece in found.pieces):
         for (x, y), (x2, y2) in pairwise(points):
             for name, (left, top, width, height) in boxes.items():
                 inside = max(min(x, x2), left) < min(max(x, x2), left + width) - 0.1 or (
@@ -58,9 +59,13 @@ def test_random_graphs(seed: int) -> None:
     for piece in found.pieces:
         for number in piece.edges:
             ends.setdefault(number, []).extend((piece.points[0], piece.points[-1]))
-    for number, points in enumerate(found.lines):
-        once = [point for point in ends[number] if ends[number].count(point) == 1]
-        assert sorted(once) == sorted((points[0], points[-1])), "the pieces of a line join"
+    for number, edge in enumerate(edges):
+        once = sorted(point for point in ends[number] if ends[number].count(point) == 1)
+        assert len(once) == 2, "the pieces of a line join"
+        for (x, y), name, side in zip(once, sorted(edge, key=found.corners.__getitem__), (1, 0), strict=True):
+            (left, top), (width, height) = found.corners[name], sizes[name]
+            assert x == left + side * width
+            assert top < y < top + height
     called = {b for _, b in edges}
     for name in first:
         if name not in called:
@@ -99,6 +104,16 @@ def test_lines_to_what_all_others_call_join() -> None:
     found = layout(dict.fromkeys(names, (90.0, 30.0)), edges, ["call"] * len(edges))
     assert [len(piece.edges) for piece in found.pieces if piece.arrives].count(5) == 1
     assert sum(piece.arrives for piece in found.pieces) == 5 + 5 + 1
+
+
+def test_a_way_that_many_share_is_walked_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Each of a row calls the hub at its end: the steps grow with the row, not with its square."""
+    steps, step = [], routes._step
+    monkeypatch.setattr(routes, "_step", lambda *given: steps.append(given) or step(*given))
+    column = {number: number for number in range(201)}
+    used = routes.routes([(number, 200) for number in range(200)], ["call"] * 200, column)
+    assert sorted(edge for link, edges in used.items() if link.right == 200 for edge in edges) == list(range(200))
+    assert len(steps) < 5 * 200
 
 
 def part(name: str, group: str, **more: Any) -> Part:

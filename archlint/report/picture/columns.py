@@ -10,10 +10,8 @@ Node: TypeAlias = Hashable
 Edge: TypeAlias = tuple[Node, Node]
 
 
-def columns(
-    names: Sequence[Node], edges: Sequence[Edge], first: Collection[Node] = ()
-) -> tuple[dict[Node, int], set[int]]:
-    """The columns, and the numbers of the edges that are turned to break cycles.
+def columns(names: Sequence[Node], edges: Sequence[Edge], first: Collection[Node] = ()) -> dict[Node, int]:
+    """The columns. Each cycle has an edge that goes back, from right to left.
 
     The `first` nodes have the first column for themselves, but those that something calls.
     """
@@ -39,7 +37,7 @@ def columns(
     rest = [place[name] for name in names if name not in alone]
     if alone and rest:
         place = {name: 0 if name in alone else place[name] - min(rest) + 1 for name in names}
-    return place, turned
+    return place
 
 
 def _turned(names: Sequence[Node], edges: Sequence[Edge]) -> set[int]:

@@ -12,14 +12,14 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Mapping, Sequence
-from itertools import pairwise
 from typing import TypeAlias, TypeVar
 
-from archlint.records import NamedTuple, dataclass
-from archlint.report.picture.columns import Edge, Node, columns
+from archlint.records import dataclass
+from archlint.report.picture.columns import Node, columns
 from archlint.report.picture.levels import Bands, Gaps, Size, levels
 from archlint.report.picture.order import arranged
-from archlint.report.picture.ports import Link, Ports, Trunks, ports_of, trunks_of
+from archlint.report.picture.ports import Link, Ports, Trunk, Trunks, ports_of, trunks_of
+from archlint.report.picture.routes import Slot, routes
 from archlint.report.picture.tracks import Point, row_of, step_aside, tracks_of
 
 N = TypeVar("N", bound=Hashable)
@@ -31,14 +31,6 @@ JOINT = 7.0
 """Pixels behind the edge of a slot at which lines join."""
 ROOM, JOINING = 8.0, 4
 """Height of a slot for each line that joins there, and for how many lines at most."""
-
-
-class Slot(NamedTuple):
-    """Where the lines of one kind to one node pass a column."""
-
-    to: Node
-    kind: Hashable
-    column: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,13 +48,12 @@ class Piece:
 
 @dataclass(frozen=True, slots=True)
 class Layout:
-    """Left upper corners, the lines in the order of the edges and in pieces, the bands of the lanes, and the size.
+    """Left upper corners, the lines in pieces, the bands of the lanes, and the size.
 
     `left`: where the columns after the first nodes begin.
     """
 
     corners: dict[Node, Point]
-    lines: list[list[Point]]
     pieces: list[Piece]
     bands: Bands
     left: float
@@ -86,9 +77,9 @@ def layout(
     gaps = gaps or Gaps()
     lane: dict[Node, str] = {node: "" if lanes is None else lanes[node] for node in sizes}
     order = list(dict.fromkeys(lane.values()))
-    column, turned = columns(list(sizes), edges, first)
-    chains = [_chain(edge, kinds[number], column, back=number in turned) for number, edge in enumerate(edges)]
-    links = list(dict.fromkeys(link for chain in chains for link in chain))
+    column = columns(list(sizes), edges, first)
+    used = routes(edges, kinds, column)
+    links = list(used)
     size: dict[Node, Size] = dict(sizes.items())
     for slot, joining in Counter(link.right for link in links).items():
         if isinstance(slot, Slot):
@@ -105,20 +96,12 @@ def layout(
     drawn = _drawn(ports, turns, x, size)
     return Layout(
         {node: (x[node], y[node]) for node in sizes},
-        [_whole(chain, drawn) for chain in chains],
-        _pieces(chains, trunks, drawn),
+        [_piece(link, used[link], drawn[link], trunks[link]) for link in links],
         bands,
         left,
         max(width, left + max(wide.values(), default=0.0)),
         max((bottom for _, bottom in bands.values()), default=0),
     )
-
-
-def _chain(edge: Edge, kind: Hashable, column: Mapping[Node, int], *, back: bool) -> list[Link]:
-    """The links of an edge from left to right."""
-    left, right = edge[::-1] if back else edge
-    slots = [Slot(edge[1], kind, step) for step in range(column[left] + 1, column[right])]
-    return [Link(a, b, kind, back) for a, b in pairwise([left, *slots, right])]
 
 
 def _tracks(
@@ -187,23 +170,6 @@ def _drawn(
     return found
 
 
-def _whole(chain: Sequence[Link], drawn: Mapping[Link, list[Point]]) -> list[Point]:
-    points = [point for link in chain for point in drawn[link]]
-    return points[::-1] if chain[0].back else points
-
-
-def _pieces(chains: Sequence[Sequence[Link]], trunks: Trunks, drawn: Mapping[Link, list[Point]]) -> list[Piece]:
-    """Each link once for all edges that it is part of."""
-    edges = defaultdict(list)
-    for number, chain in enumerate(chains):
-        for link in chain:
-            edges[link].append(number)
-    return [
-        Piece(
-            tuple(numbers),
-            drawn[link][::-1] if link.back else drawn[link],
-            arrives=not isinstance(link.left if link.back else link.right, Slot),
-            joins=trunks[link].gathers != link.back,
-        )
-        for link, numbers in edges.items()
-    ]
+def _piece(link: Link, edges: Sequence[int], points: list[Point], trunk: Trunk) -> Piece:
+    arrives = not isinstance(link.left if link.back else link.right, Slot)
+    return Piece(tuple(edges), points[::-1] if link.back else points, arrives, joins=trunk.gathers != link.back)

@@ -9,7 +9,9 @@ from typing import TypeAlias
 from archlint.records import dataclass
 from archlint.report.picture.columns import Edge, Node
 
-ROUNDS = 30
+ROUNDS, FEW_ROUNDS = 30, 6
+MANY = 600
+"""Links from which on few rounds are made: such a picture gains little from more."""
 
 Size: TypeAlias = tuple[float, float]
 Bands: TypeAlias = dict[str, tuple[float, float]]
@@ -45,7 +47,7 @@ def levels(
             cells[lanes[node], number].append(node)
     bands = _bands(cells, size, order, gaps)
     y = _centred(cells, size, bands, gaps.row)
-    for _ in range(ROUNDS):
+    for _ in range(ROUNDS if len(links) <= MANY else FEW_ROUNDS):
         for (lane, _), cell in cells.items():
             _settle(cell, near, size, y, bands[lane], gaps.row)
     return y, bands

@@ -55,18 +55,21 @@ def styles_of(lines: Iterable[Line]) -> Iterator[str]:
 def drawn_lines(lines: Sequence[Line], pieces: Iterable[Piece], hit: Collection[str], number: str) -> list[str]:
     """Each piece once, those that a failure goes along last, so that they lie on top."""
     under, above = list[str](), list[str]()
+    callers = [escape(line.source) for line in lines]
+    failed = {edge for edge, line in enumerate(lines) if line.source in hit and line.target in hit}
     for piece in pieces:
-        mine = [lines[edge] for edge in piece.edges]
-        style, target = mine[0].style, mine[0].target
-        sources = " ".join(dict.fromkeys(line.source for line in mine))
-        failing = target in hit and any(line.source in hit for line in mine)
+        style, target = lines[piece.edges[0]].style, escape(lines[piece.edges[0]].target)
+        sources = dict.fromkeys(map(callers.__getitem__, piece.edges))
+        failing = bool(failed) and not failed.isdisjoint(piece.edges)
         state = "" if not hit else " hit" if failing else " idle"
-        who = f"{mine[0].source} {VERBS[style]}" if len(mine) == 1 else f"{len(mine)} components ({style}) to"
+        who = (
+            f"{next(iter(sources))} {VERBS[style]}" if len(sources) == 1 else f"{len(sources)} components ({style}) to"
+        )
         head = f' marker-end="url(#{_head(style)}{number})"' if piece.arrives else ""
         # Dashes of lines that lie on each other must fall together, or they fill each other's gaps.
         phase = f' stroke-dashoffset="-{length(piece.points):.1f}"' if piece.joins else ""
         (above if failing else under).append(
-            f'<path class="edge {style}{state}" data-from="{escape(sources)}" data-to="{escape(target)}" '
-            f'd="{path(piece.points)}"{phase}{head}><title>{escape(f"{who} {target}")}</title></path>'
+            f'<path class="edge {style}{state}" data-from="{" ".join(sources)}" data-to="{target}" '
+            f'd="{path(piece.points)}"{phase}{head}><title>{who} {target}</title></path>'
         )
     return under + above

@@ -67,7 +67,7 @@ def _with_lines(groups: Groups, every: Sequence[Line], room: float, *, asked: bo
 
 def _in_a_grid(groups: Groups, lines: Sequence[Line], room: float, *, asked: bool) -> Drawing:
     """Callers first; each group goes below the column that is shortest so far."""
-    column, _ = columns(list(groups), [(line.source, line.target) for line in lines])
+    column = columns(list(groups), [(line.source, line.target) for line in lines])
     order = sorted(groups, key=lambda name: (name != USERS, name == OUTSIDE, column[name]))
     found = listing_cards({name: groups[name] for name in order}, lines)
     tops = [0.0] * min(len(found), int((room + SPACE) // (EVEN + SPACE)))
