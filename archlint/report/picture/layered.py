@@ -29,6 +29,8 @@ Tracks: TypeAlias = Mapping[int, Mapping[Link, int]]
 
 JOINT = 7.0
 """Pixels behind the edge of a slot at which lines join."""
+ARROW = 10.0
+"""More pixels behind a column at which lines come back, so that their arrowheads stand clear of other lines."""
 ROOM, JOINING = 8.0, 4
 """Height of a slot for each line that joins there, and for how many lines at most."""
 
@@ -147,6 +149,7 @@ def _across(
             left = max(left, x[ranks[begin][0]] + crossed.get(number, 0.0))
         if number < len(ranks) - 1:
             places = tracks.get(number, {})
+            left += ARROW if any(link.back and not isinstance(link.left, Slot) for link in places) else 0.0
             turns.update({link: left + gaps.gutter / 2 + place * gaps.track for link, place in places.items()})
             left += gaps.gutter + max(places.values(), default=0) * gaps.track
     return x, turns, left
