@@ -5,15 +5,18 @@ from __future__ import annotations
 import random
 import re
 import xml.etree.ElementTree as ElementTree
+from collections import Counter
 from collections.abc import Iterator
 from itertools import combinations, pairwise
 
 import pytest
 
 from archlint.queries.graph import Graph, Line, Part
+from archlint.records import replace
+from archlint.report.picture.clusters import with_even_groups
 from archlint.report.picture.names import shortened
 from archlint.report.picture.shapes import text_width
-from archlint.report.picture.svg import svg
+from archlint.report.picture.svg import opened_groups, svg
 
 SPACE = "{http://www.w3.org/2000/svg}"
 WORDS = ("db", "pay", "ledger", "recommendation-feature-materialization", "WWW-MMM-gateway", "customer-preferences")
@@ -171,6 +174,17 @@ def test_groups_that_all_call_each_other_fit_a_screen_and_list_every_line() -> N
     }
     members = [one.findtext(f"{SPACE}text") for one in root.iterfind(f".//{SPACE}g[@data-name]")]
     assert len(set(members)) == len(found.parts)
+
+
+@pytest.mark.parametrize(("team", "first"), [("no team stated", "from a0"), ("shop", "shop: from a0")])
+def test_a_large_system_of_one_group_is_divided_by_its_calls(team: str, first: str) -> None:
+    edges = [f"{top}0 {top}{n} call" for top in "abcdef" for n in range(1, 12)] + ["a1 b0 call", "x y call", "y x call"]
+    found = plain(*edges)
+    found = replace(found, parts=tuple(replace(part, group=team) for part in found.parts))
+    groups = Counter(part.group for part in with_even_groups(found).parts)
+    assert (groups[first], sorted(groups.values())) == (12, [2, 12, 12, 12, 12, 12, 12])
+    assert [name for name, _ in opened_groups(found)] == list(groups)
+    has_clear_labels(svg(found))
 
 
 def test_groups_with_few_lines_keep_them_and_say_what_is_left_out() -> None:

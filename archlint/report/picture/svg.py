@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
 from archlint.queries.graph import USERS, Graph, of_group
+from archlint.report.picture.clusters import with_even_groups
 from archlint.report.picture.components import Look, drawn_component, room_of, size_of
 from archlint.report.picture.drawing import Drawing
 from archlint.report.picture.layered import Layout, layout
@@ -32,12 +32,16 @@ def svg(found: Graph, heading: Sequence[str] = (), *, alone: bool = True) -> str
     Components have their name as `data-name`; lines have who is at their ends as `data-from` and `data-to`. Lines to
     one component join: then `data-from` holds several names, with spaces between.
     """
-    return _picture(found, heading, large=_is_large(found), alone=alone)
+    large = _is_large(found)
+    return _picture(with_even_groups(found) if large else found, heading, large=large, alone=alone)
 
 
 def opened_groups(found: Graph) -> Iterator[tuple[str, str]]:
     """Of a picture that shows only groups: each group with its own lines and its neighbours, for the same page."""
-    for number, group in enumerate(dict.fromkeys(part.group for part in found.parts) if _is_large(found) else ()):
+    if not _is_large(found):
+        return
+    found = with_even_groups(found)
+    for number, group in enumerate(dict.fromkeys(part.group for part in found.parts)):
         yield group, _picture(of_group(found, group), (), large=False, alone=False, number=str(number))
 
 
@@ -57,9 +61,8 @@ def _picture(found: Graph, heading: Sequence[str], *, large: bool, alone: bool, 
 
 
 def _is_large(found: Graph) -> bool:
-    """Whether groups say more than components: not where most are in one group."""
-    members = Counter(part.group for part in found.parts)
-    return len(found.parts) > LARGE and members.most_common(1)[0][1] <= len(found.parts) / 2
+    """`--by none` gives no groups, and so each component."""
+    return len(found.parts) > LARGE and any(part.group for part in found.parts)
 
 
 def _by_components(found: Graph, number: str) -> Drawing:
