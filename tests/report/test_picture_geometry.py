@@ -176,7 +176,7 @@ def test_groups_that_all_call_each_other_fit_a_screen_and_list_every_line() -> N
     assert len(set(members)) == len(found.parts)
 
 
-@pytest.mark.parametrize(("team", "first"), [("no team stated", "from a0"), ("shop", "shop: from a0")])
+@pytest.mark.parametrize(("team", "first"), [("no team stated", "a0 group"), ("shop", "shop: a0 group")])
 def test_a_large_system_of_one_group_is_divided_by_its_calls(team: str, first: str) -> None:
     edges = [f"{top}0 {top}{n} call" for top in "abcdef" for n in range(1, 12)] + ["a1 b0 call", "x y call", "y x call"]
     found = plain(*edges)

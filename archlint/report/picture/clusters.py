@@ -39,7 +39,7 @@ def _clusters(calls: Calls[str]) -> Iterator[tuple[str, Sequence[str]]]:
         if len(members) < FEWEST:
             below[caller] = [*members, *below.get(caller, ())]
         else:
-            yield from _parts(f"from {name}", members)
+            yield from _parts(f"{name} group", members)
     yield from _parts("others", below.get(None, []))
 
 
