@@ -39,7 +39,7 @@ def of_objectives(found: Objectives) -> Severity | None:
     promising = [one for one in found.flows if one.availability or one.latencies or one.full_answers]
     met = [one.met for one in promising if one.availability]
     met += (latency.met for one in promising for latency in one.latencies)
-    met += (one.full[1] >= one.full_answers for one in promising if one.full and one.full_answers)
+    met += (one.full_met for one in promising if one.full and one.full_answers)
     return _worst(
         error=False in met or any(one.saturated for one in promising),
         warning=any(one.overloading or (one.kept is not None and one.kept[1] < SURE) for one in promising),

@@ -11,6 +11,7 @@ from archlint.analysis.failures.availability import TIGHT, Contribution, FlowAva
 from archlint.analysis.failures.changes import Change
 from archlint.analysis.failures.domains import Domain
 from archlint.analysis.failures.downtime import YEAR
+from archlint.analysis.failures.element_availability import repair_of
 from archlint.analysis.failures.parts import Leader, Own, Part
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.formulas.windows import Failing, chance_kept
@@ -94,6 +95,11 @@ class Promised:
     with_common_causes: float
     saturated: tuple[Saturated, ...]
     overloading: tuple[Overloading, ...]
+
+    @property
+    def full_met(self) -> bool | None:
+        """The same as `met` for full answers."""
+        return None if self.full is None or self.full_answers is None else _is_met(self.full, self.full_answers)
 
 
 @dataclass(frozen=True, slots=True)
@@ -268,16 +274,6 @@ def _repair(analyses: Analyses, part: Part) -> _Repair:
     if isinstance(component, External | Outside) or analyses.availability.figures.whole(component) is not None:
         return _usual(analyses, SHORT), _usual(analyses, LONG)
     return (analyses.single_failures.failures.of_instance(component).recovery,) * 2
-
-
-def repair_of(component: Component) -> float | None:
-    """What the component states of its own repair: two of its figures give the third."""
-    own = getattr(component.spec, "own", None)
-    if own is None or own.repair is not None:
-        return None if own is None else float(own.repair)
-    if own.availability is None or not own.failures:
-        return None
-    return float((1 - own.availability) / own.failures)
 
 
 def _usual(analyses: Analyses, element: str) -> float:

@@ -44,6 +44,9 @@ FEWEST_STATES = 64
 WORK = 150_000
 """States of failure domains that are gone through, times parts and flows; what is left widens the interval."""
 
+MOST_CAUSES = 2
+"""Common causes that strike at the same time; more of them widen the interval."""
+
 ALL_NODES = 400_000
 FEWEST_NODES = 2_000
 """Nodes of the diagrams of all flows together, about a second of work, and those that each flow has in any case."""
@@ -245,12 +248,15 @@ class FlowAvailability:
 
     def ceiling(self, part: Part) -> float:
         """The availability that the flow reaches if only this part fails."""
+        whole = self._run.figures.whole(part.of) if isinstance(part, Own) else None
         if part in self.required:
             return self._models[self.parts.index(part)].works("usual", frozenset())
         works = [
             model.works("usual", frozenset()) if other == part or isinstance(other, Idle) else 1.0
             for other, model in zip(self.parts, self._models, strict=True)
         ]
+        if whole is not None and part in self._places:
+            works[self._places[part]] = whole.usual  # with the domains that the figure includes
         return self._function.probability(works).high
 
     def contributions(self, most: int = 3) -> list[Contribution]:
@@ -342,17 +348,51 @@ class FlowAvailability:
     def _states(
         self, view: View, perfect: frozenset[Part], negligible: float = NEGLIGIBLE
     ) -> Iterator[tuple[frozenset[object], float]]:
-        """Sets of lost domains and their probabilities, those with few losses first."""
-        domains = [domain for domain in self._conditions if domain not in perfect]
-        figures = [self._parts.figure_of_domain(domain) for domain in domains]
-        up = [1.0 if figure is None else figure.at(view) for figure in figures]
-        left, count = 1.0, 0
+        """Sets of lost domains and their probabilities; a set comes once for each common cause that leads to it.
+
+        A common cause changes which domains fail together, and not how often each fails.
+        """
+        figures = {one: self._parts.figure_of_domain(one) for one in self._conditions if one not in perfect}
+        up = {domain: 1.0 if figure is None else figure.at(view) for domain, figure in figures.items()}
+        strikes = {}
+        for spread, cause in self.common_causes.items():
+            group = frozenset(domain for domain in spread if up.get(domain, 1.0) < 1)
+            if len(group) > 1 and (chance := cause * min(1.0 - up[domain] for domain in group)) < 1:
+                strikes[group] = chance
+                up.update({domain: min(1.0, up[domain] / (1.0 - chance)) for domain in group})
+        for count in range(min(len(strikes), MOST_CAUSES) + 1):
+            for struck in itertools.combinations(strikes, count):
+                weight = math.prod(chance if group in struck else 1.0 - chance for group, chance in strikes.items())
+                gone = frozenset[object]().union(*struck)
+                rest = {domain: works for domain, works in up.items() if domain not in gone}
+                yield from ((lost | gone, chance) for lost, chance in self._apart(rest, weight, negligible))
+
+    @cached_property
+    def common_causes(self) -> dict[frozenset[Domain], float]:
+        """Domains of one kind that hold copies with a stated `common_cause`, and the largest; no domain is in two."""
+        found: dict[frozenset[Domain], float] = {}
+        for model in self._models:
+            if not isinstance(model, Copies) or model.common.basis != "stated" or model.common.usual >= 1:
+                continue
+            spread = [domain for domain in self._conditions if domain in model.domains]
+            for kind in dict.fromkeys(domain.kind for domain in spread):
+                group = frozenset(domain for domain in spread if domain.kind == kind)
+                joined = {other: found.pop(other) for other in list(found) if other & group}
+                found[group.union(*joined)] = max((1.0 - model.common.usual, *joined.values()))
+        return found
+
+    def _apart(
+        self, working: Mapping[Domain, float], weight: float, negligible: float
+    ) -> Iterator[tuple[frozenset[object], float]]:
+        """States of domains that fail independently, those with few losses first; together as likely as `weight`."""
+        domains, up = list(working), list(working.values())
+        left, count = weight, 0
         for losses in range(len(domains) + 1):
             count += math.comb(len(domains), losses)
             if left < negligible or (count > self._most_states and losses > 1):
                 return
             for lost in itertools.combinations(range(len(domains)), losses):
-                probability = math.prod(1.0 - p if number in lost else p for number, p in enumerate(up))
+                probability = weight * math.prod(1.0 - p if number in lost else p for number, p in enumerate(up))
                 if probability:
                     yield frozenset(domains[number] for number in lost), probability
                 left -= probability

@@ -110,6 +110,11 @@ class Figures:
             return None
         return Figure(level.availability, level.availability, 1.0, "contract", source=level.text)
 
+    def alone(self, component: Component) -> Figure | None:
+        """Its `own` figure, unless one for the whole wins over it. Zones and regions are no part of it."""
+        found = self.promised(component)
+        return found if found is not None and found.basis == "stated" else None
+
     def in_promise(self, topic: Topic) -> bool:
         """Whether the SLA of the broker includes the topic."""
         return self.promised(topic.broker) is not None
@@ -184,6 +189,16 @@ def own_availability(component: Component) -> float | None:
     if own.availability is not None:
         return float(own.availability)
     return None if own.failures is None or own.repair is None else max(0.0, 1.0 - float(own.failures * own.repair))
+
+
+def repair_of(component: Component) -> float | None:
+    """What the component states of its own repair, in seconds: two of its figures give the third."""
+    own = getattr(component.spec, "own", None)
+    if own is None or own.repair is not None:
+        return None if own is None else float(own.repair)
+    if own.availability is None or not own.failures:
+        return None
+    return float((1 - own.availability) / own.failures)
 
 
 def of_change(change: Change) -> Figure:

@@ -14,7 +14,7 @@ from archlint.analysis.failures.leaders import Led
 from archlint.analysis.failures.losses import Instance, Losses, Undecided
 from archlint.analysis.failures.parts import Idle, Leader, Own, Part, Parts
 from archlint.analysis.failures.survival import spreads_itself, stand_ins
-from archlint.analysis.formulas.requirements import Group
+from archlint.analysis.formulas.requirements import Group, all_of
 from archlint.analysis.load.paths import alternatives, share_of
 from archlint.analysis.values import Known
 from archlint.records import dataclass
@@ -115,12 +115,10 @@ class Needs:
 
     def _component(self, component: Component, *, entered: bool, followed: bool = True) -> list[Group[Node]]:
         """What a component needs: itself, its domains, and one alternative of each edge that a request may take."""
-        known = self._figures.stated(component)
-        if known is not None:
-            domains: list[Group[Node]] = [Group((domain,)) for domain in self._parts.whole_domains(component)]
-            return [Group((Own(component),)), *domains]
+        if self._figures.stated(component) is not None:
+            return self._as_a_whole(component)
         if isinstance(component, External | Outside):
-            return [Group((Own(component),))]
+            return [*self._as_a_whole(component), *self._around_an_external(component)]
         groups: list[Group[Node]] = []
         others = stand_ins(component)
         if others:
@@ -129,12 +127,22 @@ class Needs:
             groups.extend(self._own_groups(component, frozenset()))
         return [*groups, *self._edges(component, entered=entered)] if followed else groups
 
+    def _as_a_whole(self, component: Component) -> list[Group[Node]]:
+        """Domains that its figure includes stand apart from the rest of it, because others may share them."""
+        return all_of((Own(component), *self._parts.whole_domains(component)))
+
+    def _around_an_external(self, component: Component) -> list[Group[Node]]:
+        """The domains that its `own` figure leaves out, such as its region."""
+        shares = self._losses.shares(component) if self._figures.alone(component) is not None else {}
+        around = (domain for domain, share in shares.items() if share.whole and domain.kind != "provider")
+        return all_of(domain for domain in around if self._parts.figure_of_domain(domain) is not None)
+
     def _own_groups(self, component: Component, without: frozenset[Component]) -> list[Group[Node]]:
         """Copies and domains. The copies already include the loss of an instance, unless it is the leader."""
-        if self._figures.promised(component) is not None:
-            domains: list[Group[Node]] = [Group((domain,)) for domain in self._parts.whole_domains(component)]
-            return [Group((Own(component),)), *domains]
-        if spreads_itself(component):
+        has_own = self._figures.alone(component) is not None
+        if self._figures.promised(component) is not None and not has_own:
+            return self._as_a_whole(component)
+        if spreads_itself(component) and not has_own:
             return [Group((Own(component),))]
         if isinstance(component, Topic) and self._figures.in_promise(component):
             return []
@@ -145,7 +153,7 @@ class Needs:
         for group in self._losses.groups.get(component, ()) if alone is None else alone:
             element = group.alternatives[0]
             others = tuple(node for node in group.alternatives[1:] if node not in without)
-            if isinstance(element, Instance) and not led:
+            if (isinstance(element, Instance) and not led) or (has_own and not isinstance(element, Domain)):
                 continue
             if isinstance(element, Undecided) and element.scope == "instance" and not led:
                 found.remove(Group((Own(component),)))

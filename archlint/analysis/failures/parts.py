@@ -22,7 +22,7 @@ from archlint.analysis.failures.losses import Instance, Losses, Undecided
 from archlint.analysis.failures.survival import Redundancy, is_own, least_instances, spreads_itself
 from archlint.analysis.formulas.reliability import Placement, redundant
 from archlint.analysis.values import Known
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
 from archlint.system.elements import Component, Element, External, Outside, Topic, stated
 
 
@@ -73,12 +73,14 @@ class Copies:
     """Copies of which enough must work, in the failure domains that hold some of them.
 
     `common`: the share of their failures that affects all of them together. `takeover`: the time without a leader.
+    `together`: their `own` figure; with it, a single copy fails only with its domains.
     """
 
     copy: Figure
     common: Figure
     placement: Placement
     takeover: Figure
+    together: Figure | None = None
 
     @property
     def domains(self) -> frozenset[object]:
@@ -88,7 +90,7 @@ class Copies:
         """Given the domains that are lost."""
         left = self.placement.left_after(lost) if lost else self.placement.copies
         enough = redundant(self.placement.needed, left, self.copy.at(view), 1.0 - self.common.at(view))
-        return enough * self.takeover.at(view)
+        return enough * (self.together or self.takeover).at(view)
 
     def without_failures(self, lost: Set[object]) -> float:
         """If only domains fail, and no single copy."""
@@ -121,9 +123,9 @@ class Parts:
         return self._owns[component]
 
     def figure_of_whole(self, part: Part) -> Figure | None:
-        """The figure of a part that is no set of copies."""
+        """The figure of a part, unless it follows from those of single copies."""
         found = self.of(part)
-        return found.figure if isinstance(found, Whole) else None
+        return found.together if isinstance(found, Copies) else None if found is None else found.figure
 
     def is_whole(self, component: Component) -> bool:
         """Whether one figure is known for the component as a whole, or nothing is known of it."""
@@ -134,11 +136,27 @@ class Parts:
         )
 
     def figure_of_domain(self, domain: Domain) -> Figure | None:
-        return self._figures.domain(domain)
+        """A provider fails no more often than an external whose `own` figure includes it."""
+        usual = self._figures.domain(domain)
+        if usual is None or domain.kind != "provider":
+            return usual
+        stated_ones = filter(None, map(self._figures.alone, self._run_by.get(domain, ())))
+        best = max((figure.usual for figure in stated_ones), default=0.0)
+        return usual if best <= usual.usual else Figure(best, best, max(best, usual.high), "default")
+
+    @cached_property
+    def _run_by(self) -> dict[Domain, list[Component]]:
+        """The externals of each provider that runs nothing else."""
+        held: dict[Domain, list[Component]] = {}
+        for component in self._losses.components:
+            for domain, share in self._losses.shares(component).items():
+                if domain.kind == "provider" and share.whole:
+                    held.setdefault(domain, []).append(component)
+        return {domain: found for domain, found in held.items() if all(isinstance(one, External) for one in found)}
 
     def _made(self, part: Leader | Instance | Domain | Undecided | Idle | Change) -> Whole | Copies | None:
         if isinstance(part, Domain):
-            figure = self._figures.domain(part)
+            figure = self.figure_of_domain(part)
             return None if figure is None else Whole(figure, part)
         if isinstance(part, Instance):
             return Whole(self._figures.instance(part.of))
@@ -154,7 +172,7 @@ class Parts:
     def _own(self, component: Component) -> Whole | Copies | None:
         known = self._figures.whole(component)
         if known is not None:
-            return Whole(self._less_its_domains(component, known))
+            return self._in_its_places(component) or Whole(self._less_its_domains(component, known))
         if isinstance(component, Topic) and (self._figures.in_promise(component) or spreads_itself(component)):
             return None  # as available as its broker
         if self._is_unknown(component):
@@ -164,6 +182,16 @@ class Parts:
             return None
         copies = self._copies(component, size.value)
         return self._equal.setdefault(copies, copies)  # equal ones are solved once
+
+    def _in_its_places(self, component: Component) -> Copies | None:
+        """Copies with an `own` figure that are spread over domains: they are lost with too many of these."""
+        alone, size = self._figures.alone(component), self._losses.redundancy(component)
+        if alone is None or not is_own(component) or spreads_itself(component):
+            return None
+        if not isinstance(size, Known) or not size.value.copies:
+            return None
+        copies = replace(self._copies(component, size.value), copy=PERFECT, takeover=PERFECT, together=alone)
+        return self._equal.setdefault(copies, copies) if copies.domains else None
 
     @staticmethod
     def _is_unknown(component: Component) -> bool:
@@ -187,11 +215,25 @@ class Parts:
         return component in self._losses.read_groups
 
     def whole_domains(self, component: Component) -> tuple[Domain, ...]:
-        """Domains of a component with one figure for the whole, if that figure can include their failures."""
+        """Domains of a component with one figure for the whole, if that figure can include their failures.
+
+        An `own` figure includes only the provider of an external.
+        """
         whole = self._figures.whole(component)
         found = tuple(domain for domain, share in self._losses.shares(component).items() if share.whole)
         known = tuple(domain for domain in found if self._figures.domain(domain) is not None)
-        return known if whole is not None and self._together(known).usual > whole.usual else ()
+        if whole is None or self._figures.alone(component) is None:
+            return known if whole is not None and self._together(known).usual > whole.usual else ()
+        providers = tuple(domain for domain in known if domain.kind == "provider" and isinstance(component, External))
+        return providers if self._together(providers).usual >= whole.usual else ()
+
+    def domains_beside(self, component: Component) -> tuple[Domain, ...]:
+        """Its domains whose failures count in addition to those of `own(component)`."""
+        shares, included = self._losses.shares(component), self.whole_domains(component)
+        if self._figures.alone(component) is None:
+            return tuple(shares) if self._figures.whole(component) is None else included
+        external = isinstance(component, External)
+        return tuple(domain for domain in shares if domain in included or not external or domain.kind != "provider")
 
     def _less_its_domains(self, component: Component, known: Figure) -> Figure:
         return known.without(self._together(self.whole_domains(component)))
@@ -199,7 +241,7 @@ class Parts:
     def _together(self, domains: tuple[Domain, ...]) -> Figure:
         low = usual = high = 1.0
         for domain in domains:
-            figure = self._figures.domain(domain) or PERFECT
+            figure = self.figure_of_domain(domain) or PERFECT
             low, usual, high = low * figure.low, usual * figure.usual, high * figure.high
         return Figure(low, usual, high, "default")
 

@@ -27,7 +27,7 @@ def lost_by_common_causes(figures: Figures, found: FlowAvailability, needed: Map
         if not isinstance(component, Component):
             continue
         if component in counted:
-            for key, more in _of_copies(figures, component, needed):
+            for key, more in _of_copies(figures, component, needed, found.common_causes):
                 added[key] = max(added.get(key, 0.0), share * more)
         for edge in figures.losses.ways.out_of(component, found.flow, entered=component is found.flow.entry):
             group = tuple(dict.fromkeys(one for able in alternatives(edge) for one in (able, *stand_ins(able))))
@@ -39,9 +39,12 @@ def lost_by_common_causes(figures: Figures, found: FlowAvailability, needed: Map
 
 
 def _of_copies(
-    figures: Figures, component: Component, needed: Mapping[Element, float]
+    figures: Figures, component: Component, needed: Mapping[Element, float], causes: Mapping[frozenset[Domain], float]
 ) -> Iterator[tuple[object, float]]:
-    """Its instances, and each kind of domain that it is spread over: one cause hits the zones of all components."""
+    """Its instances, and each kind of domain that it is spread over: one cause hits the zones of all components.
+
+    The stated `causes` are already part of the availability.
+    """
     model, own = figures.parts.own(component), time_lost(figures, component)
     if not isinstance(model, Copies) or own is None:
         return
@@ -51,7 +54,8 @@ def _of_copies(
         group: tuple[Domain, ...] = tuple(domain for domain in spread if domain.kind == kind)
         counted = max(needed.get(domain, 0.0) for domain in group)
         if len(group) > 1:
-            yield kind, (1 - counted) * _added(figures, group, 1 - model.common.low)
+            known = max((cause for domains, cause in causes.items() if domains.issuperset(group)), default=0.0)
+            yield kind, (1 - counted) * (_added(figures, group, 1 - model.common.low) - _added(figures, group, known))
 
 
 def _added(figures: Figures, group: tuple[Element, ...], cause: float) -> float:

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, TypeAlias
 from archlint.analysis.failures.domains import Domain, host_of
 from archlint.analysis.failures.element_availability import USUAL_COMMON_CAUSE
 from archlint.analysis.failures.losses import Node
-from archlint.analysis.failures.parts import Copies, Own, Whole
+from archlint.analysis.failures.parts import Copies, Own
 from archlint.analysis.failures.survival import stand_ins
 from archlint.analysis.formulas.reliability import redundant
 from archlint.analysis.formulas.requirements import Requirements
@@ -131,7 +131,10 @@ def _exact(figures: Figures, entry: Flow | Component, sets: _Shares, work: int) 
 
 
 class Fates:
-    """What is always lost together is one: a topic and its broker, a provider and the only component that it runs."""
+    """What is always lost together is one: a topic and its broker, a provider and the only component that it runs.
+
+    A zone with a stated availability keeps its name: the manifest tells its failures apart.
+    """
 
     def __init__(self, figures: Figures) -> None:
         held: dict[Domain, list[Component]] = {}
@@ -139,7 +142,11 @@ class Fates:
             if host_of(component) is component:
                 for domain in figures.losses.shares(component):
                     held.setdefault(domain, []).append(component)
-        self._only = {domain: found[0] for domain, found in held.items() if len(found) == 1 and domain.kind != "region"}
+        self._only = {
+            domain: found[0]
+            for domain, found in held.items()
+            if len(found) == 1 and domain.kind != "region" and figures.losses.topologies.availability(domain) is None
+        }
         self._losses = figures.losses
 
     def of(self, element: Element) -> Element:
@@ -302,8 +309,8 @@ def _with_its_domains(figures: Figures, element: Element, fates: Fates) -> Ends 
     found = time_lost(figures, element)
     if found is None or isinstance(element, Domain):
         return found
-    parts, up = figures.parts, 1.0
-    for domain in parts.whole_domains(element) if parts.is_whole(element) else figures.losses.shares(element):
+    up = 1.0
+    for domain in figures.parts.domains_beside(element):
         figure = figures.parts.figure_of_domain(domain)
         if figure is not None and fates.of(domain) is element:
             up *= figure.usual
@@ -316,8 +323,8 @@ def time_lost(figures: Figures, element: Element) -> Ends | None:
         figure = figures.parts.figure_of_domain(element)
         return None if figure is None else Ends(1 - figure.usual, 1 - figure.usual)
     part = figures.parts.of(Own(element))
-    if isinstance(part, Whole):
-        return None if part.figure.basis == "unknown" else Ends(1 - part.figure.usual, 1 - part.figure.usual)
+    if (figure := figures.parts.figure_of_whole(Own(element))) is not None:
+        return None if figure.basis == "unknown" else Ends(1 - figure.usual, 1 - figure.usual)
     if not isinstance(part, Copies):
         return None
     needed, copies, each = part.placement.needed, part.placement.copies, part.copy.usual

@@ -26,7 +26,7 @@ def slo_text(found: Objectives) -> str:
     for place, flow in enumerate(found.flows):
         told = list(_flow(flow))
         if len(lines) + len(told) > LINES and place:
-            rest = [f"{one.flow} ({expected(one)})" for one in found.flows[place:]]
+            rest = [f"{one.flow} ({next(_broken(one), expected(one))})" for one in found.flows[place:]]
             lines += wrapped(f"With --of: {listed(rest)}")
             break
         lines += told
@@ -36,13 +36,27 @@ def slo_text(found: Objectives) -> str:
 
 
 def _flow(flow: Promised) -> Iterator[str]:
+    broken = list(_broken(flow))
     if flow.availability is None:
-        yield from wrapped(f"{flow.flow}: {expected(flow)} expected, no availability promised", indent="  ")
+        verdict = f"{expected(flow)} expected, no availability promised"
     else:
-        verdict = f"{VERDICTS[flow.met]} {nines(flow.availability)}"
-        yield from wrapped(f"{flow.flow}: {verdict}, {expected(flow)} expected", indent="  ")
+        objective = f"{nines(flow.availability)}{' availability' if broken else ''}"
+        verdict = f"{VERDICTS[flow.met]} {objective}, {expected(flow)} expected"
+    yield from wrapped(f"{flow.flow}: {'; '.join((*broken, verdict))}", indent="  ")
     for name, text in facts(flow):
         yield from wrapped(text, f"  {name}".ljust(LABEL), " " * (LABEL + 1))
+
+
+def _broken(flow: Promised) -> Iterator[str]:
+    """What goes before the availability in a headline: readers stop at its first verdict."""
+    if flow.saturated:
+        yield "overloaded at peak"
+    others = [(one.quantile, one.met) for one in flow.latencies if one.least or one.most is not None]
+    if flow.full_answers is not None:
+        others.append(("full answers", flow.full_met))
+    for verdict in (False, None):
+        if names := [name for name, met in others if met is verdict]:
+            yield f"{VERDICTS[verdict]} {' and '.join(names)}"
 
 
 def expected(flow: Promised) -> str:
@@ -80,7 +94,7 @@ def facts(flow: Promised) -> Iterator[tuple[str, str]]:
     if flow.overloading:
         yield "not counted", listed((f"losing {one.lost} overloads {one.component}" for one in flow.overloading), 1)
     if flow.full_answers is not None and flow.full is not None:
-        missed = ": missed" if flow.full[1] < flow.full_answers else ""
+        missed = ": missed" if flow.full_met is False else ""
         yield "full answers", f"{nines(flow.full_answers)} promised, {_range(map(nines, flow.full))} expected{missed}"
     for one in flow.latencies:
         yield one.quantile, _latency(one, flow)

@@ -1,0 +1,130 @@
+"""What `slo`, the ranking of `impact` and the checks say of small systems: the same, and what is worked out by hand."""
+
+from __future__ import annotations
+
+import datetime
+import math
+
+import pytest
+
+from archlint.engine.opening import opened
+from archlint.engine.request import Request
+from archlint.engine.session import run
+from archlint.queries.impact import ranking
+from archlint.queries.slo import objectives
+from archlint.report.answers.slo_text import slo_text
+
+YEAR = 365.25 * 86400
+PROVIDER = 0.15 * 3 * 3600 / YEAR
+ZONE = 0.2 * 4 * 3600 / YEAR
+REGION = 0.1 * 5 * 3600 / YEAR
+PERFECT = "own: {availability: 100%}"
+TWO_ZONES = (
+    "topology: {regions: {eu: {availability: 100%, zones: {a: {availability: 99.9%}, b: {availability: 99.9%}}}}}"
+)
+
+
+class Asked:
+    def __init__(self, services, rest="", slo="99.9%"):
+        flows = f"flows: {{buy: {{entry: web, peak: 100/s, slo: {slo}}}}}"
+        self.text = f"archlint: 1\nsystem: {{name: s}}\nservices: {{{services}}}\n{rest}\n{flows}\n"
+        analyses = opened(self._request()).analyses
+        self.objectives = objectives(analyses)
+        (self.flow,) = self.objectives.flows
+        self.lost = tuple(1 - end for end in reversed(self.flow.expected))
+        self.ranking = ranking(analyses)
+        self.rows = {" + ".join(one.lost): one for one in self.ranking.sets}
+
+    def _request(self, **more):
+        return Request(today=datetime.date(2026, 12, 1), paths=("-",), stdin=self.text.encode(), **more)
+
+    def down(self, row):
+        return tuple(seconds / YEAR for seconds in self.rows[row].down)
+
+    def findings(self):
+        return {one.code: one for one in run(self._request(select=("LAW100", "LAW102", "LAW103"))).findings}
+
+    def headline(self):
+        return slo_text(self.objectives).splitlines()[0]
+
+
+def both(value, rel=1e-6):
+    return pytest.approx((value, value), rel=rel)
+
+
+def calling(*calls):
+    return f"web: {{{PERFECT}, calls: [{', '.join(calls)}]}}"
+
+
+@pytest.mark.parametrize("lost", [1e-4, 1e-5], ids=["worse than a usual provider", "better"])
+def test_the_own_figure_of_an_external_includes_its_provider(lost):
+    cards = f"externals: {{cards: {{provider: p, own: {{availability: {1 - lost:.3%}}}}}}}"
+    asked = Asked(calling("cards"), cards, "99.9993%")
+    assert asked.lost == both(lost)
+    assert asked.down("cards") == both(lost)
+    assert [one.name for one in asked.flow.spenders] == ["cards"]
+    assert asked.findings()["LAW102"].exposure == pytest.approx(lost / 7e-6)
+
+
+@pytest.mark.parametrize(("own", "shared", "rest"), [("99.9%", PROVIDER, 1e-3 - PROVIDER), ("99.999%", 1e-5, 0)])
+def test_a_fallback_fails_with_the_provider_of_both(own, shared, rest):
+    each = f"{{provider: p, own: {{availability: {own}}}}}"
+    asked = Asked(calling("{to: x, fallback: {use: alternate, to: y}}"), f"externals: {{x: {each}, y: {each}}}")
+    assert asked.lost == both(shared + rest**2, 1e-4)
+    assert asked.down("provider p") == both(shared)
+
+
+def test_a_share_of_requests_fails_with_the_provider_too():
+    """80% of 0.05% are 80% of a budget of 0.05%."""
+    cards = "externals: {cards: {provider: p, own: {availability: 99.95%}}}"
+    asked = Asked(calling("{to: cards, share: 80%}"), cards, "99.95%")
+    assert asked.lost == both(4e-4)
+    assert asked.findings()["LAW103"].exposure == pytest.approx(0.8)
+
+
+def test_the_own_figure_of_a_service_leaves_out_its_zone_and_region():
+    topology = "topology: {regions: {eu: {zones: {a: {availability: 99%}}}}}"
+    asked = Asked("web: {replicas: 1, zones: [a], own: {availability: 99.99%}}", topology)
+    assert asked.flow.expected == both(0.9999 * 0.99 * (1 - REGION), 1e-12)
+    assert [one.name for one in asked.flow.spenders] == list(asked.rows) == ["zone a", "web", "region eu"]
+    assert (asked.down("zone a"), asked.down("web")) == (both(0.01), both(1e-4))
+
+
+def test_a_zone_that_holds_one_service_counts_in_its_row():
+    asked = Asked("web: {replicas: 1, zones: [a], own: {availability: 99.999%}}")
+    assert asked.lost == asked.down("web") == both(1 - 0.99999 * (1 - ZONE))
+
+
+def test_copies_with_an_own_figure_are_lost_with_both_zones():
+    asked = Asked(f"web: {{replicas: 2, zones: [a, b], {PERFECT}}}", TWO_ZONES, "99.995%")
+    assert asked.lost == both(1e-6)
+    assert 1 - asked.flow.with_common_causes == pytest.approx(1e-4 + 0.0009**2, 1e-4)
+    assert asked.down("zone a + zone b") == pytest.approx((1e-6, 1e-4 + 0.0009**2))
+    assert not asked.findings()
+
+
+def test_a_stated_common_cause_is_part_of_what_is_expected():
+    asked = Asked(f"web: {{replicas: 2, zones: [a, b], common_cause: 10%, {PERFECT}}}", TWO_ZONES, "99.995%")
+    assert asked.lost == both(1e-4 + 0.0009**2, 1e-4)
+    assert asked.down("zone a + zone b") == both(1e-4 + 0.0009**2)
+    assert asked.flow.with_common_causes == asked.flow.expected[1]
+    assert asked.findings()["LAW100"].exposure == pytest.approx(2.016, 1e-3)
+
+
+def test_a_common_cause_does_not_make_one_zone_fail_more_often():
+    web = f"web: {{replicas: 2, zones: [a, b], common_cause: 10%, {PERFECT}, calls: [x]}}"
+    assert Asked(f"{web}, x: {{replicas: 1, zones: [a], {PERFECT}}}", TWO_ZONES).lost == both(1e-3)
+
+
+@pytest.mark.parametrize(
+    ("call", "slo", "headline"),
+    [
+        ("{to: x, fallback: {use: default}}", "full_answers: 99.9%", "misses full answers; meets 99% availability"),
+        ("{to: x, fallback: {use: default}}", "full_answers: 99%", "meets 99%"),
+        ("x", "latency_p99: 300ms", "misses p99; meets 99% availability"),
+        ("x", "latency_p99: 400ms", "meets 99%"),
+    ],
+)
+def test_the_headline_begins_with_what_is_missed(call, slo, headline):
+    x = "externals: {x: {own: {availability: 99.5%}, latency: {p50: 100ms, p99: 400ms}}}"
+    assert Asked(calling(call), x, f"{{availability: 99%, {slo}}}").headline().startswith(f"buy: {headline}, ")
