@@ -373,11 +373,15 @@ def _clients(found: Cascade) -> Iterator[HitClient]:
 
 @dataclass(frozen=True, slots=True)
 class Stopped:
-    """A flow that a set of failures stops; `failing` is the largest share of its requests that may fail."""
+    """A flow that a set of failures stops; `failing` is the largest share of its requests that may fail.
+
+    `at_least`: the share that fails in any case, where calls with a `share` make it smaller.
+    """
 
     flow: str
     failing: float
     by_load_on: str | None
+    at_least: float | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -407,6 +411,8 @@ def ranking(analyses: Analyses, of: Flow | Component | None = None) -> Ranking:
     found = failure_sets(analyses.outages, entries(analyses) if of is None else [of])
     sets = sorted((_ranked(analyses, one) for one in found.sets), key=_order)
     remarks = [f"{entry.label} has too many alternatives to try all pairs" for entry in found.without_pairs]
+    if any(stop.uncovered != 1 for one in found.sets for stop in one.stops):
+        remarks.append("behind a cached answer, only the time after its `max_age` counts")
     if not found.followed:
         remarks.append("the system is large: the load that a loss moves was followed for zones, hosts and caches first")
     return Ranking(tuple(sets), tuple(remarks))
@@ -423,12 +429,14 @@ def _ranked(analyses: Analyses, found: FailureSet) -> RankedSet:
     spent = []
     for stop in found.stops:
         budget = Budget.of_flow(stop.entry) if isinstance(stop.entry, Flow) else None
-        if budget is not None and budget.in_year and down is not None:
-            spent.append((down[0] * stop.share / budget.in_year, down[1] * stop.share / budget.in_year))
-    flows = (Stopped(s.entry.label, s.share, None if s.by is None else s.by.label) for s in found.stops)
+        if budget is not None and budget.in_year and down is not None and stop.uncovered is not None:
+            least, part = stop.share if stop.least is None else stop.least, stop.uncovered / budget.in_year
+            spent.append((down[0] * least * part, down[1] * stop.share * part))
+    flows = (Stopped(s.entry.label, s.share, None if s.by is None else s.by.label, s.least) for s in found.stops)
+    felt = max((stop.uncovered for stop in found.stops if stop.uncovered is not None), default=None)
     return RankedSet(
         lost=tuple(one.label for one in found.elements),
         flows=tuple(flows),
-        down=down,
+        down=None if down is None or felt is None else (down[0] * felt, down[1] * felt),
         budget=max(spent, default=None),
     )

@@ -18,7 +18,14 @@ from archlint.analysis.formulas.windows import Failing, chance_kept
 from archlint.analysis.load.objectives import limits_of
 from archlint.analysis.outages.common_causes import lost_by_common_causes
 from archlint.analysis.outages.limits import use_at_peak
-from archlint.analysis.outages.minimal_sets import SHARES, Element, Fates, overloading, single_losses
+from archlint.analysis.outages.minimal_sets import (
+    SHARES,
+    Element,
+    Fates,
+    overloading,
+    single_losses,
+    single_losses_later,
+)
 from archlint.queries.latency import Latency, latency
 from archlint.records import dataclass, replace
 from archlint.system.elements import Component, External, Flow, Outside, stated
@@ -76,6 +83,9 @@ class Promised:
 
     `with_common_causes`: the upper end of `expected` if 10% of the failures of redundant parts hit them together.
     What `saturated` and `overloading` cost is in none of the figures.
+
+    `overlapping`: what several calls with a `share` lead to. `expected` then reaches from "different requests make them"
+    to "the same do", and `spenders` are those of the first.
     """
 
     flow: str
@@ -95,6 +105,7 @@ class Promised:
     with_common_causes: float
     saturated: tuple[Saturated, ...]
     overloading: tuple[Overloading, ...]
+    overlapping: tuple[str, ...] = ()
 
     @property
     def full_met(self) -> bool | None:
@@ -123,7 +134,8 @@ def objectives(analyses: Analyses, of: Flow | None = None) -> Objectives:
             for lost, stop in moved
             if stop.entry is flow and stop.by is not None and exceeds(stop.share, needed.get(lost, 0.0))
         )
-        found.append(replace(_promised(analyses, flow, needed, fates), overloading=overloads))
+        later = single_losses_later(analyses.outages, flow, fates, SHARES // len(flows))
+        found.append(replace(_promised(analyses, flow, needed, later, fates), overloading=overloads))
     return Objectives(tuple(sorted(found, key=_order)))
 
 
@@ -131,17 +143,24 @@ def _order(one: Promised) -> tuple[float, float, str]:
     return (2.0 if one.kept is None else one.kept[0], one.expected[0], one.flow)
 
 
-def _promised(analyses: Analyses, flow: Flow, needed: Mapping[Element, float], fates: Fates) -> Promised:
+def _promised(
+    analyses: Analyses, flow: Flow, needed: Mapping[Element, float], later: Mapping[Element, float], fates: Fates
+) -> Promised:
+    """`needed`: what stops requests at once, with the share of them; `later`: once cached answers have expired."""
     found = analyses.availability.of(flow)
     objective, budget = analyses.promises.objective(flow), found.budget
     expected, window = _ends(found), None if budget is None else _window(found) or USUAL_WINDOW
-    losses = _losses(analyses, found, needed, fates)
+    losses = _losses(analyses, found, {**later, **needed}, fates)
     total = math.fsum(one.downtime for one, _ in losses)
     kinds = [[_failing(one, repair[end]) for one, repair in losses] for end in (1, 0)]
     kept = spends = None
     if budget is not None and window is not None:
         allowed = (1 - budget.availability) * window
         kept = _kept(analyses, kinds, 1 - expected[0] - total / YEAR, window, allowed)
+        if found.overlapping and total:
+            fewer = min(1.0, (1 - expected[1]) * YEAR / total)
+            lighter = [[Failing(kind.rate, kind.cost * fewer) for kind in one] for one in kinds]
+            kept = kept[0], max(kept[1], _kept(analyses, lighter, 0.0, window, allowed)[1])
         if allowed > 0:
             spends = _pair(*(_mean_cost(one) / allowed for one in kinds))
     saturated = tuple(_saturated(analyses, needed))
@@ -150,6 +169,7 @@ def _promised(analyses: Analyses, flow: Flow, needed: Mapping[Element, float], f
         for limit in limits_of(flow, objective)
     )
     full = getattr(objective, "full_answers", None)
+    overlapping = {_spending(analyses, part, fates) for part in found.overlapping}
     return Promised(
         flow=flow.label,
         availability=None if budget is None else budget.availability,
@@ -168,6 +188,7 @@ def _promised(analyses: Analyses, flow: Flow, needed: Mapping[Element, float], f
         with_common_causes=expected[1] * (1 - lost_by_common_causes(analyses.outages, found, needed)),
         saturated=saturated,
         overloading=(),
+        overlapping=tuple(one.label for one, _ in losses if one.part in overlapping),
     )
 
 

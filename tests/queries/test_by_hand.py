@@ -83,8 +83,9 @@ def test_a_fallback_helps_only_while_the_caller_waits(timeout, state, failing):
 
 
 def test_two_ways_to_one_component_add_up():
+    """The same 30% of requests take both ways, or 60% take one."""
     asked = Asked("web: {calls: [{to: a, share: 30%}, {to: x, share: 30%}]}, a: {calls: [x]}", f"x: {{{HOUR}}}")
-    assert ranking(asked.analyses).sets[0].budget[0] == pytest.approx(1 - 0.7**2)
+    assert ranking(asked.analyses).sets[0].budget == pytest.approx((0.3, 0.6))
 
 
 def test_what_is_full_has_no_latency_and_does_not_survive_a_zone():

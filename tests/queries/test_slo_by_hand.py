@@ -92,7 +92,8 @@ def test_the_own_figure_of_a_service_leaves_out_its_zone_and_region():
 
 def test_a_zone_that_holds_one_service_counts_in_its_row():
     asked = Asked("web: {replicas: 1, zones: [a], own: {availability: 99.999%}}")
-    assert asked.lost == asked.down("web") == both(1 - 0.99999 * (1 - ZONE))
+    assert asked.lost == both(1 - 0.99999 * (1 - ZONE))
+    assert asked.down("web") == both(1 - 0.99999 * (1 - ZONE))
 
 
 def test_copies_with_an_own_figure_are_lost_with_both_zones():
@@ -128,3 +129,87 @@ def test_a_common_cause_does_not_make_one_zone_fail_more_often():
 def test_the_headline_begins_with_what_is_missed(call, slo, headline):
     x = "externals: {x: {own: {availability: 99.5%}, latency: {p50: 100ms, p99: 400ms}}}"
     assert Asked(calling(call), x, f"{{availability: 99%, {slo}}}").headline().startswith(f"buy: {headline}, ")
+
+
+SLOW = "own: {availability: 99%, repair: 4h}"
+
+
+def cached(max_age, to="x", then=""):
+    return f"{{to: {to}, fallback: {{use: cached, max_age: {max_age}{then}}}}}"
+
+
+@pytest.mark.parametrize("provider", ["", "provider: p, "])
+def test_a_cached_answer_covers_only_the_start_of_an_outage(provider):
+    """e^(-1m / 4h) = 99.58% of the downtime is left, in outages that still last 4h on average."""
+    asked = Asked(calling(cached("1m")), f"externals: {{x: {{{provider}{SLOW}}}}}")
+    assert asked.lost == both(0.0099584, 1e-4)
+    assert asked.down("x") == both(0.0099584, 1e-4)
+    assert asked.flow.spends == both(240 / 43.2)
+    finding = asked.findings()["LAW102"]
+    assert finding.exposure == pytest.approx(9.9584, 1e-4)
+    assert (finding.path, "max_age" in finding.remedy) == ("services.web.calls[x].fallback", True)
+
+
+def test_each_cause_of_an_outage_has_its_own_length():
+    """mid is back within seconds, but x behind it is not."""
+    mid = "mid: {own: {availability: 99%, repair: 10s}, calls: [x]}"
+    asked = Asked(f"{calling(cached('1h', 'mid'))}, {mid}", f"externals: {{x: {{{SLOW}}}}}")
+    assert asked.lost == both(0.01 * math.exp(-1 / 4))
+    assert asked.down("x") == both(0.01 * math.exp(-1 / 4))
+    assert "mid" not in asked.rows
+
+
+def test_of_two_cached_answers_the_first_to_expire_counts():
+    services = f"{calling(cached('4h'), 'mid')}, mid: {{{PERFECT}, calls: [{cached('8h')}]}}"
+    asked = Asked(services, f"externals: {{x: {{{SLOW}}}}}")
+    assert asked.lost == both(0.01 / math.e)
+    assert asked.down("x") == both(0.01 / math.e)
+
+
+def test_alternatives_before_a_cached_answer_must_both_be_down_for_longer():
+    call = "{to: x, fallback: {use: alternate, to: y, then: [{use: cached, max_age: 4h}]}}"
+    asked = Asked(calling(call), f"externals: {{x: {{{SLOW}}}, y: {{{SLOW}}}}}")
+    assert asked.lost == both((0.01 / math.e) ** 2)
+    assert asked.down("x + y")[0] == pytest.approx((0.01 / math.e) ** 2)
+
+
+@pytest.mark.parametrize(
+    ("call", "x"),
+    [
+        (cached("1m", then=", then: [{use: default}]"), SLOW),
+        ("{to: x, fallback: {use: cached}}", SLOW),
+        ("{to: x, required: false, fallback: {use: cached, max_age: 1m}}", SLOW),
+        (cached("1d"), ""),
+    ],
+)
+def test_what_answers_through_every_outage(call, x):
+    asked = Asked(calling(call), f"externals: {{x: {{{x}}}}}")
+    assert asked.flow.expected == (1, 1)
+    assert list(asked.rows) == ["web"]
+
+
+def test_outages_of_an_unknown_length_make_a_question_and_no_finding():
+    asked = Asked(calling(cached("1h")), "externals: {x: {measured: {availability: 99%}}}")
+    assert asked.lost == pytest.approx((0, 0.01 * math.exp(-1 / 4)))
+    assert (asked.flow.met, asked.flow.missing) == (None, ("externals.x.own.repair",))
+    assert asked.rows["x"].down is None
+    assert not asked.findings()
+
+
+@pytest.mark.parametrize(("one", "other", "least", "most"), [(50, 50, 0.5, 1), (10, 30, 0.3, 0.4), (80, 80, 0.8, 1)])
+def test_two_shares_may_be_the_same_requests_or_different_ones(one, other, least, most):
+    web = calling(f"{{to: a, share: {one}%}}", f"{{to: b, share: {other}%}}")
+    asked = Asked(f"{web}, a: {{{PERFECT}, calls: [x]}}, b: {{{PERFECT}, calls: [x]}}", f"externals: {{x: {{{SLOW}}}}}")
+    assert asked.lost == pytest.approx((0.01 * least, 0.01 * most))
+    assert asked.rows["x"].budget == pytest.approx((10 * least, 10 * most))
+    assert asked.flow.overlapping == ("x",)
+    assert asked.flow.spenders[0].downtime == pytest.approx(0.01 * most * YEAR)
+    assert asked.findings()["LAW102"].exposure == pytest.approx(10 * least)
+
+
+def test_what_one_share_leads_to_twice_has_one_figure():
+    services = f"{calling('{to: a, share: 50%}')}, a: {{{PERFECT}, calls: [x, {{to: b, share: 50%}}]}}"
+    asked = Asked(f"{services}, b: {{{PERFECT}, calls: [x]}}", f"externals: {{x: {{{SLOW}}}}}")
+    assert asked.lost == both(0.005)
+    assert asked.rows["x"].budget == both(5)
+    assert not asked.flow.overlapping

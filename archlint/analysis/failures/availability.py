@@ -18,10 +18,9 @@ from archlint.analysis.failures.changes import Change, change, classes_of
 from archlint.analysis.failures.domains import Domain
 from archlint.analysis.failures.downtime import YEAR, Budget
 from archlint.analysis.failures.element_availability import Figures, View
-from archlint.analysis.failures.leaders import Led
 from archlint.analysis.failures.losses import Instance, Losses, Undecided
-from archlint.analysis.failures.needs import Core, Needs, Node
-from archlint.analysis.failures.parts import Copies, Idle, Leader, Own, Part, Parts, Whole
+from archlint.analysis.failures.needs import COMPOSED, Needs, Node
+from archlint.analysis.failures.parts import Brief, Copies, Idle, Leader, Own, Part, Parts, Whole
 from archlint.analysis.failures.union_bound import UnionBounds
 from archlint.analysis.formulas.blocks import Interval
 from archlint.analysis.formulas.graph import Graph, strongly_connected_components
@@ -201,7 +200,7 @@ class FlowAvailability:
     @cached_property
     def parts(self) -> tuple[Part, ...]:
         """All that can fail below the flow, in the order of its variables."""
-        return tuple(node for node in self._function.variables if not isinstance(node, Component | Led | Flow | Core))
+        return tuple(node for node in self._function.variables if not isinstance(node, COMPOSED))
 
     @cached_property
     def required(self) -> tuple[Part, ...]:
@@ -252,12 +251,12 @@ class FlowAvailability:
         if part in self.required:
             return self._models[self.parts.index(part)].works("usual", frozenset())
         works = [
-            model.works("usual", frozenset()) if other == part or isinstance(other, Idle) else 1.0
+            model.works("usual", frozenset()) if other == part or isinstance(other, Idle | Brief) else 1.0
             for other, model in zip(self.parts, self._models, strict=True)
         ]
         if whole is not None and part in self._places:
             works[self._places[part]] = whole.usual  # with the domains that the figure includes
-        return self._function.probability(works).high
+        return self._function.probability(works).high + self._open_by_shares(works).high
 
     def contributions(self, most: int = 3) -> list[Contribution]:
         """The parts that cost most, largest first."""
@@ -271,10 +270,12 @@ class FlowAvailability:
             slopes = self._function.derivatives(works)
             for position, slope in enumerate(slopes):
                 gains[position] += probability * slope * (self._best(position, lost) - works[position])
+        for position, times in self._overlaps.items():
+            gains[position] *= times.high  # as the low end of the availability
         found = [
             Contribution(part, gain * YEAR)
             for part, gain in zip(self.parts, gains, strict=True)
-            if not isinstance(part, Idle) and part not in self._conditions
+            if not isinstance(part, Idle | Brief) and part not in self._conditions
         ]
         now = self.at("usual").low
         found.extend(
@@ -309,7 +310,42 @@ class FlowAvailability:
             high.append(probability * found.high)
             seen.append(probability)
         left = max(0.0, 1.0 - math.fsum(seen))
-        return Interval(math.fsum(low), math.fsum(high) + (left if left > 1e-12 else 0.0))
+        if self._overlaps:
+            shift = self._open_by_shares(self._apart_works(view, perfect))
+            low.append(shift.low)
+            high.append(shift.high)
+        return Interval(max(0.0, math.fsum(low)), math.fsum(high) + (left if left > 1e-12 else 0.0))
+
+    @cached_property
+    def overlapping(self) -> tuple[Part, ...]:
+        """Parts that several calls with a `share` lead to: nothing states whether the same requests make them."""
+        return tuple(self.parts[position] for position in self._overlaps)
+
+    @cached_property
+    def _overlaps(self) -> dict[int, Interval]:
+        idle = {place: 1.0 - part.share for place, part in enumerate(self.parts) if isinstance(part, Idle)}
+        if len(idle) < 2:
+            return {}
+        return self._function.overlaps(idle, {at for at, part in enumerate(self.parts) if isinstance(part, Brief)})
+
+    def _open_by_shares(self, works: Sequence[float]) -> Interval:
+        """What the availability changes by if different requests make such calls (low), and if the same do (high).
+
+        To first order: what each part costs grows with the share of requests that need it.
+        """
+        slopes = self._function.derivatives(works) if self._overlaps else []
+        costs = [(slopes[place] * (1.0 - works[place]), times) for place, times in self._overlaps.items()]
+        return Interval(
+            math.fsum(cost * (1.0 - times.high) for cost, times in costs),
+            math.fsum(cost * (1.0 - times.low) for cost, times in costs),
+        )
+
+    def _apart_works(self, view: View, perfect: frozenset[Part]) -> list[float]:
+        """Each part with its own figure, and not in one state of the domains."""
+        works = self._works(view, frozenset(), perfect)
+        for place, domain in self._placed_conditions:
+            works[place] = 1.0 if domain in perfect else self._models[place].works(view, frozenset())
+        return works
 
     @cached_property
     def _conditional(self) -> tuple[int, ...]:
@@ -411,7 +447,7 @@ class FlowAvailability:
         return StructureFunction(self.flow, self._needs.groups, self._varies, budget)
 
     def _varies(self, node: Node) -> bool:
-        return not isinstance(node, Component | Led | Flow | Core) and self._parts.of(node) is not None
+        return not isinstance(node, COMPOSED) and self._parts.of(node) is not None
 
     @property
     def _entry(self) -> Component:
@@ -456,6 +492,10 @@ class Twin(FlowAvailability):
         return self._other.missing
 
     lacks = property(attrgetter("missing"))  # the name of the first version
+
+    @cached_property
+    def overlapping(self) -> tuple[Part, ...]:
+        return tuple(map(self._here, self._other.overlapping))
 
     def ceiling(self, part: Part) -> float:
         return self._other.ceiling(self._there(part))

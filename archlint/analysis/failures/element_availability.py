@@ -141,20 +141,29 @@ class Figures:
         usual = next((rate for kind, rate in self._kinds.items() if kind == domain.kind.replace("_", "-")), None)
         return None if usual is None or usual.recovery is None else self._default(usual, None)
 
+    def usual_repair(self, kind: str, *, longest: bool = False) -> float:
+        """Seconds that the failure of an instance or of a domain with a figure usually lasts."""
+        recovery = self._kinds[kind.replace("_", "-")].recovery  # type: ignore[index]
+        assert recovery is not None
+        return recovery.high if longest else recovery.typical
+
     def takeover(self, store: Component) -> Figure:
         """Time without a leader: its failures x the time until another takes the writes."""
-        time = stated(store.spec, "failover.time")
-        if time is None or time == NONE:
-            time = None if stated(store.spec, "failover.automatic") else manual_recovery(store.system)
+        time = _failover_time(store)
         usual = self._kinds["leader"].recovery
         assert usual is not None
         rate = self._kinds["instance"].failures_per_year
-        times = (usual.high, usual.typical, usual.low) if time is None else (float(time),) * 3
+        times = (usual.high, usual.typical, usual.low) if time is None else (time,) * 3
         low, typical, high = (
             1.0 - failures * seconds / YEAR
             for failures, seconds in zip((rate.high, rate.typical, rate.low), times, strict=True)
         )
         return Figure(low, typical, high, "default")
+
+    def takeover_time(self, store: Component) -> float:
+        """Seconds until another node takes the writes."""
+        time = _failover_time(store)
+        return self.usual_repair("leader") if time is None else time
 
     def _default(self, rate: FailureRate, recovery: float | None) -> Figure:
         key = rate.element, recovery
@@ -172,6 +181,13 @@ class Figures:
             for number, time in zip((failures.high, failures.typical, failures.low), times, strict=True)
         )
         return Figure(low, typical, high, "default")
+
+
+def _failover_time(store: Component) -> float | None:
+    time = stated(store.spec, "failover.time")
+    if time is None or time == NONE:
+        return None if stated(store.spec, "failover.automatic") else manual_recovery(store.system)
+    return float(time)
 
 
 def _is_offered(component: Component, contract: float) -> bool:

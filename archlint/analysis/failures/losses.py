@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import TypeAlias
@@ -22,10 +23,10 @@ from archlint.analysis.failures.survival import (
     stand_ins,
 )
 from archlint.analysis.formulas.requirements import Group, Requirements, all_of
-from archlint.analysis.load.paths import Entry, Ways, alternatives, full_alternatives
+from archlint.analysis.load.paths import Entry, Ways, alternatives, answers_fully, full_alternatives, share_of
 from archlint.analysis.values import Known, Unknown
 from archlint.records import dataclass, replace
-from archlint.system.elements import Cache, Component, Dependency, External, Flow, System
+from archlint.system.elements import Cache, Call, Component, Dependency, DependsOn, External, Flow, Outside, System
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,8 +55,55 @@ class Together:
 Node: TypeAlias = Component | Led | Flow | Instance | Domain | Undecided | Together
 
 
+@dataclass(frozen=True, slots=True)
+class Bridge:
+    """A cached answer that covers the first `max_age` seconds of an outage; after that one of `others` must work."""
+
+    max_age: float
+    others: tuple[Component, ...]
+
+
+def bridge_of(edge: Dependency, *, fully: bool = False) -> Bridge | None:
+    """None where no cached answer with a `max_age` replaces the edge's target, or another fallback always answers.
+
+    `fully`: only what gives a full answer counts.
+    """
+    item = edge.item
+    if edge.hard or edge.kind == "through" or not isinstance(item, Call | DependsOn):
+        return None
+    fallback = item.spec.fallback
+    if fallback is None or isinstance(fallback, str):
+        return None
+    steps = zip((fallback, *(fallback.then or ())), item.stand_ins, strict=False)
+    chain = [(step, to) for step, to in steps if step.use != "none" and (not fully or answers_fully(step))]
+    ages = [float(step.max_age) for step, _ in chain if step.use == "cached" and step.max_age is not None]
+    others = [to for step, to in chain if step.use != "cached" or step.max_age is None]
+    if not ages or None in others or not item.spec.required or getattr(item.spec, "asynchronous", False):
+        return None
+    targets = alternatives(Dependency(edge.source, edge.targets, edge.kind, item, hard=True, phase=edge.phase))
+    return Bridge(max(ages), tuple(dict.fromkeys((*targets, *filter(None, others))))) if targets else None
+
+
+class _WaysPastBridges(Ways):
+    """With the edges whose cached answers have expired."""
+
+    def __init__(self, expired: Mapping[Dependency, Bridge]) -> None:
+        super().__init__()
+        self._expired = expired
+
+    def asked(self, component: Component, flow: Flow | None, *, entered: bool) -> list[tuple[float, Component]]:
+        more = [
+            (share_of(edge, flow if entered else None), other)
+            for edge in self.out_of(component, flow, entered=entered)
+            if edge in self._expired
+            for other in self._expired[edge].others
+            if not isinstance(other, Outside)
+        ]
+        return [*super().asked(component, flow, entered=entered), *more]
+
+
 class Losses:
-    """What stops the components of a run, and what the entries therefore need."""
+    """What stops the components of a run, and what the entries therefore need, at the start of an outage."""
 
     def __init__(self, systems: Mapping[str, System], entries: tuple[tuple[Entry, Component], ...]) -> None:
         self.systems = systems
@@ -65,6 +113,24 @@ class Losses:
         self._shares: dict[Component, Mapping[Domain, Share]] = {}
         self._alike: dict[tuple[int, int, int], tuple[Group[Node], ...]] = {}
         self._sizes: dict[Component, Known[Redundancy] | Unknown] = {}
+        self._expired: dict[Dependency, Bridge] = {}
+        self._later: dict[float, Losses] = {}
+
+    @cached_property
+    def bridges(self) -> dict[Dependency, Bridge]:
+        """The edges that a cached answer replaces for a limited time."""
+        edges = (edge for component in self.components for edge in component.outgoing if not edge.hard)
+        return {edge: bridge for edge in edges if (bridge := bridge_of(edge)) is not None}
+
+    def after(self, seconds: float = math.inf) -> Losses:
+        """The same once an outage has lasted so long: cached answers with no larger `max_age` are gone."""
+        if seconds not in self._later:
+            later = self._later[seconds] = Losses(self.systems, self.entries)
+            later.topologies, later._shares = self.topologies, self._shares
+            later.groups, later.read_groups = self.groups, self.read_groups
+            later._expired = {edge: bridge for edge, bridge in self.bridges.items() if bridge.max_age <= seconds}
+            later.ways = _WaysPastBridges(later._expired)
+        return self._later[seconds]
 
     @cached_property
     def components(self) -> tuple[Component, ...]:
@@ -215,7 +281,12 @@ class Losses:
 
         `fully`: so that the answer is not reduced.
         """
-        found = full_alternatives(edge) if fully else alternatives(edge)
+        if edge in self._expired and not fully:
+            return self.with_leaders(edge, self._expired[edge].others)
+        return self.with_leaders(edge, full_alternatives(edge) if fully else alternatives(edge))
+
+    def with_leaders(self, edge: Dependency, found: tuple[Component, ...]) -> tuple[Component | Led, ...]:
+        """The components, and of stores among them the leader too where the work of the edge needs it."""
         if not self.read_groups or not needs_leader(edge):
             return found
         return tuple(Led(other) if other in self.read_groups else other for other in found)

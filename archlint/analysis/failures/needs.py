@@ -5,14 +5,15 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Sequence
 from functools import cached_property
+from itertools import pairwise
 from typing import TYPE_CHECKING, TypeAlias
 
 from archlint.analysis.failures.changes import Change, change, classes_of, reaches
 from archlint.analysis.failures.domains import Domain
 from archlint.analysis.failures.element_availability import Figures
 from archlint.analysis.failures.leaders import Led
-from archlint.analysis.failures.losses import Instance, Losses, Undecided
-from archlint.analysis.failures.parts import Idle, Leader, Own, Part, Parts
+from archlint.analysis.failures.losses import Instance, Losses, Undecided, bridge_of
+from archlint.analysis.failures.parts import Brief, Failing, Idle, Leader, Own, Part, Parts
 from archlint.analysis.failures.survival import spreads_itself, stand_ins
 from archlint.analysis.formulas.requirements import Group, all_of
 from archlint.analysis.load.paths import alternatives, share_of
@@ -31,7 +32,18 @@ class Core:
     of: Component
 
 
-Node: TypeAlias = Component | Led | Flow | Core | Part
+@dataclass(frozen=True, slots=True)
+class Lately:
+    """That something worked within the last `max_age` seconds, so that a cached answer of it is left."""
+
+    of: Component | Led | Core
+    max_age: float
+
+
+Node: TypeAlias = Component | Led | Flow | Core | Lately | Part
+
+COMPOSED = (Component, Led, Flow, Core, Lately)
+"""Nodes that fail only with what they need."""
 
 
 class Needs:
@@ -96,7 +108,28 @@ class Needs:
             return [Group((node.of,)), *self._leader_groups(node.of)]
         if isinstance(node, Core):
             return self._own_groups(node.of, frozenset(stand_ins(node.of)))
+        if isinstance(node, Lately):
+            return [self._lately(group.alternatives, node.max_age) for group in self.groups(node.of)]
         return self._below(node) if isinstance(node, Component) else ()
+
+    def _lately(self, alternatives: Sequence[Node], max_age: float) -> Group[Node]:
+        """Each part may also be down, for less than `max_age`: one outage has one length, whoever waits for it."""
+        found: list[Node] = []
+        for node in alternatives:
+            if isinstance(node, Lately):
+                found.append(Lately(node.of, max(max_age, node.max_age)))
+            elif isinstance(node, Component | Led | Core):
+                found.append(Lately(node, max_age))
+            elif isinstance(node, Failing) and self._parts.of(node) is not None:
+                ages = (0.0, *(age for age in self._ages if age < max_age), max_age)
+                found += (node, *(Brief(node, since, until) for since, until in pairwise(ages) if since < until))
+            else:
+                found.append(node)
+        return Group(tuple(found))
+
+    @cached_property
+    def _ages(self) -> list[float]:
+        return sorted({bridge.max_age for bridge in self._losses.bridges.values()})
 
     @property
     def cut(self) -> bool:
@@ -176,9 +209,11 @@ class Needs:
         for edge in self._losses.ways.out_of(component, self._flow, entered=entered):
             found: tuple[Node, ...] = self._losses.able(edge, fully=self._fully)
             share = min(1.0, share_of(edge, self._flow if entered else None))
+            idle = (Idle(edge.item, share),) if share < 1 else ()
             if found and share:
-                idle = (Idle(edge.item, share),) if share < 1 else ()
                 yield Group((*found, *idle))
+            if share and (bridge := bridge_of(edge, fully=self._fully)) is not None:
+                yield self._lately((*self._losses.with_leaders(edge, bridge.others), *idle), bridge.max_age)
 
 
 def _any_of(domains: Sequence[Domain]) -> Iterator[Group[Node]]:

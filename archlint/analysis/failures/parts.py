@@ -10,6 +10,7 @@ from typing import TypeAlias
 
 from archlint.analysis.failures.changes import Change
 from archlint.analysis.failures.domains import Domain, Share, host_of, zone_counts
+from archlint.analysis.failures.downtime import restart_time
 from archlint.analysis.failures.element_availability import (
     PERFECT,
     USUAL_COMMON_CAUSE,
@@ -17,6 +18,7 @@ from archlint.analysis.failures.element_availability import (
     Figures,
     View,
     of_change,
+    repair_of,
 )
 from archlint.analysis.failures.losses import Instance, Losses, Undecided
 from archlint.analysis.failures.survival import Redundancy, is_own, least_instances, spreads_itself
@@ -48,11 +50,25 @@ class Idle:
     share: float
 
 
+@dataclass(frozen=True, slots=True)
+class Brief:
+    """That an outage of a part, which has lasted `since` seconds, has not yet lasted `until`.
+
+    Repairs take an exponential time, so that this is independent of the outage itself and of earlier spans.
+    """
+
+    part: Failing
+    since: float
+    until: float
+
+
 _Place: TypeAlias = tuple[Domain, ...]
 
 _USUALLY_APART = Figure(1.0 - USUAL_COMMON_CAUSE, 1.0, 1.0, "default")
 
-Part: TypeAlias = Own | Leader | Instance | Domain | Undecided | Idle | Change
+Failing: TypeAlias = Own | Leader | Instance | Domain | Undecided
+
+Part: TypeAlias = Failing | Idle | Brief | Change
 
 
 @dataclass(frozen=True, slots=True)
@@ -154,7 +170,42 @@ class Parts:
                     held.setdefault(domain, []).append(component)
         return {domain: found for domain, found in held.items() if all(isinstance(one, External) for one in found)}
 
-    def _made(self, part: Leader | Instance | Domain | Undecided | Idle | Change) -> Whole | Copies | None:
+    def repair(self, part: Failing) -> float | None:
+        """Mean seconds of one outage; None where only its owner can tell."""
+        if isinstance(part, Domain):
+            stated_ones = [repair_of(external) for external in self._run_by.get(part, ())]
+            if stated_ones and None not in stated_ones:
+                return max(filter(None, stated_ones), default=0.0)
+            return self._figures.usual_repair(part.kind)
+        if isinstance(part, Undecided):
+            return None
+        if isinstance(part, Leader):
+            return self._figures.takeover_time(part.of)
+        known = repair_of(part.of)
+        if known is not None or self._figures.whole(part.of) is not None or self._is_unknown(part.of):
+            return known
+        return restart_time(part.of) or self._figures.usual_repair("instance")
+
+    def _brief(self, brief: Brief) -> Figure:
+        """Outages of an unknown length may all be covered, or be as long as those of a zone."""
+        part, span = brief.part, brief.until - brief.since
+        repair = self.repair(part)
+        if repair is not None:
+            covered = -math.expm1(-span / repair) if repair else 1.0
+            return Figure(covered, covered, covered, "stated")
+        if brief.until >= self._figures.usual_repair("zone", longest=True):
+            return PERFECT
+        assert not isinstance(part, Domain)
+        model = self.of(part)
+        if isinstance(model, Whole) and not model.figure.usual:
+            return Figure(0.0, 0.0, 1.0, "unknown", (_route(part.of, "own.repair"),))
+        covered = -math.expm1(-span / self._figures.usual_repair("zone"))
+        missing = part.fields if isinstance(part, Undecided) else ("own.repair",)
+        return Figure(covered, covered, 1.0, "unknown", tuple(_route(part.of, field) for field in missing))
+
+    def _made(self, part: Leader | Instance | Domain | Undecided | Idle | Brief | Change) -> Whole | Copies | None:
+        if isinstance(part, Brief):
+            return Whole(self._brief(part))
         if isinstance(part, Domain):
             figure = self.figure_of_domain(part)
             return None if figure is None else Whole(figure, part)

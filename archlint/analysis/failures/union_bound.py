@@ -56,7 +56,8 @@ class UnionBounds:
             if self._figures.stated(component) is not None:
                 continue
             for edge in self._losses.ways.out_of(component, flow, entered=component is entry):
-                for other in alternatives(edge)[:1]:
+                bridge = self._losses.bridges.get(edge)
+                for other in (alternatives(edge) if bridge is None else bridge.others)[:1]:
                     if other not in seen:
                         seen.add(other)
                         waiting.append(other)

@@ -12,9 +12,9 @@ Statistics 38(5), 1967.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Hashable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence, Set
 from functools import cached_property
-from typing import Generic, TypeVar
+from typing import Generic, TypeAlias, TypeVar
 
 from archlint.analysis.formulas.blocks import Alternatives, Bounded, Exact, Interval, products_of_others
 from archlint.analysis.formulas.diagram import TRUE, Diagram, OverBudget
@@ -33,6 +33,8 @@ WHOLE = 0.75
 
 NODES_OF_ONE = 100
 """Nodes for which there is room, by variable, where a diagram is tried at all: to order variables takes time too."""
+
+ROUNDING = 1e-12
 
 LEVELS = 400
 """Variables of one diagram: its operations are recursive in them."""
@@ -98,6 +100,51 @@ class StructureFunction(Generic[N]):
                     found[position] += slope * others * rest
         return found
 
+    def overlaps(self, idle: Mapping[int, float], absent: Set[int] = frozenset()) -> dict[int, Interval]:
+        """Variables whose loss stops more or fewer requests if the `idle` ones do not hold independently.
+
+        `idle`: by position the share of requests for which each holds; `absent` ones never hold. The interval is in
+        multiples of the share with independence. Only of blocks that are exact.
+        """
+        works = [idle.get(position, float(position not in absent)) for position in range(len(self.variables))]
+        found: dict[int, Interval] = {}
+        for block, solved in zip(self._choices, self.blocks, strict=True):
+            if not isinstance(solved, Exact) or sum(one in idle for level in solved.levels for one in level) < 2:
+                continue
+            ends = block.stopped(idle, absent)
+            for position, share in solved.derivatives(works):
+                least, most = ends.get(position, (share, share))
+                if share > 0 and most - least > ROUNDING:
+                    found[position] = Interval(min(1.0, least / share), max(1.0, most / share))
+        return found
+
+
+_Stopped: TypeAlias = dict[N, tuple[float, float]]
+"""By each single loss, the least and the largest share of requests that fail."""
+
+
+def all_stopped(each: Iterable[_Stopped[N]]) -> _Stopped[N]:
+    """Of things that are all needed: the same requests may fail with each, or different ones.
+
+    M. Fréchet, "Généralisation du théorème des probabilités totales", Fundamenta Mathematicae 25, 1935.
+    """
+    found: _Stopped[N] = {}
+    for stopped in each:
+        shared = {key: found[key] for key in found.keys() & stopped.keys()}
+        found.update(stopped)
+        for key, (least, most) in shared.items():
+            found[key] = max(least, stopped[key][0]), min(1.0, most + stopped[key][1])
+    return found
+
+
+def any_stopped(each: Sequence[_Stopped[N]], share: float) -> _Stopped[N]:
+    """Of alternatives that this share of requests asks for."""
+    found = each[0] if each else {}
+    for other in each[1:]:
+        both = ((key, ends, other[key]) for key, ends in found.items() if key in other)
+        found = {key: (max(0.0, one[0] + two[0] - 1.0), min(one[1], two[1])) for key, one, two in both}
+    return found if share == 1 else {key: (least * share, most * share) for key, (least, most) in found.items()}
+
 
 class _Block(Generic[N]):
     """Groups with a choice that share something."""
@@ -120,6 +167,25 @@ class _Block(Generic[N]):
             groups.append(one if one is not None else self._products(choice))
             supports.append(self._support(choice))
         return Bounded(groups, supports, *self._pairs(budget)), used
+
+    def stopped(self, idle: Mapping[int, float], absent: Set[int]) -> _Stopped[int]:
+        """By variable; what closes a circle adds nothing."""
+        known: dict[N, _Stopped[int]] = {}
+
+        def of_group(group: Group[N]) -> _Stopped[int]:
+            share, others = 1.0, []
+            for node in group.alternatives:
+                position = self._place.get(node, -1)
+                if position in idle:
+                    share *= 1.0 - idle[position]
+                elif position not in absent:
+                    others.append(known.get(node, {}))
+            return any_stopped(others, share)
+
+        for node in reversed(self._below(self._choices)):
+            own = {position: (1.0, 1.0) for position in self._members(node)}
+            known[node] = all_stopped((*map(of_group, self._reduced.groups[node]), own))
+        return all_stopped(map(of_group, self._choices))
 
     def _pairs(self, budget: int) -> tuple[list[tuple[int, ...]], list[tuple[int, int]] | None]:
         """The levels, and the pairs of them whose loss stops the block; None where there are too many to try all."""

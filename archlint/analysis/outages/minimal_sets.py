@@ -2,7 +2,8 @@
 
 The losses of one are those of `SingleFailures`: both follow the same requirements. A topic has the fate of its broker.
 What two losses have in common is seldom stated, so their time has two ends: with independent failures, and with the
-largest share of common causes that IEC 61508-6 knows.
+largest share of common causes that IEC 61508-6 knows. Which requests make a call with a `share` is not stated either:
+what fails has two ends too.
 """
 
 from __future__ import annotations
@@ -13,15 +14,18 @@ from typing import TYPE_CHECKING, TypeAlias
 
 from archlint.analysis.failures.domains import Domain, host_of
 from archlint.analysis.failures.element_availability import USUAL_COMMON_CAUSE
+from archlint.analysis.failures.leaders import Led
 from archlint.analysis.failures.losses import Node
-from archlint.analysis.failures.parts import Copies, Own
+from archlint.analysis.failures.parts import Brief, Copies, Own
 from archlint.analysis.failures.survival import stand_ins
+from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.reliability import redundant
 from archlint.analysis.formulas.requirements import Requirements
+from archlint.analysis.formulas.structure import all_stopped, any_stopped
 from archlint.analysis.load.paths import reach, share_of
 from archlint.analysis.outages.cascade import Loss, cascade
 from archlint.analysis.outages.workers import start_of
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
 from archlint.system.elements import Cache, Component, Flow, Outside, stated
 
 if TYPE_CHECKING:
@@ -35,13 +39,16 @@ MOST_FOR_PAIRS = 250
 SHARES = 20_000
 """Components that are gone through for exact shares of requests; beyond it the widest path counts."""
 
+RARE = 1e-9
+"""A part of the time or of the requests that is as good as none."""
+
 WORK = 6_000
 """Components that are gone through while cascades of single losses are followed."""
 
 
 @dataclass(frozen=True, slots=True)
 class Ends:
-    """A share of time with independent failures, and with common causes."""
+    """A share of time with independent failures, and with common causes; or a share of requests, least and most."""
 
     low: float
     high: float
@@ -49,11 +56,17 @@ class Ends:
 
 @dataclass(frozen=True, slots=True)
 class Stops:
-    """That a flow stops, or a share of its requests at most; `by`: who fails in turn, where the load does it."""
+    """That a flow stops, or a share of its requests at most; `by`: who fails in turn, where the load does it.
+
+    `least`: the share that fails in any case, where it is smaller. `uncovered`: the part of the time of the loss in which
+    no cached answer is left; None where the length of an outage is not stated.
+    """
 
     entry: Flow | Component
     share: float
     by: Component | None = None
+    least: float | None = None
+    uncovered: float | None = 1.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,20 +93,85 @@ def failure_sets(figures: Figures, entries: Sequence[Flow | Component]) -> Failu
     large = []
     fates = Fates(figures)
     for entry in entries:
-        singles, pairs = _of_entry(figures, entry, fates)
-        if pairs is None:
+        stops, is_complete = _stops(figures, entry, fates, SHARES // len(entries), MOST_FOR_PAIRS)
+        if not is_complete:
             large.append(entry)
-        for elements, share in _exact(figures, entry, [*singles, *(pairs or ())], SHARES // len(entries)):
-            found.setdefault(elements, []).append(Stops(entry, share))
+        for elements, stop in stops.items():
+            found.setdefault(elements, []).append(stop)
     followed = _add_cascades(figures, entries, fates, found)
     sets = (FailureSet(elements, tuple(stops), _down(figures, elements, fates)) for elements, stops in found.items())
     return FailureSets(tuple(sets), tuple(large), followed)
 
 
 def single_losses(figures: Figures, entry: Flow | Component, fates: Fates, work: int) -> dict[Element, float]:
-    """What stops requests of the entry alone, with the share of them."""
+    """What stops requests of the entry alone and at once, with the largest share of them."""
     singles, _ = _of_entry(figures, entry, fates, most=-1)
-    return {element: share for (element,), share in _exact(figures, entry, singles, work)}
+    return {element: ends.high for (element,), ends in _exact(figures, entry, singles, work)}
+
+
+def single_losses_later(figures: Figures, entry: Flow | Component, fates: Fates, work: int) -> dict[Element, float]:
+    """The same once all cached answers have expired; empty where the entry uses none."""
+    ages = _ages_below(figures, entry)
+    return single_losses(_after(figures, ages[-1]), entry, fates, work) if ages else {}
+
+
+def _stops(
+    figures: Figures, entry: Flow | Component, fates: Fates, work: int, most: int
+) -> tuple[dict[tuple[Element, ...], Stops], bool]:
+    """What stops the entry at once, or when cached answers expire; and whether all pairs were tried."""
+    found: dict[tuple[Element, ...], Stops] = {}
+    is_complete = True
+    for age in (None, *_ages_below(figures, entry)):
+        then = figures if age is None else _after(figures, age)
+        singles, pairs = _of_entry(then, entry, fates, most)
+        is_complete = is_complete and pairs is not None
+        for elements, ends in _exact(then, entry, [*singles, *(pairs or ())], work):
+            uncovered = 1.0 if age is None else _longer_than(figures, elements, fates, age)
+            stop = Stops(entry, ends.high, None, ends.low if ends.low < ends.high else None, uncovered)
+            if uncovered is None or uncovered > RARE:
+                found[elements] = _joined(found[elements], stop) if elements in found else stop
+    return found, is_complete
+
+
+def _joined(first: Stops, later: Stops) -> Stops:
+    """Some requests fail early in an outage, and more of them later."""
+    if later.share <= first.share or first.uncovered is None or later.uncovered is None:
+        return first
+    lost = first.share * first.uncovered + (later.share - first.share) * later.uncovered
+    return replace(later, uncovered=lost / later.share)
+
+
+def _after(figures: Figures, seconds: float) -> Figures:
+    return replace(figures, losses=figures.losses.after(seconds), without={})
+
+
+def _ages_below(figures: Figures, entry: Flow | Component) -> list[float]:
+    """The `max_age` of the cached answers that requests of the entry may get, the smallest first."""
+    bridges = figures.losses.bridges
+    reached = reach([start_of(entry)], figures.losses.after().ways) if bridges else {}
+    return sorted({bridge.max_age for edge, bridge in bridges.items() if edge.source in reached})
+
+
+def _longer_than(figures: Figures, elements: Sequence[Element], fates: Fates, seconds: float) -> float | None:
+    """The part of their time together in which all of the elements have been down for longer than that."""
+    each = [_one_longer_than(figures, element, fates, seconds) for element in elements]
+    return 0.0 if 0 in each else None if None in each else math.prod(filter(None, each))
+
+
+def _one_longer_than(figures: Figures, element: Element, fates: Fates, seconds: float) -> float | None:
+    """A component fails itself, and with the domains that hold nothing else: each for its own time."""
+    if isinstance(element, Domain) and figures.parts.figure_of_domain(element) is None:
+        return None
+    domains = () if isinstance(element, Domain) else _domains_of_its_own(figures, element, fates)
+    weighted = []
+    for one in (element, *domains):
+        brief = figures.parts.figure_of_whole(Brief(one if isinstance(one, Domain) else Own(one), 0.0, seconds))
+        if brief is None or brief.missing:
+            return None
+        down = time_lost(figures, one)
+        weighted.append((0.0 if down is None else down.low, 1.0 - brief.usual))
+    total = math.fsum(down for down, _ in weighted)
+    return math.fsum(down * part for down, part in weighted) / total if total else weighted[0][1]
 
 
 def overloading(figures: Figures, entries: Sequence[Flow], fates: Fates) -> Iterator[tuple[Element, Stops]]:
@@ -119,15 +197,37 @@ def failing_without(figures: Figures, entry: Flow | Component, elements: Sequenc
     return figures.without[loss].failing(entry)
 
 
-def _exact(figures: Figures, entry: Flow | Component, sets: _Shares, work: int) -> _Shares:
+def _exact(
+    figures: Figures, entry: Flow | Component, sets: _Shares, work: int
+) -> list[tuple[tuple[Element, ...], Ends]]:
     """Where only some requests make a call, the widest path is not the share that fails."""
-    if len(sets) ** 2 > work:
-        return sets
-    reached = reach([start_of(entry)], figures.losses.ways)
+    reached = {} if len(sets) ** 2 > work else reach([start_of(entry)], figures.losses.ways)
     if all(share_of(edge, None) >= 1 for component in reached for edge in component.outgoing):
-        return sets
-    shares = ((elements, failing_without(figures, entry, elements)) for elements, _ in sets)
-    return [(elements, share) for elements, share in shares if share > 0]
+        return [(elements, Ends(share, share)) for elements, share in sets]
+    shares = ((elements, failing_between(figures, entry, elements)) for elements, _ in sets)
+    return [(elements, ends) for elements, ends in shares if ends.high > 0]
+
+
+def failing_between(figures: Figures, entry: Flow | Component, elements: Sequence[Element]) -> Ends:
+    """The share of requests that need one of the elements: if the same make all calls with a `share`, if others do."""
+    usual = failing_without(figures, entry, elements)
+    if not 0 < usual < 1:
+        return Ends(usual, usual)
+    answers, (start, flow) = figures.without[loss_of(elements)], start_of(entry)
+
+    def needs(component: Component) -> Iterator[tuple[tuple[Component, ...], float]]:
+        for edge in figures.losses.ways.out_of(component, flow, entered=component is start):
+            able = tuple(one.of if isinstance(one, Led) else one for one in figures.losses.able(edge))
+            if all(one in answers.touched for one in able):
+                yield able, min(1.0, share_of(edge, flow if component is start else None))
+
+    stopped: dict[Component, dict[None, tuple[float, float]]] = {}
+    for one in postorder([start], lambda component: (other for able, _ in needs(component) for other in able)):
+        each = (any_stopped([stopped.get(other, {}) for other in able], share) for able, share in needs(one))
+        is_gone = answers.is_down(one) and answers.failing(one) >= 1
+        stopped[one] = {None: (1.0, 1.0)} if is_gone else all_stopped(each)
+    least, most = stopped[start].get(None, (usual, usual))
+    return Ends(usual, usual) if most - least < RARE else Ends(min(least, usual), max(most, usual))
 
 
 class Fates:
@@ -251,11 +351,15 @@ def _add_cascades(
         by = next(iter(end.overloaded))
         for entry in entries:
             share = end.answers.failing(entry)
-            if share > (stops[entry].share if entry in stops else 0.0) + 1e-6:
+            if share > _at_once(stops.get(entry)) + 1e-6:
                 stops[entry] = Stops(entry, share, by)
                 found[(element,)] = list(stops.values())
                 _drop_larger(found, element, entry)
     return len(elements) <= room
+
+
+def _at_once(stop: Stops | None) -> float:
+    return stop.share if stop is not None and stop.uncovered == 1 else 0.0
 
 
 def _drop_larger(found: dict[tuple[Element, ...], list[Stops]], element: Element, entry: Flow | Component) -> None:
@@ -309,12 +413,15 @@ def _with_its_domains(figures: Figures, element: Element, fates: Fates) -> Ends 
     found = time_lost(figures, element)
     if found is None or isinstance(element, Domain):
         return found
-    up = 1.0
-    for domain in figures.parts.domains_beside(element):
-        figure = figures.parts.figure_of_domain(domain)
-        if figure is not None and fates.of(domain) is element:
-            up *= figure.usual
+    around = map(figures.parts.figure_of_domain, _domains_of_its_own(figures, element, fates))
+    up = math.prod(figure.usual for figure in around if figure is not None)
     return Ends(1 - (1 - found.low) * up, 1 - (1 - found.high) * up)
+
+
+def _domains_of_its_own(figures: Figures, component: Component, fates: Fates) -> list[Domain]:
+    """Those with a figure."""
+    alone = (domain for domain in figures.parts.domains_beside(component) if fates.of(domain) is component)
+    return [domain for domain in alone if figures.parts.figure_of_domain(domain) is not None]
 
 
 def time_lost(figures: Figures, element: Element) -> Ends | None:

@@ -118,7 +118,7 @@ def _cost(one: RankedSet) -> tuple[str, str, str]:
     by = next((flow.by_load_on for flow in one.flows if flow.by_load_on is not None), None)
     partly = max(flow.failing for flow in one.flows)
     special = [f"overloads {by}"] if by is not None else []
-    if partly < 1:
+    if partly < 1 or all(flow.at_least is not None for flow in one.flows if flow.failing >= 1):
         special.append(f"up to {_share(partly)} fail")
     if one.down is None:
         return "not stated", "", ", ".join(special)

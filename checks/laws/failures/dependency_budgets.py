@@ -5,6 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.failures.budget_owners import DependencyLimit
 from archlint.analysis.failures.downtime import YEAR
+from archlint.analysis.failures.losses import bridge_of
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.plugin import (
     ERROR,
@@ -26,6 +27,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.elements import Dependency
 
 FACTS = ("measured", "stated")
 """Bases of figures that are no contract."""
@@ -63,10 +65,10 @@ def promise_above_dependency(component: Component, analyses: Analyses) -> Iterat
 
     What it finds: a component with an availability of its own, with which the flow misses its objective even if nothing
     else ever fails. That availability is `measured`, or the `sla`, or `own`, or the SLA of its managed technology, or
-    its own `slo`. Only the requests that make the call count. It is an error if the availability was measured. It is a
-    warning if a contract or another team promises it, because a contract only says what is refunded. Each dependency
-    makes one finding, at the call that leads to it. It replaces LAW100 for flows that would otherwise meet their
-    objective.
+    its own `slo`. Only the requests that make the call count, and behind a cached answer only the time after its
+    `max_age`. It is an error if the availability was measured. It is a warning if a contract or another team promises
+    it, because a contract only says what is refunded. Each dependency makes one finding, at the call that leads to it.
+    It replaces LAW100 for flows that would otherwise meet their objective.
 
     Why it matters: a flow cannot be more available than the least available part that it needs, whatever the caller
     does well.
@@ -110,15 +112,13 @@ def promise_above_dependency(component: Component, analyses: Analyses) -> Iterat
     worst = short[0]
     name, flow, ceiling = component.label, worst.flow.name, show(worst.ceiling, "fraction")
     objective = show(worst.budget.availability, "fraction")
+    repair = f"Let {flow} work without {name}: add a fallback, a queue or a second provider."
     yield _finding(
         short,
         severity=ERROR if worst.basis in FACTS else WARNING,
         message=f"{flow} promises {objective}, but {name} ({_source(worst)}) limits it to {ceiling}",
         summary=f"{name} limits {flow} to {ceiling}, not {objective}",
-        remedy=(
-            f"Let {flow} work without {name}: add a fallback, a queue or a second provider. "
-            f"Or promise less than {ceiling}."
-        ),
+        remedy=f"{_longer_cache(component) or repair} Or promise less than {ceiling}.",
         explained=tuple(one.flow for one in short if analyses.budget_owners.explains(one.flow)),
     )
 
@@ -182,7 +182,7 @@ def error_budget_owned_by_one(component: Component, analyses: Analyses) -> Itera
             f"{show(worst.ceiling, 'fraction')}"
         ),
         summary=f"{name} {uses} {share} of the {flow} budget",
-        remedy=f"Add a fallback for calls to {name}, or use a second provider.",
+        remedy=_longer_cache(component) or f"Add a fallback for calls to {name}, or use a second provider.",
     )
 
 
@@ -252,4 +252,19 @@ def _place(limit: DependencyLimit) -> tuple[Element, str]:
     for edge in limit.dependency.incoming:
         if edge.hard and isinstance(edge.item, Call) and edge.kind == "call":
             return edge.item, "fallback"
-    return limit.flow, "slo.availability"
+    cached = _cached_edge(limit.dependency)
+    return (limit.flow, "slo.availability") if cached is None else (cached.item, "fallback")
+
+
+def _cached_edge(dependency: Component) -> Dependency | None:
+    """The first edge whose cached answer expires, unless a request waits for the dependency without one."""
+    if any(edge.hard for edge in dependency.incoming):
+        return None
+    return next((edge for edge in dependency.incoming if bridge_of(edge) is not None), None)
+
+
+def _longer_cache(dependency: Component) -> str | None:
+    """The remedy where a fallback is there, but ends before the outage does."""
+    if _cached_edge(dependency) is None:
+        return None
+    return f"Raise `max_age` of the cached answer far above the repair time of {dependency.label}, or add a default."
