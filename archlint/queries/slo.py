@@ -127,6 +127,7 @@ def objectives(analyses: Analyses, of: Flow | None = None) -> Objectives:
     flows = [of] if of is not None else list(dict.fromkeys((*analyses.promises.of_availability, *every)))
     fates, found = Fates(analyses.outages), []
     moved = list(overloading(analyses.outages, flows, fates))
+    overloaded = _saturated(analyses) if flows else {}
     for flow in flows:
         needed = single_losses(analyses.outages, flow, fates, SHARES // len(flows))
         overloads = tuple(
@@ -135,7 +136,7 @@ def objectives(analyses: Analyses, of: Flow | None = None) -> Objectives:
             if stop.entry is flow and stop.by is not None and exceeds(stop.share, needed.get(lost, 0.0))
         )
         later = single_losses_later(analyses.outages, flow, fates, SHARES // len(flows))
-        found.append(replace(_promised(analyses, flow, needed, later, fates), overloading=overloads))
+        found.append(replace(_promised(analyses, flow, needed, later, fates, overloaded), overloading=overloads))
     return Objectives(tuple(sorted(found, key=_order)))
 
 
@@ -144,7 +145,12 @@ def _order(one: Promised) -> tuple[float, float, str]:
 
 
 def _promised(
-    analyses: Analyses, flow: Flow, needed: Mapping[Element, float], later: Mapping[Element, float], fates: Fates
+    analyses: Analyses,
+    flow: Flow,
+    needed: Mapping[Element, float],
+    later: Mapping[Element, float],
+    fates: Fates,
+    overloaded: Mapping[Element, Saturated],
 ) -> Promised:
     """`needed`: what stops requests at once, with the share of them; `later`: once cached answers have expired."""
     found = analyses.availability.of(flow)
@@ -163,7 +169,7 @@ def _promised(
             kept = kept[0], max(kept[1], _kept(analyses, lighter, 0.0, window, allowed)[1])
         if allowed > 0:
             spends = _pair(*(_mean_cost(one) / allowed for one in kinds))
-    saturated = tuple(_saturated(analyses, needed))
+    saturated = tuple(overloaded[element] for element in needed if element in overloaded)
     latencies = (
         Latency(limit.name, limit.seconds, 0.0, None, None) if saturated else latency(analyses, flow, limit)
         for limit in limits_of(flow, objective)
@@ -204,11 +210,9 @@ def _kept(
     return min(chances), max(chances)
 
 
-def _saturated(analyses: Analyses, needed: Mapping[Element, float]) -> Iterator[Saturated]:
-    for component in needed:
-        use = use_at_peak(component, analyses.load) if isinstance(component, Component) else None
-        if use is not None and use.share >= 1:
-            yield Saturated(component.label, use.load, use.capacity)
+def _saturated(analyses: Analyses) -> dict[Element, Saturated]:
+    uses = ((one, use_at_peak(one, analyses.load)) for one in analyses.outages.losses.components)
+    return {one: Saturated(one.label, use.load, use.capacity) for one, use in uses if use and use.share >= 1}
 
 
 def _pair(one: float, other: float) -> tuple[float, float]:

@@ -113,6 +113,7 @@ class Losses:
         self._shares: dict[Component, Mapping[Domain, Share]] = {}
         self._alike: dict[tuple[int, int, int], tuple[Group[Node], ...]] = {}
         self._sizes: dict[Component, Known[Redundancy] | Unknown] = {}
+        self._for_all: dict[Component, list[Group[Node]]] = {}
         self._expired: dict[Dependency, Bridge] = {}
         self._later: dict[float, Losses] = {}
 
@@ -266,9 +267,15 @@ class Losses:
             before = (Group[Node]((network,)) for network in node.through)
             return [*before, *self.groups.get(node.entry, ()), *self._edge_groups(node.entry, node, entered=True)]
         if isinstance(node, Component):
-            own = self.read_groups.get(node) or self.groups.get(node, ())
-            return [*own, *self._edge_groups(node, flow, entered=False)]
+            return self._for_all.get(node) or self._of_component(node, flow)
         return [Group((node.of,)), *self.groups[node.of]] if isinstance(node, Led) else []
+
+    def _of_component(self, component: Component, flow: Flow | None) -> list[Group[Node]]:
+        own = self.read_groups.get(component) or self.groups.get(component, ())
+        found = [*own, *self._edge_groups(component, flow, entered=False)]
+        if self.ways.are_for_all(component):
+            self._for_all[component] = found
+        return found
 
     def _edge_groups(self, component: Component, flow: Flow | None, *, entered: bool) -> Iterator[Group[Node]]:
         for edge in self.ways.out_of(component, flow, entered=entered):

@@ -6,7 +6,7 @@ Lakes Symposium on VLSI, 2003: every variable moves to the mean place of the set
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Mapping, Sequence
+from collections.abc import Hashable, Sequence
 from typing import TypeVar
 
 from archlint.analysis.formulas.graph import Graph, strongly_connected_components
@@ -20,15 +20,24 @@ PATIENCE = 8
 
 def arranged(graph: Graph[N], sets: Sequence[Sequence[N]]) -> list[N]:
     """The nodes in the best order found, from one with dependencies first: where the sets stretch least in all."""
-    order = best = from_the_bottom(graph)
-    least, waited = _span(order, sets), 0
-    inside: dict[N, list[int]] = {node: [] for node in order}
+    nodes = from_the_bottom(graph)
+    numbers = {node: number for number, node in enumerate(nodes)}  # numbers are looked up much faster than nodes
+    return [nodes[number] for number in _best(len(nodes), [[numbers[node] for node in members] for members in sets])]
+
+
+def _best(count: int, sets: Sequence[Sequence[int]]) -> list[int]:
+    inside: list[list[int]] = [[] for _ in range(count)]
     for number, members in enumerate(sets):
         for node in members:
             inside[node].append(number)
+    order = best = list(range(count))
+    least, centres = _placed(order, sets)
+    waited = 0
     for _ in range(ROUNDS):
-        order = _pulled(order, sets, inside)
-        span, waited = _span(order, sets), waited + 1
+        before, order = order, _pulled(order, centres, inside)
+        if order == before:
+            break
+        (span, centres), waited = _placed(order, sets), waited + 1
         if span < least:
             best, least, waited = order, span, 0
         elif waited == PATIENCE:
@@ -45,21 +54,16 @@ def from_the_bottom(graph: Graph[N]) -> list[N]:
     return sorted(graph, key=height.__getitem__)
 
 
-def _pulled(order: Sequence[N], sets: Sequence[Sequence[N]], inside: Mapping[N, Sequence[int]]) -> list[N]:
-    place = {node: position for position, node in enumerate(order)}
-    centre = [sum(place[node] for node in members) / len(members) for members in sets]
-    wanted = {
-        node: sum(centre[number] for number in numbers) / len(numbers) if numbers else place[node]
-        for node, numbers in inside.items()
-    }
+def _pulled(order: Sequence[int], centres: Sequence[float], inside: Sequence[Sequence[int]]) -> list[int]:
+    wanted, centre = [0.0] * len(order), centres.__getitem__
+    for position, node in enumerate(order):
+        numbers = inside[node]
+        wanted[node] = sum(map(centre, numbers)) / len(numbers) if numbers else position
     return sorted(order, key=wanted.__getitem__)
 
 
-def _span(order: Sequence[N], sets: Sequence[Sequence[N]]) -> int:
-    """The sum, over the sets, of the distance between their first and last member."""
-    place = {node: position for position, node in enumerate(order)}
-    total = 0
-    for members in sets:
-        places = [place[node] for node in members]
-        total += max(places) - min(places)
-    return total
+def _placed(order: Sequence[int], sets: Sequence[Sequence[int]]) -> tuple[int, list[float]]:
+    """The sum, over the sets, of the distance between their first and last member; and the mean place of each."""
+    place = sorted(range(len(order)), key=order.__getitem__).__getitem__
+    places = [sorted(map(place, members)) for members in sets]
+    return sum([found[-1] - found[0] for found in places]), [sum(found) / len(found) for found in places]

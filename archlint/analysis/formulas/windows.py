@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
+from functools import lru_cache
 
 from archlint.records import dataclass
 
@@ -46,7 +47,7 @@ def chance_kept(kinds: Sequence[Failing], window: float, budget: float) -> float
         return math.erfc((mean - budget) / spread / math.sqrt(2)) / 2
     if len(kinds) == 1:
         return _of_one_kind(count, budget / kinds[0].cost)
-    return _of_many_kinds(kinds, window, budget)
+    return _of_many_kinds(tuple(kinds), window, budget)
 
 
 def of_average(availability: float, repair: float, window: float, objective: float) -> float:
@@ -73,7 +74,8 @@ def _of_one_kind(count: float, room: float) -> float:
     return min(1.0, total)
 
 
-def _of_many_kinds(kinds: Sequence[Failing], window: float, budget: float) -> float:
+@lru_cache(maxsize=256)  # flows that need the same ask the same
+def _of_many_kinds(kinds: tuple[Failing, ...], window: float, budget: float) -> float:
     """Panjer's recursion over the time lost, in steps of a small part of the budget."""
     step = budget / STEPS
     count = window * math.fsum(kind.rate for kind in kinds)

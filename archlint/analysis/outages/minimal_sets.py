@@ -275,9 +275,8 @@ def _of_entry(
     candidates: list[Node] = list(shares)
     critical = dict.fromkeys([start, *requirements.critical_elements(entry, candidates)])
     singles = {fates.of(node): shares[node] for node in critical if isinstance(node, Component | Domain)}
-    rest = [
-        node for node in _with_alternatives(requirements, entry) if node in shares and fates.of(node) not in singles
-    ]
+    spare = _with_alternatives(requirements, entry) if most >= 0 else ()
+    rest = [node for node in spare if node in shares and fates.of(node) not in singles]
     if len(rest) > most:
         return [((one,), share) for one, share in singles.items()], None
     pairs: dict[tuple[Element, ...], float] = {}
