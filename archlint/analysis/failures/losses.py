@@ -91,7 +91,7 @@ class _WaysPastBridges(Ways):
         super().__init__()
         self._expired = expired
 
-    def asked(self, component: Component, flow: Flow | None, *, entered: bool) -> list[tuple[float, Component]]:
+    def _next(self, component: Component, flow: Flow | None, *, entered: bool) -> list[tuple[float, Component]]:
         more = [
             (share_of(edge, flow if entered else None), other)
             for edge in self.out_of(component, flow, entered=entered)
@@ -99,7 +99,7 @@ class _WaysPastBridges(Ways):
             for other in self._expired[edge].others
             if not isinstance(other, Outside)
         ]
-        return [*super().asked(component, flow, entered=entered), *more]
+        return [*super()._next(component, flow, entered=entered), *more]
 
 
 class Losses:

@@ -121,6 +121,7 @@ class Parts:
         self._figures = figures
         self._owns: dict[Component, Whole | Copies | None] = {}
         self._found: dict[Part, Whole | Copies | None] = {}
+        self._pairs: dict[Component, list[tuple[Domain, Domain]]] = {}
         self._equal: dict[Copies, Copies] = {}
         self._placements: dict[tuple[int, int, int], Placement] = {}
 
@@ -323,6 +324,14 @@ class Parts:
         if not isinstance(size, Known) or not size.value.copies or not is_own(component):
             return False
         return self._placement(component, size.value).left_after(lost) < size.value.needed
+
+    def fatal_pairs(self, component: Component) -> list[tuple[Domain, Domain]]:
+        """Two domains of one kind that each hold some of its copies, and together too many."""
+        if component not in self._pairs:
+            split = [domain for domain, share in self._losses.shares(component).items() if not share.whole]
+            pairs = (pair for pair in itertools.combinations(split, 2) if pair[0].kind == pair[1].kind)
+            self._pairs[component] = [pair for pair in pairs if self.leaves_too_few(component, set(pair))]
+        return self._pairs[component]
 
     def movable_over(self, component: Component) -> tuple[Domain, ...]:
         """Zones of a single instance that any of them may hold: it needs one of them."""

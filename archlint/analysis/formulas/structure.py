@@ -183,7 +183,7 @@ class _Block(Generic[N]):
             return any_stopped(others, share)
 
         for node in reversed(self._below(self._choices)):
-            own = {position: (1.0, 1.0) for position in self._members(node)}
+            own = dict.fromkeys(self._members(node), (1.0, 1.0))
             known[node] = all_stopped((*map(of_group, self._reduced.groups[node]), own))
         return all_stopped(map(of_group, self._choices))
 

@@ -9,7 +9,8 @@ what fails has two ends too.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cache, partial
 from typing import TYPE_CHECKING, TypeAlias
 
 from archlint.analysis.failures.domains import Domain, host_of
@@ -58,8 +59,8 @@ class Ends:
 class Stops:
     """That a flow stops, or a share of its requests at most; `by`: who fails in turn, where the load does it.
 
-    `least`: the share that fails in any case, where it is smaller. `uncovered`: the part of the time of the loss in which
-    no cached answer is left; None where the length of an outage is not stated.
+    `least`: the share that fails in any case, where it is smaller. `uncovered`: the part of the time of the loss in
+    which no cached answer is left; None where the length of an outage is not stated.
     """
 
     entry: Flow | Component
@@ -92,8 +93,9 @@ def failure_sets(figures: Figures, entries: Sequence[Flow | Component]) -> Failu
     found: dict[tuple[Element, ...], list[Stops]] = {}
     large = []
     fates = Fates(figures)
+    longer_than = cache(partial(_longer_than, figures, fates))
     for entry in entries:
-        stops, is_complete = _stops(figures, entry, fates, SHARES // len(entries), MOST_FOR_PAIRS)
+        stops, is_complete = _stops(figures, entry, fates, SHARES // len(entries), longer_than)
         if not is_complete:
             large.append(entry)
         for elements, stop in stops.items():
@@ -116,17 +118,19 @@ def single_losses_later(figures: Figures, entry: Flow | Component, fates: Fates,
 
 
 def _stops(
-    figures: Figures, entry: Flow | Component, fates: Fates, work: int, most: int
+    figures: Figures, entry: Flow | Component, fates: Fates, work: int, longer_than: Callable[..., float | None]
 ) -> tuple[dict[tuple[Element, ...], Stops], bool]:
     """What stops the entry at once, or when cached answers expire; and whether all pairs were tried."""
     found: dict[tuple[Element, ...], Stops] = {}
     is_complete = True
     for age in (None, *_ages_below(figures, entry)):
         then = figures if age is None else _after(figures, age)
-        singles, pairs = _of_entry(then, entry, fates, most)
+        singles, pairs = _of_entry(then, entry, fates)
         is_complete = is_complete and pairs is not None
         for elements, ends in _exact(then, entry, [*singles, *(pairs or ())], work):
-            uncovered = 1.0 if age is None else _longer_than(figures, elements, fates, age)
+            if elements in found and found[elements].share >= ends.high:
+                continue
+            uncovered = 1.0 if age is None else longer_than(elements, age)
             stop = Stops(entry, ends.high, None, ends.low if ends.low < ends.high else None, uncovered)
             if uncovered is None or uncovered > RARE:
                 found[elements] = _joined(found[elements], stop) if elements in found else stop
@@ -135,7 +139,7 @@ def _stops(
 
 def _joined(first: Stops, later: Stops) -> Stops:
     """Some requests fail early in an outage, and more of them later."""
-    if later.share <= first.share or first.uncovered is None or later.uncovered is None:
+    if first.uncovered is None or later.uncovered is None:
         return first
     lost = first.share * first.uncovered + (later.share - first.share) * later.uncovered
     return replace(later, uncovered=lost / later.share)
@@ -152,7 +156,7 @@ def _ages_below(figures: Figures, entry: Flow | Component) -> list[float]:
     return sorted({bridge.max_age for edge, bridge in bridges.items() if edge.source in reached})
 
 
-def _longer_than(figures: Figures, elements: Sequence[Element], fates: Fates, seconds: float) -> float | None:
+def _longer_than(figures: Figures, fates: Fates, elements: Sequence[Element], seconds: float) -> float | None:
     """The part of their time together in which all of the elements have been down for longer than that."""
     each = [_one_longer_than(figures, element, fates, seconds) for element in elements]
     return 0.0 if 0 in each else None if None in each else math.prod(filter(None, each))
@@ -320,12 +324,9 @@ def _pairs_of_domains(
     for component in reached:
         if component not in singles:
             continue
-        split = [domain for domain, share in figures.losses.shares(component).items() if not share.whole]
-        apart = [domain for domain in split if domain not in singles]
-        for position, first in enumerate(apart):
-            for second in apart[position + 1 :]:
-                if first.kind == second.kind and figures.parts.leaves_too_few(component, {first, second}):
-                    yield (first, second), singles[component]
+        for first, second in figures.parts.fatal_pairs(component):
+            if first not in singles and second not in singles:
+                yield (first, second), singles[component]
 
 
 def _add_cascades(
