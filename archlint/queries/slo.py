@@ -84,8 +84,8 @@ class Promised:
     `with_common_causes`: the upper end of `expected` if 10% of the failures of redundant parts hit them together.
     What `saturated` and `overloading` cost is in none of the figures.
 
-    `overlapping`: what several calls with a `share` lead to. `expected` then reaches from "different requests make them"
-    to "the same do", and `spenders` are those of the first.
+    `overlapping`: what several calls with a `share` lead to. `expected` then reaches from "different requests make
+    them" to "the same do", and `spenders` are those of the first.
     """
 
     flow: str

@@ -85,7 +85,8 @@ def availability_below_slo(system: System, analyses: Analyses) -> Iterator[Findi
     That is computed from the copies of each component, the failure domains that they share, the calls that a request
     needs, the fallbacks, and the downtime that changes cause. A part on several paths counts once. A measured
     availability counts before a contract (`sla`, or the SLA of a managed technology), and a contract before the usual
-    figure of such a component. The `sla` of an entry does not count if its own `slo` is higher.
+    figure of such a component. The `sla` of an entry does not count if its own `slo` is higher. A cached answer covers
+    only the first `max_age` of an outage. Calls with a `share` count as made by the same requests, the best case.
 
     It is a warning if the usual figures are below the objective, or if the product of the objectives (`slo`) of its
     dependencies is. It is an error only if the best case is below it too, with every contract kept and everything
