@@ -12,6 +12,7 @@ from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.queries.impact import ranking
 from archlint.queries.slo import objectives
+from archlint.report.answers.impact_text import ranking_text
 from archlint.report.answers.slo_text import slo_text
 
 YEAR = 365.25 * 86400
@@ -213,3 +214,16 @@ def test_what_one_share_leads_to_twice_has_one_figure():
     assert asked.lost == both(0.005)
     assert asked.rows["x"].budget == both(5)
     assert not asked.flow.overlapping
+
+
+def test_the_ranking_does_not_say_that_shares_stop_a_flow():
+    web = calling("{to: a, share: 50%}", "{to: x, share: 50%}")
+    asked = Asked(f"{web}, a: {{{PERFECT}, calls: [x]}}", f"externals: {{x: {{{SLOW}}}}}")
+    assert "up to 100% fail" in ranking_text(asked.ranking)
+
+
+def test_what_outlasts_several_cached_answers_adds_up():
+    """Each loses 0.2% / e = 0.074%, which fits the budget of 0.1%; both do not."""
+    each = "{own: {availability: 99.8%, repair: 1h}}"
+    asked = Asked(calling(cached("1h"), cached("1h", "y")), f"externals: {{x: {each}, y: {each}}}")
+    assert asked.findings()["LAW100"].exposure == pytest.approx(4 / math.e, 1e-3)
