@@ -34,6 +34,9 @@ WHOLE = 0.75
 NODES_OF_ONE = 100
 """Nodes for which there is room, by variable, where a diagram is tried at all: to order variables takes time too."""
 
+NODES_AS_FOUND = 10
+"""Nodes by variable up to which the order of a depth-first walk is kept: a better one takes longer to find."""
+
 ROUNDING = 1e-12
 
 LEVELS = 400
@@ -200,10 +203,19 @@ class _Block(Generic[N]):
 
     def _diagram(self, choices: Sequence[Group[N]], budget: int) -> tuple[Exact | None, int]:
         nodes = self._below(choices)
-        if sum(1 for node in nodes if self._members(node)) > min(LEVELS, budget // NODES_OF_ONE):
+        count = sum(1 for node in nodes if self._members(node))
+        if count > min(LEVELS, budget // NODES_OF_ONE):
             return None, 0
         graph = self._graph(nodes)
-        ordered = [node for node in arranged(graph, self._sets(choices, nodes)) if self._members(node)]
+        found, used = self._in_order(choices, graph, nodes, count * NODES_AS_FOUND)
+        if found is not None:
+            return found, used
+        return self._in_order(choices, graph, arranged(graph, self._sets(choices, nodes)), budget)
+
+    def _in_order(
+        self, choices: Sequence[Group[N]], graph: Graph[N], nodes: list[N], budget: int
+    ) -> tuple[Exact | None, int]:
+        ordered = [node for node in nodes if self._members(node)]
         levels = [self._members(node) for node in ordered]
         level = {node: number for number, node in enumerate(ordered)}
         diagram = Diagram(budget)
