@@ -7,6 +7,7 @@ import math
 
 import pytest
 
+from archlint.analysis.outages import minimal_sets
 from archlint.engine.opening import opened
 from archlint.engine.request import Request
 from archlint.engine.session import run
@@ -149,6 +150,13 @@ def test_a_cached_answer_covers_only_the_start_of_an_outage(provider):
     finding = asked.findings()["LAW102"]
     assert finding.exposure == pytest.approx(9.9584, 1e-4)
     assert (finding.path, "max_age" in finding.remedy) == ("services.web.calls[x].fallback", True)
+
+
+def test_a_large_system_counts_a_loss_from_the_first_expiry(monkeypatch):
+    monkeypatch.setattr(minimal_sets, "SHARES", 1)
+    services = f"{calling(cached('4h'), cached('8h', 'mid'))}, mid: {{{PERFECT}, calls: [x, {cached('1h', 'y')}]}}"
+    asked = Asked(services, f"externals: {{x: {{{SLOW}}}, y: {{{SLOW}}}}}")
+    assert (asked.down("x"), asked.down("y")) == (both(0.01 / math.e), both(0.01 / math.e**2))
 
 
 def test_each_cause_of_an_outage_has_its_own_length():

@@ -23,13 +23,20 @@ def lost_by_common_causes(figures: Figures, found: FlowAvailability, needed: Map
     """A share of requests. `needed`: the single failures of the flow, with the share of requests that each stops."""
     counted = {part.of for part in found.parts if isinstance(part, Own)}
     added: dict[object, float] = {}
+    same: dict[tuple[int, int], list[tuple[str | None, float]]] = {}  # equal copies in equal places add the same
     for component, share in needed.items():
         if not isinstance(component, Component):
             continue
         if component in counted:
-            for key, more in _of_copies(figures, component, needed, found.common_causes):
+            placed = id(figures.parts.own(component)), id(figures.losses.shares(component))
+            if placed not in same:
+                same[placed] = list(_of_copies(figures, component, needed, found.common_causes))
+            for kind, more in same[placed]:
+                key = kind or component
                 added[key] = max(added.get(key, 0.0), share * more)
         for edge in figures.losses.ways.out_of(component, found.flow, entered=component is found.flow.entry):
+            if edge.hard and len(edge.targets) == 1 and edge.targets[0] in needed:
+                continue
             group = tuple(dict.fromkeys(one for able in alternatives(edge) for one in (able, *stand_ins(able))))
             if len(group) > 1 and counted.issuperset(group) and needed.keys().isdisjoint(group):
                 cause = stated_common_cause(figures, group)
@@ -40,15 +47,15 @@ def lost_by_common_causes(figures: Figures, found: FlowAvailability, needed: Map
 
 def _of_copies(
     figures: Figures, component: Component, needed: Mapping[Element, float], causes: Mapping[frozenset[Domain], float]
-) -> Iterator[tuple[object, float]]:
-    """Its instances, and each kind of domain that it is spread over: one cause hits the zones of all components.
+) -> Iterator[tuple[str | None, float]]:
+    """Its instances (None), and each kind of domain that it is spread over: one cause hits the zones of all components.
 
     The stated `causes` are already part of the availability.
     """
     model, own = figures.parts.own(component), time_lost(figures, component)
     if not isinstance(model, Copies) or own is None:
         return
-    yield component, own.high - own.low
+    yield None, own.high - own.low
     spread = [domain for domain in figures.losses.shares(component) if domain in model.domains]
     for kind in dict.fromkeys(domain.kind for domain in spread):
         group: tuple[Domain, ...] = tuple(domain for domain in spread if domain.kind == kind)

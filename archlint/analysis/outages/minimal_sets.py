@@ -9,7 +9,7 @@ what fails has two ends too.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache, partial
 from typing import TYPE_CHECKING, TypeAlias
 
@@ -23,7 +23,7 @@ from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.reliability import redundant
 from archlint.analysis.formulas.requirements import Requirements
 from archlint.analysis.formulas.structure import all_stopped, any_stopped
-from archlint.analysis.load.paths import reach, share_of
+from archlint.analysis.load.paths import alternatives, reach, share_of
 from archlint.analysis.outages.cascade import Loss, cascade
 from archlint.analysis.outages.workers import start_of
 from archlint.records import dataclass, replace
@@ -113,24 +113,30 @@ def single_losses(figures: Figures, entry: Flow | Component, fates: Fates, work:
 
 def single_losses_later(figures: Figures, entry: Flow | Component, fates: Fates, work: int) -> dict[Element, float]:
     """The same once all cached answers have expired; empty where the entry uses none."""
-    ages = _ages_below(figures, entry)
+    ages, _ = _ages_below(figures, entry)
     return single_losses(_after(figures, ages[-1]), entry, fates, work) if ages else {}
 
 
 def _stops(
     figures: Figures, entry: Flow | Component, fates: Fates, work: int, longer_than: Callable[..., float | None]
 ) -> tuple[dict[tuple[Element, ...], Stops], bool]:
-    """What stops the entry at once, or when cached answers expire; and whether all pairs were tried."""
+    """What stops the entry at once, or when cached answers expire; and whether all pairs were tried.
+
+    A large system is not solved for each `max_age`: a loss counts from the time at which requests first reach it.
+    """
     found: dict[tuple[Element, ...], Stops] = {}
     is_complete = True
-    for age in (None, *_ages_below(figures, entry)):
+    ages, asked = _ages_below(figures, entry)
+    is_large = len(ages) * len(asked) > work
+    for age in (None, *(ages[-1:] if is_large else ages)):
         then = figures if age is None else _after(figures, age)
         singles, pairs = _of_entry(then, entry, fates)
         is_complete = is_complete and pairs is not None
         for elements, ends in _exact(then, entry, [*singles, *(pairs or ())], work):
             if elements in found and found[elements].share >= ends.high:
                 continue
-            uncovered = 1.0 if age is None else longer_than(elements, age)
+            since = max(ages[0], *(asked.get(one, 0.0) for one in elements)) if is_large and age is not None else age
+            uncovered = 1.0 if since is None else longer_than(elements, since)
             stop = Stops(entry, ends.high, None, ends.low if ends.low < ends.high else None, uncovered)
             if uncovered is None or uncovered > RARE:
                 found[elements] = _joined(found[elements], stop) if elements in found else stop
@@ -149,11 +155,30 @@ def _after(figures: Figures, seconds: float) -> Figures:
     return replace(figures, losses=figures.losses.after(seconds), without={})
 
 
-def _ages_below(figures: Figures, entry: Flow | Component) -> list[float]:
-    """The `max_age` of the cached answers that requests of the entry may get, the smallest first."""
-    bridges = figures.losses.bridges
-    reached = reach([start_of(entry)], figures.losses.after().ways) if bridges else {}
-    return sorted({bridge.max_age for edge, bridge in bridges.items() if edge.source in reached})
+def _ages_below(figures: Figures, entry: Flow | Component) -> tuple[list[float], dict[Element, float]]:
+    """The `max_age` of the cached answers that requests of the entry may get, the smallest first.
+
+    And for each element the seconds of an outage after which no cached answer stands between requests and it.
+    """
+    losses, (start, flow) = figures.losses, start_of(entry)
+    ages: set[float] = set()
+    asked: dict[Component, float] = {}
+    waiting = {0.0: [start]} if losses.bridges else {}
+    while waiting:
+        now = min(waiting)
+        for component in waiting[now]:
+            if component in asked:
+                continue
+            asked[component] = now
+            for edge in losses.ways.out_of(component, flow, entered=component is start):
+                if (bridge := losses.bridges.get(edge)) is None:
+                    waiting[now] += alternatives(edge)
+                else:
+                    ages.add(bridge.max_age)
+                    waiting.setdefault(max(now, bridge.max_age), []).extend(bridge.others)
+        del waiting[now]
+    earliest = _with_domains(figures, {component: -seconds for component, seconds in asked.items()})
+    return sorted(ages), {element: -seconds for element, seconds in earliest.items()}
 
 
 def _longer_than(figures: Figures, fates: Fates, elements: Sequence[Element], seconds: float) -> float | None:
@@ -268,11 +293,7 @@ def _of_entry(
     start, flow = start_of(entry)
     reached = reach([(one, flow) for one in (start, *(flow.through if flow else ()))], losses.ways)
     requirements = losses.requirements_of(flow) if flow is not None else losses.requirements
-    shares: dict[Element, float] = {}
-    for component, way in reached.items():
-        places: tuple[Element, ...] = (component, *losses.shares(component))
-        for element in places:
-            shares[element] = max(way.share, shares.get(element, 0.0))
+    shares = _with_domains(figures, {component: way.share for component, way in reached.items()})
     for component in reached:
         for other in _others_below(requirements, component):
             shares.setdefault(other, shares[component])
@@ -292,6 +313,18 @@ def _of_entry(
     for domains, share in _pairs_of_domains(figures, reached, singles):
         pairs.setdefault(domains, share)
     return [((one,), share) for one, share in singles.items()], list(pairs.items())
+
+
+def _with_domains(figures: Figures, values: Mapping[Component, float]) -> dict[Element, float]:
+    """Each domain gets the largest value of what it holds."""
+    found: dict[Element, float] = {}
+    largest: dict[int, float] = {}  # components in the same places have one mapping
+    for component, value in values.items():
+        found[component], places = value, figures.losses.shares(component)
+        if value > largest.get(id(places), -math.inf):
+            largest[id(places)] = value
+            found.update({domain: max(value, found.get(domain, value)) for domain in places})
+    return found
 
 
 def _others_below(requirements: Requirements[Node], component: Component) -> Iterator[Component]:
