@@ -84,18 +84,20 @@ def test_a_share_of_requests_fails_with_the_provider_too():
     assert asked.findings()["LAW103"].exposure == pytest.approx(0.8)
 
 
-def test_the_own_figure_of_a_service_leaves_out_its_zone_and_region():
+def test_the_own_figure_of_a_service_leaves_out_a_zone_that_states_its_availability():
     topology = "topology: {regions: {eu: {zones: {a: {availability: 99%}}}}}"
     asked = Asked("web: {replicas: 1, zones: [a], own: {availability: 99.99%}}", topology)
-    assert asked.flow.expected == both(0.9999 * 0.99 * (1 - REGION), 1e-12)
-    assert [one.name for one in asked.flow.spenders] == list(asked.rows) == ["zone a", "web", "region eu"]
-    assert (asked.down("zone a"), asked.down("web")) == (both(0.01), both(1e-4))
+    assert asked.flow.expected == both(0.9999 * 0.99, 1e-12)
+    assert [one.name for one in asked.flow.spenders] == list(asked.rows) == ["zone a", "region eu", "web"]
+    assert (asked.down("zone a"), asked.down("web")) == (both(0.01), both(1 - 0.9999 / (1 - REGION)))
 
 
-def test_a_zone_that_holds_one_service_counts_in_its_row():
-    asked = Asked("web: {replicas: 1, zones: [a], own: {availability: 99.999%}}")
-    assert asked.lost == both(1 - 0.99999 * (1 - ZONE))
-    assert asked.down("web") == both(1 - 0.99999 * (1 - ZONE))
+@pytest.mark.parametrize("copies", ["replicas: 1, zones: [a]", "replicas: 3, zones: [a, b, c]"])
+@pytest.mark.parametrize("lost", [1e-5, 5e-4])
+def test_copies_and_the_usual_failures_of_zones_do_not_change_an_own_figure(copies, lost):
+    asked = Asked(f"web: {{{copies}, own: {{availability: {1 - lost:.3%}}}}}")
+    assert asked.lost == both(lost)
+    assert asked.down("web") == both(lost)
 
 
 def test_copies_with_an_own_figure_are_lost_with_both_zones():

@@ -111,7 +111,7 @@ class Figures:
         return Figure(level.availability, level.availability, 1.0, "contract", source=level.text)
 
     def alone(self, component: Component) -> Figure | None:
-        """Its `own` figure, unless one for the whole wins over it. Zones and regions are no part of it."""
+        """Its `own` figure, unless one for the whole wins over it."""
         found = self.promised(component)
         return found if found is not None and found.basis == "stated" else None
 

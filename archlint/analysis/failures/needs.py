@@ -166,13 +166,12 @@ class Needs:
 
     def _around_an_external(self, component: Component) -> list[Group[Node]]:
         """The domains that its `own` figure leaves out, such as its region."""
-        shares = self._losses.shares(component) if self._figures.alone(component) is not None else {}
-        around = (domain for domain, share in shares.items() if share.whole and domain.kind != "provider")
-        return all_of(domain for domain in around if self._parts.figure_of_domain(domain) is not None)
+        shares = self._losses.shares(component)
+        return all_of(domain for domain in self._parts.apart_from_own(component) if shares[domain].whole)
 
     def _own_groups(self, component: Component, without: frozenset[Component]) -> list[Group[Node]]:
         """Copies and domains. The copies already include the loss of an instance, unless it is the leader."""
-        has_own = self._figures.alone(component) is not None
+        has_own = bool(self._parts.apart_from_own(component))  # and domains that count in addition
         if self._figures.promised(component) is not None and not has_own:
             return self._as_a_whole(component)
         if spreads_itself(component) and not has_own:
@@ -186,7 +185,9 @@ class Needs:
         for group in self._losses.groups.get(component, ()) if alone is None else alone:
             element = group.alternatives[0]
             others = tuple(node for node in group.alternatives[1:] if node not in without)
-            if (isinstance(element, Instance) and not led) or (has_own and not isinstance(element, Domain)):
+            if (isinstance(element, Instance) and not led) or (
+                has_own and element not in self._parts.domains_beside(component)
+            ):
                 continue
             if isinstance(element, Undecided) and element.scope == "instance" and not led:
                 found.remove(Group((Own(component),)))

@@ -236,13 +236,14 @@ class Parts:
         return self._equal.setdefault(copies, copies)  # equal ones are solved once
 
     def _in_its_places(self, component: Component) -> Copies | None:
-        """Copies with an `own` figure that are spread over domains: they are lost with too many of these."""
+        """Copies with an `own` figure in domains with a stated availability: they are lost with too many of these."""
         alone, size = self._figures.alone(component), self._losses.redundancy(component)
-        if alone is None or not is_own(component) or spreads_itself(component):
+        if alone is None or not self.apart_from_own(component) or not is_own(component) or spreads_itself(component):
             return None
         if not isinstance(size, Known) or not size.value.copies:
             return None
-        copies = replace(self._copies(component, size.value), copy=PERFECT, takeover=PERFECT, together=alone)
+        together = self._less_its_domains(component, alone)
+        copies = replace(self._copies(component, size.value), copy=PERFECT, takeover=PERFECT, together=together)
         return self._equal.setdefault(copies, copies) if copies.domains else None
 
     @staticmethod
@@ -267,25 +268,26 @@ class Parts:
         return component in self._losses.read_groups
 
     def whole_domains(self, component: Component) -> tuple[Domain, ...]:
-        """Domains of a component with one figure for the whole, if that figure can include their failures.
+        """Domains of a component with one figure for the whole, if that figure can include their failures."""
+        whole, apart = self._figures.whole(component), self.apart_from_own(component)
+        found = (domain for domain, share in self._losses.shares(component).items() if share.whole)
+        known = tuple(domain for domain in found if self._figures.domain(domain) is not None and domain not in apart)
+        if whole is not None and self._together(known).usual > whole.usual:
+            return known
+        providers = tuple(domain for domain in known if component in self._run_by.get(domain, ()))
+        return providers if whole is not None and self._together(providers).usual >= whole.usual else ()
 
-        An `own` figure includes only the provider of an external.
-        """
-        whole = self._figures.whole(component)
-        found = tuple(domain for domain, share in self._losses.shares(component).items() if share.whole)
-        known = tuple(domain for domain in found if self._figures.domain(domain) is not None)
-        if whole is None or self._figures.alone(component) is None:
-            return known if whole is not None and self._together(known).usual > whole.usual else ()
-        providers = tuple(domain for domain in known if domain.kind == "provider" and isinstance(component, External))
-        return providers if self._together(providers).usual >= whole.usual else ()
+    def apart_from_own(self, component: Component) -> tuple[Domain, ...]:
+        """Its domains with a stated availability. An `own` figure includes only those that have a default one."""
+        shares = self._losses.shares(component) if self._figures.alone(component) is not None else ()
+        places = (one for one in shares if one.kind != "provider" or not isinstance(component, External))
+        return tuple(domain for domain in places if self._losses.topologies.availability(domain) is not None)
 
     def domains_beside(self, component: Component) -> tuple[Domain, ...]:
         """Its domains whose failures count in addition to those of `own(component)`."""
-        shares, included = self._losses.shares(component), self.whole_domains(component)
-        if self._figures.alone(component) is None:
-            return tuple(shares) if self._figures.whole(component) is None else included
-        external = isinstance(component, External)
-        return tuple(domain for domain in shares if domain in included or not external or domain.kind != "provider")
+        if self._figures.whole(component) is None:
+            return tuple(self._losses.shares(component))
+        return *self.whole_domains(component), *self.apart_from_own(component)
 
     def _less_its_domains(self, component: Component, known: Figure) -> Figure:
         return known.without(self._together(self.whole_domains(component)))
