@@ -14,7 +14,7 @@ from archlint.analysis.outages.answers import Answers
 from archlint.analysis.outages.cascade import Cascade, Loss, OutOfSlots, cascade, delays_of, if_hanging
 from archlint.analysis.outages.delays import NO_WAIT
 from archlint.analysis.outages.expiry import Expired, in_time
-from archlint.analysis.outages.minimal_sets import FailureSet, failure_sets
+from archlint.analysis.outages.minimal_sets import FailureSet, failing_between, failure_sets
 from archlint.analysis.outages.transitions import running_short
 from archlint.analysis.outages.workers import consumers_behind, edges_of, start_of
 from archlint.analysis.values import Known
@@ -40,6 +40,7 @@ class Affected:
     """A flow after the loss. Shares are of its requests, `rate` is per second at peak, times are in seconds.
 
     `path`: the components from the entry to what stops answering. `budget_used`: error budget that an hour uses.
+    `failing` takes calls with a `share` as independent; `at_most` fail if different requests make them.
     """
 
     flow: str
@@ -51,6 +52,7 @@ class Affected:
     reason: str
     budget_used: float | None
     budget_gone: float | None
+    at_most: float = 0.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -186,7 +188,14 @@ class _View:
             reason=reason,
             budget_used=None if budget is None else 3600 * failing,
             budget_gone=None if allowed is None or failing <= SLIGHT else allowed / failing,
+            at_most=self._at_most(entry, failing),
         )
+
+    def _at_most(self, entry: Flow | Component, failing: float) -> float:
+        if not SLIGHT < failing < 1 - SLIGHT:
+            return failing
+        down = (one for one, share in self._found.refused.items() if share >= 1)
+        return max(failing, failing_between(self._analyses.outages, entry, (*down, *self._found.loss.domains)).high)
 
     def _state(
         self, entry: Flow | Component, failing: float, reduced: float, at_risk: float

@@ -32,8 +32,9 @@ def of_overload(component: Component, load: float, capacity: float) -> str:
 def _for_a_while(analyses: Analyses, found: Cascade) -> Iterator[str]:
     for store in with_a_survivor(analyses, found):
         yield f"{store.label} loses its primary: writes fail until the failover ends"
-    for call, age in cached_for(found):
-        yield f"After {show(age, 's')} the cached answers of {call.called} are too old: {call.caller.label} then fails"
+    for edge, age in cached_for(analyses.outages, found):
+        target, caller = edge.targets[0].label, edge.source.label
+        yield f"After {show(age, 's')} the cached answers of {target} are too old: {caller} then fails"
     for service, use in scaling_up(analyses.outages, found):
         yield f"{of_overload(service, use.load, use.capacity)} until autoscaling adds replicas"
 

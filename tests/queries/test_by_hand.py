@@ -15,6 +15,7 @@ from archlint.queries.graph import Line, graph
 from archlint.queries.headroom import headroom
 from archlint.queries.impact import impact, ranking
 from archlint.queries.slo import objectives
+from archlint.report.answers.impact_text import effect
 
 ONE = "flows: {f: {entry: web, peak: 100/s, slo: {availability: 99.9%, latency_p99: 300ms, window: 30d}}}"
 TWO = "flows: {buy: {entry: web, peak: 100/s}, look: {entry: web, peak: 100/s}}"
@@ -267,3 +268,11 @@ def test_cached_answers_end():
     asked = Asked("web: {calls: [{to: x, fallback: {use: cached, max_age: 1m}}]}, x: {}")
     assert asked.without("x").notes == ("After 1m the cached answers of x are too old: web then fails",)
     assert Asked("web: {calls: [{to: x, fallback: {use: cached}}]}, x: {}").without("x").notes == ()
+
+
+def test_two_shares_may_be_all_requests():
+    """Half of the requests go to a and half to b: 75% need x if that is by chance, and all if they are split."""
+    asked = Asked("web: {calls: [{to: a, share: 50%}, {to: b, share: 50%}]}, a: {calls: [x]}, b: {calls: [x]}, x: {}")
+    (flow,) = asked.without("x").flows
+    assert (flow.state, flow.failing, flow.at_most) == ("partly down", 0.75, 1)
+    assert effect(flow) == "up to 100/s fail; budget gone in 43m"

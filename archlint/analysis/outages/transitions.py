@@ -8,13 +8,12 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.consumers import group_without
 from archlint.analysis.load.instances import rate_of_one, zones
 from archlint.analysis.load.latency import Latencies
-from archlint.analysis.load.retry_policy import follows_request
 from archlint.analysis.outages.cascade import Cascade, Figures
 from archlint.analysis.outages.limits import Use, lost_instances
 from archlint.analysis.outages.supplies import Supply, supplies
 from archlint.analysis.values import Known
 from archlint.records import replace
-from archlint.system.elements import Call, Component, Consume, Service, stated
+from archlint.system.elements import Component, Consume, Dependency, Service, stated
 
 
 def failing_over(figures: Figures, end: Cascade) -> Iterator[Component]:
@@ -27,16 +26,11 @@ def failing_over(figures: Figures, end: Cascade) -> Iterator[Component]:
             yield store
 
 
-def cached_for(end: Cascade) -> Iterator[tuple[Call, float]]:
-    """Required calls that only cached answers replace, and the seconds after which these end (`max_age`)."""
-    calls = (edge.item for one in end.answers.touched for edge in one.incoming if edge.kind == "call" and not edge.hard)
-    for call in dict.fromkeys(one for one in calls if isinstance(one, Call) and one.stand_ins and one.spec.required):
-        if call.spec.asynchronous or not follows_request(call) or end.answers.is_down(call.caller):
-            continue
-        chain = zip((call.spec.fallback, *(call.spec.fallback.then or ())), call.stand_ins, strict=True)
-        ages = [spec.max_age for spec, component in chain if component is None]
-        if ages and None not in ages and end.answers.none_of((*call.targets, *filter(None, call.stand_ins))) >= 1:
-            yield call, float(max(ages))
+def cached_for(figures: Figures, end: Cascade) -> Iterator[tuple[Dependency, float]]:
+    """Edges that only cached answers replace, and the seconds after which these end (`max_age`)."""
+    for edge, bridge in figures.losses.bridges.items():
+        if not end.answers.is_down(edge.source) and end.answers.none_of(bridge.others) >= 1:
+            yield edge, bridge.max_age
 
 
 def scaling_up(figures: Figures, end: Cascade) -> Iterator[tuple[Service, Use]]:

@@ -61,9 +61,9 @@ def _users(lost: Impact, analyses: Analyses) -> Iterator[Line]:
     flows = {flow.label: flow for system in analyses.systems.values() for flow in system.flows.values()}
     for one in (one for one in lost.flows if one.flow in flows):  # without flows, `impact` guesses the entries
         if one.state in ("down", "partly down"):
-            stops = "stops" if one.state == "down" else f"fails for up to {show(one.failing, 'fraction')}"
-            rate = f": {show(one.rate * one.failing, '/s')} fail at peak" if one.rate else ""
-            yield Line(f"{one.flow} {stops}{rate}.{_burn(flows[one.flow], one.failing)}")
+            stops = "stops" if one.state == "down" else f"fails for up to {show(one.at_most, 'fraction')}"
+            rate = f": {show(one.rate * one.at_most, '/s')} fail at peak" if one.rate else ""
+            yield Line(f"{one.flow} {stops}{rate}.{_burn(flows[one.flow], one.at_most)}")
         elif one.state in SEEN:
             yield Line(
                 f"{one.flow} {SEEN[one.state]}{f': {one.reason}' if one.reason and one.state != 'degraded' else ''}."

@@ -56,12 +56,13 @@ def impact_text(found: Impact) -> str:
 def effect(flow: Affected) -> str:
     if flow.state in ("down", "partly down"):
         whole = flow.state == "down"
-        amount = "all requests fail" if whole else f"up to {_share(flow.failing)} of requests fail"
+        amount = "all requests fail" if whole else f"up to {_share(flow.at_most)} of requests fail"
         if flow.rate is not None:
-            amount = f"{'' if whole else 'up to '}{show(flow.rate * flow.failing, '/s')} fail"
-        gone = "" if flow.budget_gone is None else f"; budget gone in {about(flow.budget_gone)}"
+            amount = f"{'' if whole else 'up to '}{show(flow.rate * flow.at_most, '/s')} fail"
+        worse = flow.at_most / flow.failing
+        gone = "" if flow.budget_gone is None else f"; budget gone in {about(flow.budget_gone / worse)}"
         if flow.budget_gone is None and flow.budget_used:
-            gone = f"; uses {flow.budget_used / 60:.2g}m of error budget an hour"
+            gone = f"; uses {flow.budget_used * worse / 60:.2g}m of error budget an hour"
         return amount + gone
     reduced = f"{_share(flow.reduced)} of answers are reduced" if flow.reduced >= 0.005 else ""
     if flow.state == "degraded":

@@ -64,7 +64,7 @@ def _headline(found: Review) -> Html:
 def _verdict(flow: Promised, walls: tuple[Wall, ...]) -> int:
     if any(wall.at < 1 and flow.flow in wall.stops for wall in walls):
         return 0
-    met = [flow.met, *(latency.met for latency in flow.latencies)]
+    met = [flow.met, flow.full_met, *(latency.met for latency in flow.latencies)]
     return 1 if False in met else 3 if flow.met else 2
 
 
