@@ -17,6 +17,7 @@ from archlint.queries.walls.all_walls import all_walls
 from archlint.queries.walls.sweep import Sweep
 from archlint.queries.walls.wall import WallMaker
 from archlint.records import dataclass
+from archlint.system.elements import Component
 
 SIZED = ("service", "datastore", "cache")
 
@@ -40,7 +41,8 @@ class Headroom:
 
     `loaded`: whether any load is known, so that there is something to multiply. `measured`: flows with a known load
     and capacity on their way. `unknown`: components with a load that state no capacity. `stopped`: components that the
-    loss of one zone stops at any load, where that was asked.
+    loss of one zone stops at any load, where that was asked. `partly_known`: components with a wall, whose peak
+    may be higher than what is known. `other_limits`: findings of limits that are exceeded, whatever the load.
     """
 
     to: float
@@ -53,6 +55,8 @@ class Headroom:
     unknown: tuple[str, ...] = ()
     stopped: tuple[str, ...] = ()
     after: str | None = None
+    partly_known: tuple[str, ...] = ()
+    other_limits: tuple[str, ...] = ()
 
 
 def headroom(opened: Analyses, request: Request, to: float, loss: str | None = None) -> Headroom:
@@ -61,7 +65,7 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
     analyses, maker = sweep.today, WallMaker(sweep.today)
     walls = all_walls(sweep, maker, zone_loss=loss is not None)
     walls.sort(key=lambda wall: (wall.at, wall.component, wall.resource, wall.field))
-    busy = [one for one, amount in analyses.load.solution.handled.items() if amount.total.value]
+    busy = [one for one in analyses.load.solution.handled if analyses.load.at_least(one)]
     named = {wall.component for wall in walls}
     known = dict.fromkeys(one for one in busy if one.label in named or use_at_peak(one, analyses.load))
     return Headroom(
@@ -74,7 +78,13 @@ def headroom(opened: Analyses, request: Request, to: float, loss: str | None = N
         unknown=tuple(sorted(one.label for one in busy if one not in known and one.kind in SIZED)),
         stopped=tuple(_stopped_by_a_zone(analyses)) if loss else (),
         after=loss,
+        partly_known=tuple(sorted(one.label for one in known if one.label in named and _is_a_bound(one, analyses))),
+        other_limits=tuple(f"{one.finding.summary} ({one.check.code})" for one in sweep.other_limits),
     )
+
+
+def _is_a_bound(component: Component, analyses: Analyses) -> bool:
+    return not isinstance(analyses.load.requests(component), Known)
 
 
 def _stopped_by_a_zone(analyses: Analyses) -> list[str]:

@@ -52,7 +52,7 @@ class Affected:
     reason: str
     budget_used: float | None
     budget_gone: float | None
-    at_most: float = 0.0
+    at_most: float
 
 
 @dataclass(frozen=True, slots=True)

@@ -56,5 +56,6 @@ def test_a_loss_overloads_what_the_check_reports(file: Path) -> None:
     request = Request(today=TODAY, paths=(str(file),), select=("LAW137",))
     analyses = opened(request).analyses
     components = [one for system in analyses.systems.values() for one in system.components.values()]
-    first = (one for lost in components for one in impact(analyses, Loss((lost,))).failed[:1])
+    ends = (impact(analyses, Loss((lost,))) for lost in components)
+    first = (end.failed[0] for end in ends if end.failed and any(flow.failing for flow in end.flows))
     assert {one.component for one in first} == {one.component for one in run(request).findings}

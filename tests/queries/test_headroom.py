@@ -10,6 +10,7 @@ import pytest
 from archlint.engine.opening import opened
 from archlint.engine.request import Request
 from archlint.queries.headroom import Headroom, headroom
+from archlint.report.answers.headroom_text import headroom_text, moved_by
 
 TODAY = datetime.date(2026, 12, 1)
 
@@ -153,3 +154,58 @@ def test_each_of_many_flows_has_its_wall(tmp_path: Path) -> None:
     services = "web: {calls: [{to: db, in: [f199]}]}, db: {replicas: 1, capacity: {per_replica: 4/s}}"
     (wall,) = walls_of(tmp_path, f"services: {{{services}}}\nflows: {{{flows}}}")
     assert (wall.at, wall.flows, wall.stops) == (pytest.approx(4), ("f199",), ("f199",))
+
+
+def test_serial_work_is_full_before_the_replicas(tmp_path: Path) -> None:
+    """4 replicas with 5% serial work serve 130/s x 4 / 1.15. Beyond 4 x 130/s, only LAW130 reports."""
+    web = "replicas: 4, zones: [a, b, c, d], load: {peak: 100/s}, capacity: {per_replica: 130/s, serial_fraction: 5%}"
+    for after, capacity in ((None, 5.2), ("zone-loss", 3.9)):
+        walls = {wall.resource: wall.at for wall in walls_of(tmp_path, f"services: {{web: {{{web}}}}}", after)}
+        assert walls == pytest.approx({"serial work": 5.2 / 1.15, "capacity": capacity}, rel=2e-4)
+
+
+def test_a_rate_limit_holds_slots_at_their_limit(tmp_path: Path) -> None:
+    api = "api: {replicas: 2, capacity: {concurrency: 10}, latency: {mean: 100ms}}"
+    text = f"services: {{web: {{rate_limit: 200/s, calls: [api]}}, {api}}}\nflows: {{f: {{entry: web, peak: 100/s}}}}"
+    assert [wall.resource for wall in walls_of(tmp_path, text)] == ["rate limit"]
+
+
+def test_both_bounds_must_rise_where_autoscaling_starts_too_few(tmp_path: Path) -> None:
+    """280/s need 6 of 9 replicas, and autoscaling is content with 6."""
+    scales = "replicas: {min: 2, max: 6}, autoscaling: {target: 95%}, capacity: {per_replica: 50/s}"
+    text = f"services: {{a: {{{scales}, zones: [a, b, c], load: {{peak: 280/s}}}}}}"
+    (wall,) = walls_of(tmp_path, text, "zone-loss")
+    assert (wall.enough, wall.note) == ("", "Set `replicas.min` and `replicas.max` of a to 9: autoscaling starts fewer")
+
+
+def test_the_system_that_sends_the_load_sets_the_month(tmp_path: Path) -> None:
+    """At 10% a month, twice the load comes after 7.3 months."""
+    head = "archlint: 1\nas_of: 2026-12-01\nsystem: {name: %s, growth: %s%%/month}\nservices: "
+    (tmp_path / "a.archlint.yaml").write_text(
+        head % ("a", 10) + "{web: {calls: [b/api]}}\nflows: {f: {entry: web, peak: 100/s}}"
+    )
+    (tmp_path / "b.archlint.yaml").write_text(head % ("b", 1) + "{api: {replicas: 2, capacity: {per_replica: 100/s}}}")
+    assert [wall.month for wall in asked(tmp_path).walls] == ["2027-07"]
+
+
+@pytest.mark.parametrize(
+    ("web", "said"),
+    [
+        ("load: {mean: 50/s}", "May be full earlier, because the peak is not fully known: web"),
+        ("load: {peak: 190/s}", "The figures are of 2026-01-01: by the stated growth, web is full by now."),
+        ("ceilings: [{name: files, max: 10, use: 11}]", "whatever the load: web uses 11 of 10 files (LIM007)"),
+        ("load: {peak: 200/s}", "full today"),
+    ],
+)
+def test_what_the_rows_rest_on(tmp_path: Path, web: str, said: str) -> None:
+    file = tmp_path / "shop.archlint.yaml"
+    file.write_text(
+        "archlint: 1\nas_of: 2026-01-01\nsystem: {name: shop, growth: 5%/month}\n"
+        f"services: {{web: {{replicas: 2, capacity: {{per_replica: 100/s}}, {web}}}}}"
+    )
+    assert said in headroom_text(asked(file))
+
+
+def test_a_quota_is_moved_by_its_own_field(tmp_path: Path) -> None:
+    (wall,) = walls_of(tmp_path, "services: {fn: {technology: lambda, load: {peak: 500/s}, latency: {mean: 1s}}}")
+    assert (wall.at, moved_by(wall)) == (pytest.approx(2), "limits.concurrent_executions")

@@ -31,7 +31,7 @@ def onset(use: Use, low: float, high: float, steps: Sequence[float] = ()) -> flo
 
     None if there is none up to `high`. The use may fall only at `steps`, sorted multiples at which the limit rises.
     """
-    if is_over(use(1.0)):
+    if use(1.0) > 1 + EVEN or (is_over(use(1.0)) and is_over(use(1 - WIDTH))):
         return _start_of_todays(use, [1.0, *(at for at in reversed(steps) if low < at < 1 - _INSIDE), low])
     return _start_of_next(use, [1.0, *(at for at in steps if 1 < at < high), high])
 

@@ -27,6 +27,9 @@ class FlowSets:
         for number, flow in enumerate(self._flows):
             for element in (flow.system, *flow.through):
                 self._loading[element] = self._loading.get(element, 0) | 1 << number
+        self._of_systems: dict[System, int] = {}
+        for number, flow in enumerate(self._flows):
+            self._of_systems[flow.system] = self._of_systems.get(flow.system, 0) | 1 << number
         self._named: dict[int, tuple[str, ...]] = {}
 
     def loading(self, element: Element) -> tuple[str, ...]:
@@ -36,6 +39,11 @@ class FlowSets:
     def needing(self, element: Element) -> tuple[str, ...]:
         """Those of `loading` that need its component."""
         return self._names(self._bits(element) & self._needing.get(element.component or element, 0))
+
+    def systems(self, element: Element) -> list[System]:
+        """Those that the flows of `loading` belong to."""
+        bits = self._bits(element)
+        return [system for system, own in self._of_systems.items() if own & bits]
 
     def _bits(self, element: Element) -> int:
         return self._loading.get(element) or self._loading.get(element.component or element, 0)

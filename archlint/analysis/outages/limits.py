@@ -12,7 +12,7 @@ from archlint.analysis.load.propagation import Amount
 from archlint.analysis.technology import does, runs
 from archlint.analysis.values import Known
 from archlint.records import dataclass
-from archlint.system.elements import NONE, Cache, Component, Datastore, External, Network, Service, stated
+from archlint.system.elements import NONE, Cache, Component, Datastore, External, Network, Service, Topic, stated
 
 _REFUSE = ("load_shedding", "rate_limit")
 
@@ -42,6 +42,9 @@ def use_of(component: Component, load: Amount, lost: Set[Domain], topologies: To
         gone = 0 if topologies is None else lost_instances(component, most.value, lost, topologies)
         left = most.value - gone
         return Use(load.total.value, left * rate.value, left)
+    if isinstance(component, Topic):
+        whole = stated(component.broker.spec, "capacity.rate")  # even if its other topics are idle
+        return Use(load.total.value, float(whole)) if whole else None
     share = 1.0 if topologies is None else _share_left(component, lost, topologies)
     if isinstance(component, Datastore | Cache):
         return _of_store(component, load, share)

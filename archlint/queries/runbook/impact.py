@@ -33,7 +33,16 @@ def without(component: Component, analyses: Analyses, *, followed: bool) -> Impa
         return impact_of(analyses, Loss(components=(component,)))
     flows = tuple(
         Affected(
-            flow.label, "down" if hit.share >= 1 else "partly down", hit.share, 0, flow.spec.peak, (), "", None, None
+            flow.label,
+            "down" if hit.share >= 1 else "partly down",
+            hit.share,
+            0,
+            flow.spec.peak,
+            (),
+            "",
+            None,
+            None,
+            hit.share,
         )
         for hit in analyses.single_failures.hits(component)
         if (flow := hit.flow) is not None and hit.share

@@ -24,7 +24,8 @@ def all_walls(sweep: Sweep, maker: WallMaker, *, zone_loss: bool) -> list[Wall]:
             found[place, wall.resource, ""] = wall
         if zone_loss and isinstance(component, Service) and (wall := wall_of_replicas(component, sweep, maker)):
             found[place, "capacity", ""] = wall
-            known.append(("LAW130", place, ""))
+            if stated(component.spec, "capacity.serial_fraction") is None:  # else LAW040 may show below that wall
+                known.append(("LAW130", place, ""))
             if stated(component.spec, "capacity.service_time") is not None:  # the rate of a replica has its slots
                 known.append(("LAW020", place, ""))
         walls.update(found)

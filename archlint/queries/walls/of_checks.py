@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import itertools
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.values import Known
+from archlint.engine.places import route_of
 from archlint.plugin import Finding, show
 from archlint.queries.walls.probes import ABOVE, Key, Place, place_of
 from archlint.queries.walls.sweep import Crossing, Sweep
@@ -42,36 +44,48 @@ RESOURCES: Mapping[str, str] = {
 
 def walls_of_checks(sweep: Sweep, maker: WallMaker, known: Iterable[Key]) -> dict[Resource, Wall]:
     walls: dict[Resource, Wall] = {}
-    for one in _causes(sorted(sweep.crossings(known), key=lambda one: one.multiple.at)):
+    for one in _causes(sorted(sweep.crossings(known), key=lambda one: one.multiple.at), sweep):
         finding, code = one.raised.finding, one.raised.check.code
         key = finding.field if code == "LIM170" else finding.key  # of its limits in one field, the first counts
         walls.setdefault((place_of(finding.at), RESOURCES[code], key), _wall(one, maker))
     return walls
 
 
-def _causes(crossings: Sequence[Crossing]) -> Iterator[Crossing]:
+def _causes(crossings: Sequence[Crossing], sweep: Sweep) -> Iterator[Crossing]:
     """Without what another resource of the same component explains, which is full no later: `check` shows that."""
-    explained: dict[tuple[str, Place], float] = {}
+    explaining: dict[tuple[str, Place], list[Crossing]] = {}
     for one in crossings:
-        for code in one.raised.check.subsumes:
-            for element in one.raised.finding.concerns or (one.raised.finding.at,):
-                key = code, place_of(element)
-                explained[key] = min(one.multiple.at, explained.get(key, math.inf))
+        for key in itertools.product(one.raised.check.subsumes, _places(one)):
+            explaining.setdefault(key, []).append(one)
     for one in crossings:
-        elements = one.raised.finding.concerns or (one.raised.finding.at,)
-        latest = one.multiple.at * ABOVE
-        if all(explained.get((one.raised.check.code, place_of(at)), math.inf) > latest for at in elements):
+        others = (other for place in _places(one) for other in explaining.get((one.raised.check.code, place), ()))
+        if not any(_explains(other, one, sweep) for other in others):
             yield one
+
+
+def _places(crossing: Crossing) -> list[Place]:
+    finding = crossing.raised.finding
+    return list(map(place_of, finding.concerns or (finding.at,)))
+
+
+def _explains(cause: Crossing, other: Crossing, sweep: Sweep) -> bool:
+    """At the other's wall. A finding that names the keys of what it explains leaves those of other keys standing."""
+    at, key = other.multiple.at * ABOVE if other.multiple.by_load else 1.0, other.raised.finding.key
+    there = sweep.probe(cause.raised.check.code, cause.raised.subject).at(at).values()
+    return any(not one.finding.explains or not key or key in one.finding.explains for one in there)
 
 
 def _wall(crossing: Crossing, maker: WallMaker) -> Wall:
     finding, code = crossing.raised.finding, crossing.raised.check.code
     resource = f"{finding.key} {RESOURCES[code]}" if finding.key and code.startswith("LIM00") else RESOURCES[code]
+    if code == "LIM170" and finding.at.component is not crossing.raised.subject:  # its publisher has the field
+        resource += f" of {crossing.raised.subject.name}"
     wall = maker.wall(finding.at, finding.field, resource, crossing.multiple, code)
     clears = finding.clears if crossing.is_of_today and wall.at < 1 else ()
     enough = next((one.text for one in clears if one.field == finding.field and one.at in (None, finding.at)), "")
     limit = (_capacity(finding.at.component) if code == "LAW130" else "") or _limit(finding)
-    return replace(wall, used=finite(crossing.used), limit=limit, enough=enough)
+    quotas = (route_of(one.at or finding.at, one.field) for one in finding.clears if one.field.startswith("limits"))
+    return replace(wall, used=finite(crossing.used), limit=limit, enough=enough, quota=next(quotas, ""))
 
 
 def _capacity(component: Component | None) -> str:

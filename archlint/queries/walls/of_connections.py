@@ -23,18 +23,17 @@ def wall_of_connections(store: Component, sweep: Sweep, maker: WallMaker) -> Wal
     found, full = first
     caller, others = full.caller.call.caller, f" + {full.others}" if full.others else ""
     pooler, is_stated = pooler_of(full.caller.call), stated(store.spec, "connections.max") is not None
+    wall = maker.wall(store, "", "connections", found, "LAW022" if full.by_load or is_stated else "LIM002")
+    fits = replace(today, caller=_today_of(full, today)).size_that_fits if found.at < 1 and pooler is None else 0
+    note = f"{full.replicas} {caller.label} replicas fit the {full.most} connections of {store.label}"
     return replace(
-        maker.wall(store, "", "connections", found, "LAW022" if full.by_load or is_stated else "LIM002"),
+        wall,
         used=today.opened / full.most if full.most else None,
         field=route_of(full.caller.call, "pool.size") if pooler is None else route_of(pooler, "connections.max"),
         limit=f"{full.most} ({(pooler or caller).label} {full.replicas} x {full.caller.size}{others})",
-        enough=str(replace(today, caller=_today_of(full, today)).size_that_fits or "")
-        if found.at < 1 and pooler is None
-        else "",
+        enough=str(fits or ""),
         by_replicas=True,
-        note=f"{full.replicas} {caller.label} replicas fit the {full.most} connections of {store.label}"
-        if pooler is None and full.replicas > 1
-        else "",
+        note=note if pooler is None and full.replicas > 1 else wall.note,
     )
 
 

@@ -11,7 +11,7 @@ from functools import cache
 from archlint.analysis.failures.zone_capacity import ZoneLoss
 from archlint.analysis.formulas.onset import is_over
 from archlint.analysis.growing.drivers import replica_steps
-from archlint.analysis.load.instances import fullest_zone, greatest, measured_rate, rate_of_one, scale
+from archlint.analysis.load.instances import Scale, fullest_zone, greatest, measured_rate, rate_of_one, scale
 from archlint.analysis.values import Known
 from archlint.plugin import show
 from archlint.queries.walls.probes import ABOVE, Multiple, multiple_of, place_of
@@ -41,13 +41,22 @@ def wall_of_replicas(service: Service, sweep: Sweep, maker: WallMaker) -> Wall |
     found = _too_few_from(service, losing, sweep)
     if found is None:
         return None
-    loss = losing(1.0 if found.at < 1 else found.at * ABOVE)
+    return _wall(losing(1.0 if found.at < 1 else found.at * ABOVE), found, today, follows, maker)
+
+
+def _wall(loss: ZoneLoss, found: Multiple, today: float, size: Scale | None, maker: WallMaker) -> Wall:
+    service, rate = loss.service, loss.rate_of_one
     bound = ".min" if loss.can_grow else ".max" if stated(service.spec, "replicas.max") else ""
+    wall = maker.wall(service, f"replicas{bound}", "capacity", found, "LAW125")
+    needed = loss.needed if found.at < 1 else None
+    if needed and bound == ".max" and size and (replace(size, most=needed).at(today, rate) or needed) < needed:
+        note = f"Set `replicas.min` and `replicas.max` of {service.label} to {needed}: autoscaling starts fewer"
+        wall, needed = replace(wall, note=note), None
     return replace(
-        maker.wall(service, f"replicas{bound}", "capacity", found, "LAW125"),
+        wall,
         used=today / loss.capacity if loss.left else None,
-        limit=f"{loss.left} x {show(rate.value, '/s')}",
-        enough=str(loss.needed or "") if found.at < 1 else "",
+        limit=f"{loss.left} x {show(rate, '/s')}",
+        enough=str(needed or ""),
     )
 
 

@@ -57,16 +57,16 @@ class Probe:
     def __init__(self, growing: GrowingAnalyses, check: Check, options: Options | None, subject: Element) -> None:
         self._growing, self._check, self._options, self._subject = growing, check, options, subject
         self._visited: Visited | None = None
-        self.known: dict[float, Mapping[Key, Raised]] = {}
+        self._known: dict[float, Mapping[Key, Raised]] = {}
 
     def at(self, multiple: float) -> Mapping[Key, Raised]:
         """What is over its limit."""
-        if multiple not in self.known:
+        if multiple not in self._known:
             self._visited, outcomes = self._visited or Visited([self._subject], [self._check]), Outcomes()
             with self._growing.at(multiple) as analyses:
                 Visit(self._check, analyses, self._options, outcomes).all(self._visited)
-            self.known[multiple] = overloads(outcomes.raised)
-        return self.known[multiple]
+            self._known[multiple] = overloads(outcomes.raised)
+        return self._known[multiple]
 
     def use(self, key: Key, multiple: float) -> float:
         """Demand over limit; 0 where it holds."""

@@ -12,7 +12,7 @@ from functools import cache
 from typing import Any, TypeVar
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.onset import BRIEF, Use, is_over
+from archlint.analysis.formulas.onset import BRIEF, EVEN, Use, is_over
 from archlint.analysis.growing.drivers import drivers_of, replica_steps
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.engine.linting import analyses_on, settings_finder
@@ -22,7 +22,7 @@ from archlint.engine.running.deferral import loaded
 from archlint.engine.running.outcomes import Raised
 from archlint.engine.running.runner import run_checks
 from archlint.manifest.dial import Dial
-from archlint.plugin import Check
+from archlint.plugin import ERROR, Check
 from archlint.queries.walls.probes import (
     ABOVE,
     BELOW,
@@ -39,8 +39,9 @@ from archlint.system.elements import Element, System
 
 T = TypeVar("T")
 
-HIDE_EACH_OTHER = ("LIM001", "LIM002", "LIM170")
-"""Checks that report one of several limits of an element: another may show just below."""
+_LIMITS = ("LIM001", "LIM002", "LIM170")
+HIDDEN: Mapping[str, tuple[str, ...]] = {"LAW130": ("LAW040",), **dict.fromkeys(_LIMITS, _LIMITS)}
+"""By a check, those that stop reporting an element when it starts: they may show just below its wall."""
 
 CONFIRM_OTHERS = ("LAW027", "LAW125", "LAW133")
 """Checks of the walls that an analysis finds."""
@@ -59,7 +60,8 @@ class Crossing:
 class Sweep:
     """Searches up to the multiple `to`. `analyses` are those of the request: its load counts as 1.
 
-    All elements that go in and come out are those of `today`, a copy whose load can grow.
+    All elements that go in and come out are those of `today`, a copy whose load can grow. The search notes
+    fields that are `missing`, and `other_limits` that are exceeded whatever the load.
     """
 
     def __init__(self, analyses: Analyses, request: Request, codes: Collection[str], to: float) -> None:
@@ -73,6 +75,7 @@ class Sweep:
         self._checks = {check.code: check for settings in self._settings.values() for check in settings.checks}
         self._probes: dict[tuple[str, Element], Probe] = {}
         self.missing: dict[str, None] = {}
+        self.other_limits: list[Raised] = []
 
     def read(self, multiple: float, figure: Callable[[Analyses], T]) -> T:
         with self.growing.at(multiple) as analyses:
@@ -97,19 +100,19 @@ class Sweep:
         """Of all that the checks report up to the end, but for the `known` findings."""
         today, last = self._run(1.0), self._run(self.end)
         waiting = [(multiple, *found) for multiple, run in ((1.0, today), (self.end, last)) for found in run.items()]
-        done = set(known)
+        done = {*known, *(key for key, raised in last.items() if _is_held_at_the_limit(raised))}
         for seen, key, raised in waiting:  # the list grows on the way
             found = None if key in done else self._crossing(key, raised, seen)
             done.add(key)
             if found is None:
                 continue
             if not found.multiple.by_load and not _is_of_load(raised, last.get(key)):
+                self.other_limits += [raised] if key[0].startswith("LIM") else []
                 continue
             yield found
-            if found.multiple.by_load and key[0] in HIDE_EACH_OTHER:
-                below = found.multiple.at * BELOW
-                others = (self.probe(code, raised.subject).at(below) for code in HIDE_EACH_OTHER)
-                waiting += [(below, *hidden) for findings in others for hidden in findings.items()]
+            below = found.multiple.at * BELOW
+            for code in HIDDEN.get(key[0], ()) if found.multiple.by_load else ():
+                waiting += [(below, *hidden) for hidden in self.probe(code, raised.subject).at(below).items()]
 
     def _run(self, multiple: float) -> Mapping[Key, Raised]:
         raised: list[Raised] = []
@@ -161,6 +164,11 @@ class Sweep:
         slope = (reported(second) - reported(first)) / (load(second) - load(first))
         used = reported(first) - slope * (load(first) - load(1.0))
         return used if used > 0 and is_over(used) == (wall < 1) else 1 / wall
+
+
+def _is_held_at_the_limit(last: Raised) -> bool:
+    """Whether a rate limit keeps the use at 100%, for a check that only warns of that."""
+    return exposure(last) <= 1 + EVEN and (last.finding.severity or last.check.severity) != ERROR
 
 
 def _is_of_load(today: Raised, last: Raised | None) -> bool:

@@ -30,7 +30,7 @@ class Wall:
 
     `flows` cause its load; those in `stops` fail when it gives. `by_replicas`: not the load itself fills it, but the
     replicas that the load needs; `note` says how. `by_load` is false where it is over at any load: `at` is then the
-    share of today's demand that fits. `estimated` is always false.
+    share of today's demand that fits. `estimated` is always false. `quota`: the field that states a higher quota.
     """
 
     at: float
@@ -48,6 +48,7 @@ class Wall:
     note: str = ""
     by_load: bool = True
     estimated: bool = False
+    quota: str = ""
 
 
 class WallMaker:
@@ -56,19 +57,24 @@ class WallMaker:
         self.flows = FlowSets(today.systems, today.single_failures.losses.ways)
 
     def wall(self, element: Element, field: str, resource: str, found: Multiple, code: str) -> Wall:
-        """Without its figures."""
+        """Without its figures. Of the systems whose flows load it, the one that grows fastest sets the month."""
         system, component, date = element.system, element.component, self._today.today
         since = (system.manifest.as_of or date) if component is None else figures_date(component, date)
+        rates = (one.spec.growth for one in self.flows.systems(element))
+        month = _month(found.at, max(filter(None, rates), default=system.spec.growth), since)
+        name = getattr(element, "name", system.name) if component is None else component.label
+        is_past = month is not None and month < f"{date:%Y-%m}"
         return Wall(
             at=found.at,
-            component=getattr(element, "name", system.name) if component is None else component.label,
+            component=name,
             resource=resource,
             used=None,
             field=route_of(element, field),
             code=code,
             flows=self.flows.loading(element),
-            month=_month(found.at, system.spec.growth, since),
+            month=month,
             stops=self.flows.needing(element),
+            note=f"The figures are of {since}: by the stated growth, {name} is full by now" if is_past else "",
             by_load=found.by_load,
         )
 

@@ -20,7 +20,7 @@ def headroom_text(found: Headroom, *, every: bool = False) -> str:
     heads = ("at", "resource", "used today", "when", "moved by")
     lines = [f"Multiples of the stated peak load{without}", *columns([heads, *rows], "")] if rows else []
     if len(shown) < len(found.walls):
-        lines.append(f"and {len(found.walls) - len(shown)} more (--to {found.to:g}x)")
+        lines.append(f"and {len(found.walls) - len(shown)} more: --to {found.to:g}x lists all")
     return "\n".join([*lines, *(line for note in _notes(found) for line in wrapped(note))]) + "\n"
 
 
@@ -44,8 +44,12 @@ def _notes(found: Headroom) -> Iterator[str]:
     if not found.walls and not found.loaded:
         yield "No load is stated, so there is nothing to multiply: state `peak` of each flow."
     elif not found.walls:
-        yield f"No load up to {found.to:g}x of today's exceeds anything that the manifest states."
+        yield f"No load up to {found.to:g}x of today's fills a resource that the manifest states."
+    if found.other_limits:
+        yield f"Over a limit, whatever the load: {listed(found.other_limits, 2)}"
     yield from [f"{wall.note}." for wall in found.walls[:ROWS] if wall.note][:1]
+    if found.partly_known:
+        yield f"May be full earlier, because the peak is not fully known: {listed(found.partly_known, 3)}"
     first: dict[str, str] = {}
     for wall in found.walls:
         for flow in (flow for flow in wall.flows if flow not in first):
@@ -91,17 +95,17 @@ def _month(text: str) -> str:
 
 
 def _when(wall: Wall) -> str:
-    if wall.at < 1:
-        return "over today"
+    if wall.at <= 1:
+        return "over today" if wall.at < 1 else "full today"
     return "" if wall.month is None else _month(wall.month)
 
 
 def moved_by(wall: Wall) -> str:
     """The last part of the route, with its component where that is another one, and the value that would do."""
-    component, _, field = wall.field.partition(".")[2].partition(".")
+    component, _, field = (wall.quota or wall.field).partition(".")[2].partition(".")
     if not field:
         return wall.field
-    field = field.rpartition("].")[2]
+    field = field if field.startswith("ceilings") else field.rpartition("].")[2]
     if component != wall.component.rpartition("/")[2] and not wall.component.startswith(component):
         field = f"{component} {field}"
-    return f"{field}: {wall.enough}" if wall.enough else field
+    return f"{field}: {wall.enough}" if wall.enough and not wall.quota else field

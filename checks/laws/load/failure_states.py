@@ -18,7 +18,6 @@ from archlint.plugin import (
     Clear,
     Component,
     Evidence,
-    External,
     Finding,
     Known,
     NotApplicable,
@@ -57,7 +56,8 @@ def failure_state_overload(component: Component, analyses: Analyses) -> Iterator
     What it finds: the load that a component has at peak, plus the calls that come to it when another one fails: because
     it is the fallback of these calls, the alternative that is left, or the target of a failover. More than it can serve
     (replicas x the rate of one, `capacity`, or a rate limit) is an error. It is a warning if it refuses the excess
-    (`load_shedding`, `rate_limit`), because then it keeps serving the rest. PRM112 reports the load of a lost cache on
+    (`load_shedding`, `rate_limit`), because then it keeps serving the rest; there is no finding if it has no load of
+    its own, and the refused calls are optional or have a further fallback. PRM112 reports the load of a lost cache on
     its store. The check also follows the load to what the fallback calls, and tries the loss of what several targets
     need. Of these further losses it tries 50 in a system of 1,000 components, more in a smaller one.
 
@@ -104,10 +104,16 @@ def failure_state_overload(component: Component, analyses: Analyses) -> Iterator
     if not found:
         need(component, analyses.load.requests(component))
         raise NotApplicable
-    if found[0].overloads:
+    if found[0].overloads and not _is_harmless(component, found[0]):
         yield _overload(component, found[0], f"{component.label} cannot take over for {found[0].lost.label}")
     elif not analyses.load.solution.handled[component].total.complete:
         need(component, analyses.load.requests(component))
+
+
+def _is_harmless(component: Component, found: TakenOver) -> bool:
+    """Whether it only refuses calls that are optional or have a further fallback."""
+    covered = (not call.spec.required or component in call.stand_ins[:-1] for call in found.calls)
+    return found.refuses and not found.before and bool(found.calls) and all(covered)
 
 
 def _overload(component: Component, found: TakenOver, summary: str) -> Finding:
@@ -135,7 +141,7 @@ def _overload(component: Component, found: TakenOver, summary: str) -> Finding:
 def _field(component: Component) -> str:
     if isinstance(component, Service):
         return instances_field(component)
-    return "rate_limit" if isinstance(component, External) else "capacity"
+    return {"external": "rate_limit", "topic": ""}.get(component.kind, "capacity")
 
 
 def _stops_replicas(service: Service, analyses: Analyses) -> bool:
