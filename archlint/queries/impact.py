@@ -163,7 +163,14 @@ class _View:
         self._short = {one.element: one for one in running_short(figures, found, analyses.latencies)}
         able, self._full = figures.losses.able, found.answers
         if any(able(edge, fully=True) != able(edge) for one in found.answers.touched for edge in one.incoming):
-            self._full = Answers(figures.losses, figures.parts, found.loss.domains, dict(found.refused), fully=True)
+            self._full = Answers(
+                figures.losses,
+                figures.parts,
+                found.loss.domains,
+                dict(found.refused),
+                fully=True,
+                effort=figures.effort,
+            )
 
     def of(self, entry: Flow | Component) -> Affected:
         answers, full, expired = self._found.answers, self._full, list[Expired]()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.formulas.chances import SAMPLES
 from archlint.analysis.load.offered_load import load_fields
 from archlint.analysis.outages.cascade import Cascade, delays_of, unknown_loads
 from archlint.analysis.outages.transitions import cached_for, scaling_up
@@ -19,6 +20,8 @@ def notes(analyses: Analyses, found: Cascade) -> Iterator[str]:
     yield from _for_a_while(analyses, found)
     yield from _needed_to_start(found)
     yield from _questions(analyses, found)
+    if found.answers.is_sampled:
+        yield f"Shares are estimates from {SAMPLES:,} sample requests: too many calls with a `share` lead to the loss"
     losses, lost = analyses.outages.losses, found.loss.domains
     for component in losses.components if lost else ():
         if getattr(component.spec, "own", None) is not None and not lost.isdisjoint(losses.shares(component)):

@@ -12,8 +12,8 @@ from archlint.analysis.failures.losses import Losses
 from archlint.analysis.failures.losses import Node as LossNode
 from archlint.analysis.failures.parts import Idle, Parts
 from archlint.analysis.failures.survival import stand_ins
-from archlint.analysis.formulas.requirements import Group, Requirements
-from archlint.analysis.formulas.structure import StructureFunction
+from archlint.analysis.formulas.chances import Chances, Effort
+from archlint.analysis.formulas.requirements import Group
 from archlint.analysis.load.paths import share_of
 from archlint.records import dataclass
 from archlint.system.elements import Call, Component, Dependency, Flow, Publish
@@ -62,7 +62,7 @@ class Answers:
     """The answers that requests get while some domains are lost, and some components refuse a share of requests.
 
     `refused`: by component the share, 1 where it is down. `fully`: an answer that a fallback reduces counts as none.
-    `late`: by call or entry, the share of answers that come when nobody waits any more.
+    `late`: by call or entry, the share of answers that come when nobody waits any more. `effort`: that of the run.
     """
 
     def __init__(
@@ -74,7 +74,10 @@ class Answers:
         *,
         fully: bool = False,
         late: Mapping[Call | Flow | Component, float] | None = None,
+        effort: Effort | None = None,
     ) -> None:
+        self._effort = effort or Effort()
+        self._chances: dict[Flow | None, Chances[Node]] = {}
         self._late = late or {}
         self._losses = losses
         self._parts = parts
@@ -135,43 +138,31 @@ class Answers:
         before = isinstance(asked, Flow) and any(network in self.touched for network in asked.through)
         if not before and any(start is not None and start not in self.touched for start in starts):
             return 0.0
-        flow = asked if isinstance(asked, Flow) else None
-        if flow is None:
-            if any(start not in self._may_fail for start in starts):
-                return 0.0
-            if all(start in self._must_fail for start in starts):
-                return 1.0
-        function = StructureFunction[Node](asked, lambda node: self._groups(node, flow), _varies)
-        return 1.0 - function.probability([self._works(node) for node in function.variables]).low
+        flow = asked if isinstance(asked, Flow) and self._is_apart(asked) else None
+        if flow not in self._chances:
+            self._chances[flow] = Chances[Node](lambda node: self._groups(node, flow), self._works, self._effort)
+        return 1.0 - self._chances[flow].of(asked)
+
+    def _is_apart(self, flow: Flow) -> bool:
+        """Whether its requests may take other ways than those of any flow, after its entry."""
+        return any(one is not flow.entry or one.incoming for one in self._restricting)
 
     @cached_property
-    def _structure(self) -> Requirements[Node]:
-        """What all that is touched needs, whatever flow asks."""
-        groups: dict[Node, Sequence[Group[Node]]] = {}
-        waiting: list[Node] = list(self.touched)
-        for node in waiting:
-            if node not in groups:
-                groups[node] = self._groups(node, None)
-                waiting.extend(other for group in groups[node] for other in group.alternatives)
-        return Requirements(groups)
+    def _restricting(self) -> list[Component]:
+        return [one for one in self.touched if not self._losses.ways.are_for_all(one)]
 
-    @cached_property
-    def _may_fail(self) -> Mapping[Node, object]:
-        """What fails for a request that makes every call, and that is refused wherever one can be."""
-        return self._structure.failed_after(node for node in self._structure.nodes if _varies(node))
+    @property
+    def is_sampled(self) -> bool:
+        """Whether any share so far is an estimate from sample requests."""
+        return any(one.is_sampled for one in self._chances.values())
 
-    @cached_property
-    def _must_fail(self) -> Mapping[Node, object]:
-        """What fails for every request."""
-        lost = (node for node in self._structure.nodes if _varies(node) and self._works(node) <= 0)
-        return self._structure.failed_after(lost)
-
-    def _works(self, node: Node) -> float:
+    def _works(self, node: Node) -> float | None:
+        """None for what does not fail by itself."""
         if isinstance(node, Refusal):
             return 1.0 - self._refused[node.of]
         if isinstance(node, InTime):
             return 1.0 - self._late[node.of]
-        return 1.0 - node.share if isinstance(node, Idle) else 0.0
+        return 1.0 - node.share if isinstance(node, Idle) else 0.0 if node is GONE else None
 
     def _groups(self, node: Node, flow: Flow | None) -> Sequence[Group[Node]]:
         if isinstance(node, AnyOf):
@@ -234,7 +225,3 @@ def _of_flows(edge: Dependency) -> float:
     if None in rates.values() or not sum(rates.values()):
         return 1.0
     return float(sum(rates[name] for name in names) / sum(rates.values()))
-
-
-def _varies(node: Node) -> bool:
-    return isinstance(node, Refusal | Gone | Idle | InTime)

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from archlint.analysis.failures.domains import Domain
+from archlint.analysis.formulas.chances import Effort
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.propagation import Amount, Part
 from archlint.analysis.load.waiting import requests_making
@@ -79,6 +80,7 @@ class Figures:
     retries: Retries
     amplification: Amplification
     without: dict[Loss, Answers] = field(default_factory=dict)
+    effort: Effort = field(default_factory=Effort)
 
 
 @dataclass(slots=True)
@@ -113,7 +115,7 @@ def cascade(figures: Figures, loss: Loss, *, follow: bool = True) -> Cascade:
 
 
 def _answers(figures: Figures, loss: Loss, refused: dict[Component, float]) -> Answers:
-    return Answers(figures.losses, figures.parts, loss.domains, dict(refused))
+    return Answers(figures.losses, figures.parts, loss.domains, dict(refused), effort=figures.effort)
 
 
 def _overloaded(figures: Figures, state: Cascade) -> list[Overloaded]:

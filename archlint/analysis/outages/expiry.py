@@ -37,7 +37,8 @@ def in_time(figures: Figures, end: Cascade, entry: Entry, *, fully: bool = False
     delays = delays_of(figures, end.answers, flow)
     expired = list(_expired(delays, end.answers, start))
     late = {one.call or entry: one.share for one in expired}
-    return Answers(figures.losses, figures.parts, end.loss.domains, end.refused, fully=fully, late=late), expired
+    lost, effort = end.loss.domains, figures.effort
+    return Answers(figures.losses, figures.parts, lost, end.refused, fully=fully, late=late, effort=effort), expired
 
 
 def _expired(delays: Delays, answers: Answers, start: Component) -> Iterator[Expired]:

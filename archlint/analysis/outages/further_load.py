@@ -21,9 +21,12 @@ from archlint.system.elements import Cache, Call, Component, Service
 if TYPE_CHECKING:
     from archlint.analysis.outages.cascade import Figures
 
-WORK = 50_000
+WORK = 5_000
 """Losses x components after which no more losses are tried, but for the first `FEWEST`."""
-FEWEST = 10
+FEWEST = 3
+
+NEAREST = 30
+"""Components that are looked at for one call, among those that its targets need."""
 
 
 def further_overloads(load: Load, figures: Callable[[], Figures]) -> dict[Component, TakenOver]:
@@ -83,16 +86,28 @@ def _losses(
 ) -> dict[Component, list[Call]]:
     """What fails the targets of calls whose fallbacks lead to a component at risk, with these calls."""
     losses: dict[Component, list[Call]] = {}
+    sources: dict[Component, list[Component]] = {}
+    for source, targets in load.downstream.items():
+        for target in targets:
+            sources.setdefault(target, []).append(source)
+    leading = set(postorder(at_risk, lambda one: sources.get(one, ())))
     for call, others in covered.items():
-        if not at_risk.isdisjoint(_behind(others, load)):
-            for lost in postorder(call.targets, _needed):
+        if not leading.isdisjoint(others):
+            for lost in _needed_by(call):
                 if not (isinstance(lost, Cache) and lost.backed_by):
                     losses.setdefault(lost, []).append(call)
     return losses
 
 
-def _needed(component: Component) -> Iterator[Component]:
-    return (able[0] for edge in component.outgoing if len(able := alternatives(edge)) == 1)
+def _needed_by(call: Call) -> list[Component]:
+    """Its targets and what these need, the nearest first."""
+    found = list(call.targets)
+    for component in found:
+        if len(found) >= NEAREST:
+            break
+        needed = (able[0] for edge in component.outgoing if len(able := alternatives(edge)) == 1)
+        found += (one for one in needed if one not in found)
+    return found
 
 
 def _overloaded(figures: Figures, lost: Component, calls: Sequence[Call]) -> Iterator[tuple[Component, TakenOver]]:

@@ -59,7 +59,7 @@ def failure_state_overload(component: Component, analyses: Analyses) -> Iterator
     (`load_shedding`, `rate_limit`), because then it keeps serving the rest; there is no finding if it has no load of
     its own, and the refused calls are optional or have a further fallback. PRM112 reports the load of a lost cache on
     its store. The check also follows the load to what the fallback calls, and tries the loss of what several targets
-    need. Of these further losses it tries 50 in a system of 1,000 components, more in a smaller one.
+    need. Of these further losses it tries 50 in a system of 100 components, and 5 in one of 1,000.
 
     Why it matters: a fallback that fails under the load turns one outage into two: its usual callers fail as well.
 
