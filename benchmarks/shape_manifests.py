@@ -155,6 +155,18 @@ def _with_fallback(number: int, target: str, other: str) -> str:
     return service(number, PLACED, call(target, f"timeout: 100ms, fallback: {{use: alternate, to: {other}}}"))
 
 
+def shares(services: int) -> str:
+    """Each calls three later ones for a part of its requests: very many ways lead to each; a flow for every fifty."""
+    random, body = Random(services), f"{PLACED}, capacity: {{per_replica: 200/s}}"
+
+    def calls(number: int) -> list[str]:
+        ahead = range(number + 1, min(services, number + REACH_OF_ONE))
+        return [call(name(one), "share: 30%") for one in random.sample(ahead, min(len(ahead), CALLS_OF_ONE))]
+
+    lines = [service(i, body, *calls(i)) for i in range(services)]
+    return sections(services=lines, flows=[flow(i, i) for i in range(0, services, 50)])
+
+
 def findings(services: int) -> str:
     """Each retries without a backoff: findings by the thousand."""
     policy = "access: write, timeout: 100ms, retries: {attempts: 3, on: [timeout], backoff: none}"
@@ -177,6 +189,7 @@ SHAPES: dict[str, Callable[[int], str]] = {
     "topics": topics,
     "alternatives": alternatives,
     "findings": findings,
+    "shares": shares,
     "busy": busy,
     "cycles": partial(busy, cycles=True),
 }

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from functools import cache
 from typing import Literal, TypeAlias
 
 from archlint.analysis.analyses import Analyses
@@ -425,7 +426,8 @@ class Ranking:
 def ranking(analyses: Analyses, of: Flow | Component | None = None) -> Ranking:
     """What stops flows; with `of` only that flow."""
     found = failure_sets(analyses.outages, entries(analyses) if of is None else [of])
-    sets = sorted((_ranked(analyses, one) for one in found.sets), key=_order)
+    budget_of = cache(Budget.of_flow)
+    sets = sorted((_ranked(one, budget_of) for one in found.sets), key=_order)
     remarks = [f"{entry.label} has too many alternatives to try all pairs" for entry in found.without_pairs]
     if any(stop.uncovered != 1 for one in found.sets for stop in one.stops):
         remarks.append("behind a cached answer, only the time after its `max_age` counts")
@@ -440,11 +442,11 @@ def _order(one: RankedSet) -> tuple[float, float, int, tuple[str, ...]]:
     return -budget[0], -down[0], len(one.lost), one.lost
 
 
-def _ranked(analyses: Analyses, found: FailureSet) -> RankedSet:
+def _ranked(found: FailureSet, budget_of: Callable[[Flow], Budget | None]) -> RankedSet:
     down = None if found.down is None else (found.down.low * YEAR, found.down.high * YEAR)
     spent = []
     for stop in found.stops:
-        budget = Budget.of_flow(stop.entry) if isinstance(stop.entry, Flow) else None
+        budget = budget_of(stop.entry) if isinstance(stop.entry, Flow) else None
         if budget is not None and budget.in_year and down is not None and stop.uncovered is not None:
             least, part = stop.share if stop.least is None else stop.least, stop.uncovered / budget.in_year
             spent.append((down[0] * least * part, down[1] * stop.share * part))

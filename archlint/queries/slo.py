@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Literal
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.availability import TIGHT, Contribution, FlowAvailability
+from archlint.analysis.failures.availability import TIGHT, Availability, Contribution, FlowAvailability
 from archlint.analysis.failures.changes import Change
 from archlint.analysis.failures.domains import Domain
 from archlint.analysis.failures.downtime import YEAR
@@ -85,7 +85,8 @@ class Promised:
     What `saturated` and `overloading` cost is in none of the figures.
 
     `overlapping`: what several calls with a `share` lead to. `expected` then reaches from "different requests make
-    them" to "the same do", and `spenders` are those of the first.
+    them" to "the same do", and `spenders` are those of the first. `cut`: among many large flows, only its nearest
+    components were followed; `expected` then holds the truth between its ends.
     """
 
     flow: str
@@ -106,6 +107,7 @@ class Promised:
     saturated: tuple[Saturated, ...]
     overloading: tuple[Overloading, ...]
     overlapping: tuple[str, ...] = ()
+    cut: bool = False
 
     @property
     def full_met(self) -> bool | None:
@@ -128,7 +130,10 @@ def objectives(analyses: Analyses, of: Flow | None = None) -> Objectives:
     fates, found = Fates(analyses.outages), []
     moved = list(overloading(analyses.outages, flows, fates))
     overloaded = _saturated(analyses) if flows else {}
+    as_checked = set(analyses.promises.of_availability if of is None else ())
+    others = analyses.availability.among(len(flows) - len(as_checked))
     for flow in flows:
+        run = analyses.availability if flow in as_checked else others
         needed = single_losses(analyses.outages, flow, fates, SHARES // len(flows))
         overloads = tuple(
             Overloading(lost.label, stop.by.label)
@@ -136,7 +141,7 @@ def objectives(analyses: Analyses, of: Flow | None = None) -> Objectives:
             if stop.entry is flow and stop.by is not None and exceeds(stop.share, needed.get(lost, 0.0))
         )
         later = single_losses_later(analyses.outages, flow, fates, SHARES // len(flows))
-        found.append(replace(_promised(analyses, flow, needed, later, fates, overloaded), overloading=overloads))
+        found.append(replace(_promised(analyses, run, flow, needed, later, fates, overloaded), overloading=overloads))
     return Objectives(tuple(sorted(found, key=_order)))
 
 
@@ -146,6 +151,7 @@ def _order(one: Promised) -> tuple[float, float, str]:
 
 def _promised(
     analyses: Analyses,
+    run: Availability,
     flow: Flow,
     needed: Mapping[Element, float],
     later: Mapping[Element, float],
@@ -153,9 +159,9 @@ def _promised(
     overloaded: Mapping[Element, Saturated],
 ) -> Promised:
     """`needed`: what stops requests at once, with the share of them; `later`: once cached answers have expired."""
-    found = analyses.availability.of(flow)
+    found = run.of(flow)
     objective, budget = analyses.promises.objective(flow), found.budget
-    expected, window = _ends(found), None if budget is None else _window(found) or USUAL_WINDOW
+    expected, window = _bounded(found), None if budget is None else _window(found) or USUAL_WINDOW
     losses = _losses(analyses, found, {**later, **needed}, fates)
     total = math.fsum(one.downtime for one, _ in losses)
     kinds = [[_failing(one, repair[end]) for one, repair in losses] for end in (1, 0)]
@@ -186,7 +192,7 @@ def _promised(
         breaks=_pair(*(YEAR * math.fsum(kind.rate for kind in one) for one in kinds)),
         spends=spends,
         full_answers=None if full is None else float(full),
-        full=None if full is None else _ends(analyses.availability.of_full_answers(flow)),
+        full=None if full is None else _ends(run.of_full_answers(flow)),
         latencies=tuple(latencies),
         spenders=tuple(_spenders(analyses, found, losses, total)),
         missing=found.missing,
@@ -194,6 +200,7 @@ def _promised(
         with_common_causes=expected[1] * (1 - lost_by_common_causes(analyses.outages, found, needed)),
         saturated=saturated,
         overloading=(),
+        cut=found.is_cut,
         overlapping=tuple(one.label for one, _ in losses if one.part in overlapping),
     )
 
@@ -229,6 +236,12 @@ def _ends(found: FlowAvailability) -> tuple[float, float]:
     """Exact, but where parts are unknown: then from "as bad as may be" to perfect."""
     usual = found.at("usual")
     return (found.at("doubtful").low if found.missing else usual.low), usual.high
+
+
+def _bounded(found: FlowAvailability) -> tuple[float, float]:
+    """A flow that is not followed to its end loses at most the sum of what its parts lose."""
+    low, high = _ends(found)
+    return (min(high, max(low, 1.0 - found.lost_at_most)), high) if found.is_cut else (low, high)
 
 
 def _window(found: FlowAvailability) -> float | None:

@@ -276,3 +276,13 @@ def test_two_shares_may_be_all_requests():
     (flow,) = asked.without("x").flows
     assert (flow.state, flow.failing, flow.at_most) == ("partly down", 0.75, 1)
     assert effect(flow) == "up to 100/s fail; budget gone in 43m"
+
+
+def test_very_many_ways_to_a_loss_are_sampled():
+    """100 services get 1% of the requests each: 63% come to mid by chance, and all at most. Half of these need x."""
+    calls = ", ".join(f"{{to: s{n}, share: 1%}}" for n in range(100))
+    services = ", ".join(f"s{n}: {{calls: [mid]}}" for n in range(100))
+    found = Asked(f"web: {{calls: [{calls}]}}", services, "mid: {calls: [{to: x, share: 50%}]}, x: {}").without("x")
+    assert found.flows[0].failing == pytest.approx(0.5 * (1 - 0.99**100), abs=0.016)
+    assert found.flows[0].at_most == pytest.approx(0.5)
+    assert found.notes[0].startswith("Shares are estimates from 16,384 sample requests")

@@ -237,3 +237,19 @@ def test_what_outlasts_several_cached_answers_adds_up():
     each = "{own: {availability: 99.8%, repair: 1h}}"
     asked = Asked(calling(cached("1h"), cached("1h", "y")), f"externals: {{x: {each}, y: {each}}}")
     assert asked.findings()["LAW100"].exposure == pytest.approx(4 / math.e, 1e-3)
+
+
+def test_a_flow_among_many_has_two_ends_and_is_exact_alone(monkeypatch):
+    """Six services in a row lose 0.01% each. Followed through three, the flow loses at most the sum."""
+    monkeypatch.setattr("archlint.analysis.failures.availability.FEWEST_FOLLOWED", 3)
+    monkeypatch.setattr("archlint.analysis.failures.availability.ONE_BY_ONE", 6)
+    chain = ", ".join(f"s{n}: {{own: {{availability: 99.99%}}, calls: [{f's{n + 1}' * (n < 5)}]}}" for n in range(6))
+    flows = "flows: {a: {entry: s0, slo: 99.9%}, b: {entry: s5, slo: 99.9%}}"
+    text = f"archlint: 1\nsystem: {{name: s}}\nservices: {{{chain}}}\n{flows}"
+    analyses = opened(Request(today=datetime.date(2026, 12, 1), paths=("-",), stdin=text.encode())).analyses
+    among = objectives(analyses)
+    (alone,) = objectives(analyses, analyses.systems["s"].flows["a"]).flows
+    assert (among.flows[0].flow, among.flows[0].cut, among.flows[0].met) == ("a", True, True)
+    assert among.flows[0].expected[0] == pytest.approx(1 - 6e-4, abs=1e-12)
+    assert "--of a has exact figures" in slo_text(among)
+    assert (alone.cut, alone.expected) == (False, both(0.9999**6, 1e-12))

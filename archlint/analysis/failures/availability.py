@@ -82,6 +82,7 @@ class Availability:
     def __init__(self, losses: Losses, promises: Promises, knowledge: Catalogue) -> None:
         self.losses = losses
         self.promises = promises
+        self._knowledge = knowledge
         self.figures = Figures(knowledge, losses.topologies)
         self.parts = Parts(losses, self.figures)
         self.union_bounds = UnionBounds(losses, self.figures, self.parts)
@@ -92,6 +93,18 @@ class Availability:
         self._works: dict[tuple[View, frozenset[object]], _Works] = {}
         self._flows: dict[Flow, FlowAvailability] = {}
         self._same: dict[Hashable, FlowAvailability] = {}
+
+    def among(self, flows: int) -> Availability:
+        """The same, with the work that a run may take divided among so many flows."""
+        other = Availability(self.losses, self.promises, self._knowledge)
+        other.figures, other.parts, other.union_bounds = self.figures, self.parts, self.union_bounds
+        other.flows = max(1, flows)
+        return other
+
+    @cached_property
+    def flows(self) -> int:
+        """Among how many the work is divided."""
+        return max(1, len(self.promises.of_availability))
 
     def of_full_answers(self, flow: Flow) -> FlowAvailability:
         """The same, where an answer that a fallback reduces counts as a failure."""
@@ -114,7 +127,7 @@ class Availability:
     @cached_property
     def most_followed(self) -> int:
         """Components that one flow is followed through."""
-        return max(FEWEST_FOLLOWED, ONE_BY_ONE // max(1, len(self.promises.of_availability)))
+        return max(FEWEST_FOLLOWED, ONE_BY_ONE // self.flows)
 
     @cached_property
     def rings(self) -> dict[Component, int]:
@@ -183,6 +196,11 @@ class FlowAvailability:
     def exact(self) -> bool:
         """Whether the function was within its budget, so that each value is one number."""
         return self._function.exact
+
+    @property
+    def is_cut(self) -> bool:
+        """Whether it uses more components than were followed, as far as it has been solved."""
+        return self._needs.cut
 
     @cached_property
     def shape(self) -> Hashable:
@@ -435,15 +453,14 @@ class FlowAvailability:
 
     @cached_property
     def _most_states(self) -> int:
-        work = max(1, len(self._run.promises.of_availability)) * max(1, len(self._conditional))
+        work = self._run.flows * max(1, len(self._conditional))
         return min(STATES, max(FEWEST_STATES, WORK // work))
 
     @cached_property
     def _function(self) -> StructureFunction[Node]:
         from archlint.analysis.formulas.structure import BUDGET, StructureFunction  # a bound decides most flows
 
-        flows = max(1, len(self._run.promises.of_availability))
-        budget = min(BUDGET, max(FEWEST_NODES, ALL_NODES // flows))
+        budget = min(BUDGET, max(FEWEST_NODES, ALL_NODES // self._run.flows))
         return StructureFunction(self.flow, self._needs.groups, self._varies, budget)
 
     def _varies(self, node: Node) -> bool:
@@ -474,6 +491,10 @@ class Twin(FlowAvailability):
     @cached_property
     def exact(self) -> bool:
         return self._other.exact
+
+    @property
+    def is_cut(self) -> bool:
+        return self._other.is_cut
 
     @cached_property
     def parts(self) -> tuple[Part, ...]:

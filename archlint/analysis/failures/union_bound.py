@@ -69,7 +69,7 @@ class UnionBounds:
     def _loss(self, component: Component) -> _Loss:
         model, domains = self._parts.own(component), self._losses.shares(component)
         lost = 0.0 if model is None else 1.0 - model.works("doubtful", frozenset())
-        for group in self._losses.groups.get(component, ()):
+        for group in self._losses.groups.get(component, ()) if self._figures.alone(component) is None else ():
             element = group.alternatives[0]
             if isinstance(element, Undecided) or (isinstance(element, Instance) and self._is_led(component)):
                 lost += 1.0 - self._figure_of(element)

@@ -12,6 +12,9 @@ from functools import reduce
 
 FALSE, TRUE = 0, 1
 
+STEPS = 3
+"""Steps of one operation for each node that a diagram may have: millions of steps may all end at known nodes."""
+
 
 class OverBudget(Exception):  # noqa: N818 - an outcome: the caller falls back to a bound
     """A diagram would need more nodes than it may have."""
@@ -20,11 +23,11 @@ class OverBudget(Exception):  # noqa: N818 - an outcome: the caller falls back t
 class Diagram:
     """Ordered and reduced: equal functions are the same number. Variables are numbered, the first tested first.
 
-    `most` bounds the nodes ever made, and so time and memory. Depth of recursion: the number of variables.
+    `most` bounds nodes and steps, and so time and memory. Depth of recursion: the number of variables.
     """
 
     def __init__(self, most: int) -> None:
-        self._most = most
+        self._most, self._most_steps = most, STEPS * most
         self._nodes: list[tuple[int, int, int]] = [(1 << 60, FALSE, FALSE), (1 << 60, TRUE, TRUE)]
         self._known: dict[tuple[int, int, int], int] = {}
         self._boths: dict[int, int] = {}
@@ -80,6 +83,8 @@ class Diagram:
             else:
                 level, low, high = other, self._both(left, other_low), self._both(left, other_high)
             found = self._boths[key] = self._node(level, low, high)
+            if len(self._boths) > self._most_steps:
+                raise OverBudget
         return found
 
     def _either(self, left: int, right: int) -> int:
@@ -100,6 +105,8 @@ class Diagram:
             else:
                 level, low, high = other, self._either(left, other_low), self._either(left, other_high)
             found = self._eithers[key] = self._node(level, low, high)
+            if len(self._eithers) > self._most_steps:
+                raise OverBudget
         return found
 
     def compiled(self, function: int) -> Compiled:

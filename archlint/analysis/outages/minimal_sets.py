@@ -305,7 +305,7 @@ def _of_entry(
     if len(rest) > most:
         return [((one,), share) for one, share in singles.items()], None
     pairs: dict[tuple[Element, ...], float] = {}
-    for first, second in requirements.critical_pairs(entry, rest):
+    for first, second in requirements.critical_pairs(entry, rest) if len(rest) > 1 else ():
         if isinstance(first, Component | Domain) and isinstance(second, Component | Domain):
             pair = tuple(sorted({fates.of(first), fates.of(second)}, key=lambda one: one.label))
             if len(pair) > 1:

@@ -33,6 +33,7 @@ class ShiftedTraffic(TrafficMap):
         self._refused = refused or {}
         self._answers = answers
         self._tries = tries
+        self._reached: dict[Call, list[tuple[Component, float]]] = {}
         self._calls: set[Call] | None = None
 
     def below(self, refusing: Iterable[Component], load: Load) -> dict[Component, Traffic]:
@@ -69,7 +70,9 @@ class ShiftedTraffic(TrafficMap):
 
     def reached(self, call: Call) -> list[tuple[Component, float]]:
         """Reads go to the copies that are left, and to the primary after the last one."""
-        found: list[tuple[Component, float]] = []
+        if call in self._reached:
+            return self._reached[call]
+        found = self._reached[call] = []
         for target, weight in self.asked(call):
             usual = self.answering(call, target) if target in call.targets or call.caller.kind == "client" else [target]
             left = [one for one in usual if not self._answers.is_down(one)] or [target]

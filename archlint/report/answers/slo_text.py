@@ -93,6 +93,8 @@ def facts(flow: Promised) -> Iterator[tuple[str, str]]:
         yield "common cause", f"{nines(flow.with_common_causes)}{misses} (`common_cause` at 10% where not stated)"
     if flow.overlapping and nines(flow.expected[0]) != nines(flow.expected[1]):
         yield "overlap", f"of the calls with a `share` that need {flow.overlapping[0]} is open (state `in`)"
+    if flow.cut:
+        yield "too large", f"to follow with all other flows: --of {flow.flow} has exact figures"
     if flow.overloading:
         yield "not counted", listed((f"losing {one.lost} overloads {one.component}" for one in flow.overloading), 1)
     if flow.full_answers is not None and flow.full is not None:
