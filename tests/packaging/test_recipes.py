@@ -167,6 +167,7 @@ def test_the_shell_ends_with_the_exit_code_of_archlint(recipe: str, state: str, 
     assert ("LAW020" in result.stdout) == (state == "risky")
 
 
+@pytest.mark.sampled
 def test_the_shell_tells_findings_from_what_was_not_judged(state: str, folder: Path, machine: Machine) -> None:
     result = machine.run(SH, RECIPES["shell"].splitlines()[0] + "\n" + RECIPES["shell by exit code"], folder)
     said = {
@@ -178,6 +179,7 @@ def test_the_shell_tells_findings_from_what_was_not_judged(state: str, folder: P
     assert (folder / "archlint.md").exists() == (state != "no manifest")
 
 
+@pytest.mark.sampled
 def test_what_never_blocks_still_fails_where_nothing_was_judged(state: str, folder: Path, machine: Machine) -> None:
     result = machine.run(SH, RECIPES["shell"].splitlines()[0] + "\n" + RECIPES["shell that never blocks"], folder)
     assert result.returncode == {"risky": 0, "safe": 0, "no manifest": 2}[state], result.stdout
@@ -267,6 +269,7 @@ def test_the_action_fails_on_findings_and_they_are_uploaded(state: str, folder: 
     assert [results(sarif) for sarif in job.uploaded] == {"risky": [["LAW020"]], "safe": [[]], "no manifest": []}[state]
 
 
+@pytest.mark.sampled
 def test_by_hand_the_step_passes_and_the_findings_are_uploaded(state: str, folder: Path, machine: Machine) -> None:
     job = run_job("github by hand", folder, machine)
     assert job.exit_code == {"risky": 0, "safe": 0, "no manifest": 2}[state], job.log
