@@ -57,5 +57,5 @@ def test_a_loss_overloads_what_the_check_reports(file: Path) -> None:
     analyses = opened(request).analyses
     components = [one for system in analyses.systems.values() for one in system.components.values()]
     ends = (impact(analyses, Loss((lost,))) for lost in components)
-    first = (end.failed[0] for end in ends if end.failed and any(flow.failing for flow in end.flows))
+    first = (end.failed[0] for end in ends if end.failed)
     assert {one.component for one in first} == {one.component for one in run(request).findings}

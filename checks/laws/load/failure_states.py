@@ -14,6 +14,7 @@ from archlint.analysis.orchestration import is_scheduled
 from archlint.analysis.outages.stand_in_load import TakenOver, taken_over
 from archlint.plugin import (
     ERROR,
+    INFO,
     WARNING,
     Clear,
     Component,
@@ -56,7 +57,7 @@ def failure_state_overload(component: Component, analyses: Analyses) -> Iterator
     What it finds: the load that a component has at peak, plus the calls that come to it when another one fails: because
     it is the fallback of these calls, the alternative that is left, or the target of a failover. More than it can serve
     (replicas x the rate of one, `capacity`, or a rate limit) is an error. It is a warning if it refuses the excess
-    (`load_shedding`, `rate_limit`), because then it keeps serving the rest; there is no finding if it has no load of
+    (`load_shedding`, `rate_limit`), because then it keeps serving the rest; it is information if it has no load of
     its own, and the refused calls are optional or have a further fallback. PRM112 reports the load of a lost cache on
     its store. The check also follows the load to what the fallback calls, and tries the loss of what several targets
     need. Of these further losses it tries 50 in a system of 100 components, and 5 in one of 1,000.
@@ -104,7 +105,7 @@ def failure_state_overload(component: Component, analyses: Analyses) -> Iterator
     if not found:
         need(component, analyses.load.requests(component))
         raise NotApplicable
-    if found[0].overloads and not _is_harmless(component, found[0]):
+    if found[0].overloads:
         yield _overload(component, found[0], f"{component.label} cannot take over for {found[0].lost.label}")
     elif not analyses.load.solution.handled[component].total.complete:
         need(component, analyses.load.requests(component))
@@ -120,10 +121,14 @@ def _overload(component: Component, found: TakenOver, summary: str) -> Finding:
     name, lost, use = component.label, found.lost.label, found.use
     gets, serves, usual = (show(rate, "/s") for rate in (use.load, use.capacity, found.before))
     effect = "it refuses the rest" if found.refuses else "it fails too"
+    severity = WARNING if found.refuses or is_estimated(component) else ERROR
+    other = "Or let callers answer with a cached value or a default."
+    if _is_harmless(component, found):
+        severity, effect, other = INFO, f"{effect}, and its callers answer without it", "Or accept these answers."
     return Finding(
         at=component,
         field=_field(component),
-        severity=WARNING if found.refuses or is_estimated(component) else ERROR,
+        severity=severity,
         message=f"If {lost} fails, {name} gets {gets} instead of {usual}, and can serve {serves}: {effect}",
         summary=summary,
         exposure=use.load / use.capacity if use.capacity else None,
@@ -133,7 +138,7 @@ def _overload(component: Component, found: TakenOver, summary: str) -> Finding:
             Evidence("capacity", use.capacity, "/s"),
         ),
         formula="load after the failure = load at peak + calls that come from the failed component",
-        remedy=f"Raise the capacity of {name} to {gets}. Or let callers answer with a cached value or a default.",
+        remedy=f"Raise the capacity of {name} to {gets}. {other}",
         related=tuple(Related(call, "sends its load here after the failure", "fallback") for call in found.calls[:3]),
     )
 
