@@ -176,8 +176,9 @@ class _View:
     def of(self, entry: Flow | Component) -> Affected:
         answers, full, expired = self._found.answers, self._full, list[Expired]()
         if self._found.loss.slow and start_of(entry)[0] in answers.callers:
-            answers, expired = in_time(self._analyses.outages, self._found, entry)
-            full, _ = in_time(self._analyses.outages, self._found, entry, fully=True)
+            timely, expired = in_time(self._analyses.outages, self._found, entry)
+            if expired:  # else the answers that all flows share are the same
+                answers, (full, _) = timely, in_time(self._analyses.outages, self._found, entry, fully=True)
         failing = answers.failing(entry)
         reduced = full.failing(entry) if failing < 1 else 1.0
         state, path, reason = self._state(entry, failing, reduced, self._waiting.answers.failing(entry))
