@@ -12,7 +12,7 @@ from archlint.analysis.failures.downtime import YEAR, Budget
 from archlint.analysis.failures.leaders import Led
 from archlint.analysis.load.paths import Entry, entries_of_draft, reach
 from archlint.analysis.outages.answers import Answers
-from archlint.analysis.outages.cascade import Cascade, Loss, OutOfSlots, cascade, delays_of, if_hanging
+from archlint.analysis.outages.cascade import Cascade, Loss, OutOfSlots, answers_after, cascade, delays_of, if_hanging
 from archlint.analysis.outages.delays import NO_WAIT
 from archlint.analysis.outages.expiry import Expired, in_time
 from archlint.analysis.outages.minimal_sets import FailureSet, failing_between, failure_sets
@@ -164,14 +164,7 @@ class _View:
         self._short = {one.element: one for one in running_short(figures, found, analyses.latencies)}
         able, self._full = figures.losses.able, found.answers
         if any(able(edge, fully=True) != able(edge) for one in found.answers.touched for edge in one.incoming):
-            self._full = Answers(
-                figures.losses,
-                figures.parts,
-                found.loss.domains,
-                dict(found.refused),
-                fully=True,
-                effort=figures.effort,
-            )
+            self._full = answers_after(figures, found.loss, found.refused, fully=True)
 
     def of(self, entry: Flow | Component) -> Affected:
         answers, full, expired = self._found.answers, self._full, list[Expired]()

@@ -7,11 +7,10 @@ from collections.abc import Callable, Sequence
 from itertools import pairwise
 from typing import TypeAlias
 
+from archlint.analysis.formulas.thresholds import TOLERANCE, exceeds
+
 Use: TypeAlias = Callable[[float], float]
 """Demand over limit at a multiple of the load. It may be 0 wherever it is below 1."""
-
-EVEN = 1e-9
-"""A use that is below 1 by less than this is 1."""
 
 WIDTH = 1e-4
 """Relative error of a multiple that a search finds where the use jumps. On a straight piece there is none."""
@@ -23,7 +22,7 @@ _INSIDE = 1e-7
 
 
 def is_over(use: float) -> bool:
-    return use >= 1 - EVEN
+    return use >= 1 - TOLERANCE
 
 
 def onset(use: Use, low: float, high: float, steps: Sequence[float] = ()) -> float | None:
@@ -31,7 +30,7 @@ def onset(use: Use, low: float, high: float, steps: Sequence[float] = ()) -> flo
 
     None if there is none up to `high`. The use may fall only at `steps`, sorted multiples at which the limit rises.
     """
-    if use(1.0) > 1 + EVEN or (is_over(use(1.0)) and is_over(use(1 - WIDTH))):
+    if exceeds(use(1.0), 1.0) or (is_over(use(1.0)) and is_over(use(1 - WIDTH))):
         return _start_of_todays(use, [1.0, *(at for at in reversed(steps) if low < at < 1 - _INSIDE), low])
     return _start_of_next(use, [1.0, *(at for at in steps if 1 < at < high), high])
 
@@ -73,14 +72,14 @@ def crossing(use: Use, low: float, high: float) -> float:
             guess = math.sqrt(low * high)
         ranges.append(width)
         value = use(guess)
-        if abs(value - 1) <= EVEN:  # the answer, unless a rate limit holds the use at 1
+        if abs(value - 1) <= TOLERANCE:  # the answer, unless a rate limit holds the use at 1
             if not is_over(value := use(below := guess * (1 - WIDTH))):
                 return guess
             guess = below
         low, high = (low, guess) if is_over(value) else (guess, high)
         known.append((guess, value))
     guess = _secant(known)
-    return guess if low < guess < high and abs(use(guess) - 1) <= EVEN else high
+    return guess if low < guess < high and abs(use(guess) - 1) <= TOLERANCE else high
 
 
 def _secant(known: Sequence[tuple[float, float]]) -> float:

@@ -97,7 +97,7 @@ class Cascade:
 def cascade(figures: Figures, loss: Loss, *, follow: bool = True) -> Cascade:
     """What a loss leads to. Without `follow` only what needs the lost parts fails, whatever the survivors can serve."""
     refused = dict.fromkeys(loss.components, 1.0)
-    found = Cascade(loss, refused, _answers(figures, loss, refused))
+    found = Cascade(loss, refused, answers_after(figures, loss, refused))
     for _ in range(ROUNDS if follow else 0):
         changed = False
         for more in (*_overloaded(figures, found), *(_out_of_slots(figures, found) if loss.slow else ())):
@@ -110,12 +110,22 @@ def cascade(figures: Figures, loss: Loss, *, follow: bool = True) -> Cascade:
                     found.out_of_slots[more.component] = more
         if not changed:
             break
-        found.answers = _answers(figures, loss, refused)
+        found.answers = answers_after(figures, loss, refused)
     return found
 
 
-def _answers(figures: Figures, loss: Loss, refused: dict[Component, float]) -> Answers:
-    return Answers(figures.losses, figures.parts, loss.domains, dict(refused), effort=figures.effort)
+def answers_after(
+    figures: Figures,
+    loss: Loss,
+    refused: Mapping[Component, float],
+    *,
+    fully: bool = False,
+    late: Mapping[Call | Flow | Component, float] | None = None,
+) -> Answers:
+    """With the effort of the run, and with the shares that are refused now."""
+    return Answers(
+        figures.losses, figures.parts, loss.domains, dict(refused), fully=fully, late=late, effort=figures.effort
+    )
 
 
 def _overloaded(figures: Figures, state: Cascade) -> list[Overloaded]:

@@ -9,7 +9,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.paths import Entry
 from archlint.analysis.load.retry_policy import try_limit
 from archlint.analysis.outages.answers import Answers
-from archlint.analysis.outages.cascade import Cascade, Figures, delays_of
+from archlint.analysis.outages.cascade import Cascade, Figures, answers_after, delays_of
 from archlint.analysis.outages.delays import NO_WAIT, Delays
 from archlint.analysis.outages.workers import start_of
 from archlint.analysis.values import Derived, Known
@@ -37,8 +37,7 @@ def in_time(figures: Figures, end: Cascade, entry: Entry, *, fully: bool = False
     delays = delays_of(figures, end.answers, flow)
     expired = list(_expired(delays, end.answers, start))
     late = {one.call or entry: one.share for one in expired}
-    lost, effort = end.loss.domains, figures.effort
-    return Answers(figures.losses, figures.parts, lost, end.refused, fully=fully, late=late, effort=effort), expired
+    return answers_after(figures, end.loss, end.refused, fully=fully, late=late), expired
 
 
 def _expired(delays: Delays, answers: Answers, start: Component) -> Iterator[Expired]:

@@ -27,9 +27,7 @@ class FlowSets:
         for number, flow in enumerate(self._flows):
             for element in (flow.system, *flow.through):
                 self._loading[element] = self._loading.get(element, 0) | 1 << number
-        self._of_systems: dict[System, int] = {}
-        for number, flow in enumerate(self._flows):
-            self._of_systems[flow.system] = self._of_systems.get(flow.system, 0) | 1 << number
+        self._systems = systems
         self._named: dict[int, tuple[str, ...]] = {}
 
     def loading(self, element: Element) -> tuple[str, ...]:
@@ -43,7 +41,7 @@ class FlowSets:
     def systems(self, element: Element) -> list[System]:
         """Those that the flows of `loading` belong to."""
         bits = self._bits(element)
-        return [system for system, own in self._of_systems.items() if own & bits]
+        return [system for system in self._systems.values() if self._bits(system) & bits]
 
     def _bits(self, element: Element) -> int:
         return self._loading.get(element) or self._loading.get(element.component or element, 0)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Set
 
 from archlint.analysis.failures.domains import Domain, Topologies
+from archlint.analysis.formulas.thresholds import TOLERANCE
 from archlint.analysis.load.callers import calls_to
 from archlint.analysis.load.instances import greatest, placement, rate_of_one, zones
 from archlint.analysis.load.offered_load import Load
@@ -117,7 +118,7 @@ def _of_store(store: Component, load: Amount, left: float) -> Use | None:
 def without_access(load: Amount) -> float:
     """Requests a second that are known neither as reads nor as writes."""
     rest = load.total.value - load.reads.value - load.writes.value
-    return rest if rest > 1e-9 * load.total.value else 0.0
+    return rest if rest > TOLERANCE * load.total.value else 0.0
 
 
 def lost_instances(component: Component, count: int, lost: Set[Domain], topologies: Topologies) -> int:

@@ -6,7 +6,7 @@ from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.records import replace
 from archlint.system.elements import Element, Path, System
 
-_Place = tuple[System, Path]
+Place = tuple[System, Path]
 
 
 def without_subsumed(outcomes: Outcomes) -> Outcomes:
@@ -15,13 +15,13 @@ def without_subsumed(outcomes: Outcomes) -> Outcomes:
     A finding that names the keys of what it explains leaves those of other keys standing. What could only not be
     shown safe explains nothing.
     """
-    explained: dict[tuple[str, _Place], set[str]] = {}
+    explained: dict[tuple[str, Place], set[str]] = {}
     for raised in outcomes.raised:
         if raised.unproven:
             continue
         for code in raised.check.subsumes:
-            for element in _concerns(raised):
-                explained.setdefault((code, _place(element)), set()).update(raised.finding.explains or (_ALL,))
+            for element in concerned_by(raised):
+                explained.setdefault((code, place_of(element)), set()).update(raised.finding.explains or (_ALL,))
     if not explained:
         return outcomes
     kept = [raised for raised in outcomes.raised if not _is_explained(raised, explained)]
@@ -32,16 +32,16 @@ _ALL = ""
 """Stands for every key: one without a key is a check's only finding of its kind on an element."""
 
 
-def _concerns(raised: Raised) -> tuple[Element, ...]:
+def concerned_by(raised: Raised) -> tuple[Element, ...]:
     return raised.finding.concerns or (raised.finding.at,)
 
 
-def _place(element: Element) -> _Place:
+def place_of(element: Element) -> Place:
     """Two checks may each make an element of their own for one place, such as a class of changes."""
     return element.system, element.path
 
 
-def _is_explained(raised: Raised, explained: dict[tuple[str, _Place], set[str]]) -> bool:
+def _is_explained(raised: Raised, explained: dict[tuple[str, Place], set[str]]) -> bool:
     code, key = raised.check.code, raised.finding.key
-    found = (explained.get((code, _place(element))) for element in _concerns(raised))
+    found = (explained.get((code, place_of(element))) for element in concerned_by(raised))
     return any(keys is not None and (not key or key in keys or _ALL in keys) for keys in found)

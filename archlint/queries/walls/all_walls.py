@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from archlint.engine.running.subsumption import place_of
 from archlint.queries.walls.of_checks import walls_of_checks
 from archlint.queries.walls.of_connections import wall_of_connections
 from archlint.queries.walls.of_replicas import wall_of_replicas
 from archlint.queries.walls.of_supplies import CODES, walls_of_supplies
-from archlint.queries.walls.probes import Key, place_of
+from archlint.queries.walls.probes import Key
 from archlint.queries.walls.sweep import Sweep
 from archlint.queries.walls.wall import Resource, Wall, WallMaker
 from archlint.system.elements import Service, stated

@@ -9,8 +9,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.values import Known
 from archlint.engine.places import route_of
+from archlint.engine.running.subsumption import Place, concerned_by, place_of
 from archlint.plugin import Finding, show
-from archlint.queries.walls.probes import ABOVE, Key, Place, place_of
+from archlint.queries.walls.probes import ABOVE, Key
 from archlint.queries.walls.sweep import Crossing, Sweep
 from archlint.queries.walls.wall import Resource, Wall, WallMaker, finite
 from archlint.records import replace
@@ -64,8 +65,7 @@ def _causes(crossings: Sequence[Crossing], sweep: Sweep) -> Iterator[Crossing]:
 
 
 def _places(crossing: Crossing) -> list[Place]:
-    finding = crossing.raised.finding
-    return list(map(place_of, finding.concerns or (finding.at,)))
+    return list(map(place_of, concerned_by(crossing.raised)))
 
 
 def _explains(cause: Crossing, other: Crossing, sweep: Sweep) -> bool:

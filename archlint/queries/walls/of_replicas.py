@@ -13,8 +13,9 @@ from archlint.analysis.formulas.onset import is_over
 from archlint.analysis.growing.drivers import replica_steps
 from archlint.analysis.load.instances import Scale, fullest_zone, greatest, measured_rate, rate_of_one, scale
 from archlint.analysis.values import Known
+from archlint.engine.running.subsumption import place_of
 from archlint.plugin import show
-from archlint.queries.walls.probes import ABOVE, Multiple, multiple_of, place_of
+from archlint.queries.walls.probes import ABOVE, Multiple, multiple_of
 from archlint.queries.walls.sweep import Sweep
 from archlint.queries.walls.wall import Wall, WallMaker
 from archlint.records import replace

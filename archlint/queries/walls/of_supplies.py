@@ -11,8 +11,9 @@ from archlint.analysis.growing.supply_curves import SupplyCurve, supply_curves
 from archlint.analysis.load.consumers import in_zone, sharing
 from archlint.analysis.load.instances import zones
 from archlint.analysis.outages.supplies import Supply
+from archlint.engine.running.subsumption import place_of
 from archlint.plugin import show
-from archlint.queries.walls.probes import ABOVE, Multiple, multiple_of, place_of
+from archlint.queries.walls.probes import ABOVE, Multiple, multiple_of
 from archlint.queries.walls.sweep import Sweep
 from archlint.queries.walls.wall import Resource, Wall, WallMaker, finite, keep_first
 from archlint.records import replace

@@ -9,10 +9,11 @@ from typing import TypeAlias
 from archlint.analysis.formulas.onset import WIDTH, Use, is_over, onset
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.engine.running.outcomes import Outcomes, Raised
+from archlint.engine.running.subsumption import Place, place_of
 from archlint.engine.running.visiting import Visit, Visited
 from archlint.plugin import ERROR, Check, Options
 from archlint.records import dataclass
-from archlint.system.elements import Element, Path
+from archlint.system.elements import Element
 
 WARN_OF_OTHER_THINGS = frozenset({"LAW025", "LAW032", "LAW040", "LAW080", "LAW130"})
 """Checks whose warnings compare with a threshold before the limit."""
@@ -26,14 +27,8 @@ LEAST = 0.001
 BELOW, ABOVE = 1 - 2 * WIDTH, 1 + 2 * WIDTH
 """Times a wall: where the check must confirm it."""
 
-Place: TypeAlias = tuple[str, Path]
 Key: TypeAlias = tuple[str, Place, str]
 """Of a finding: its code, its place and its own key."""
-
-
-def place_of(element: Element) -> Place:
-    """Some checks make an element of their own for a place, a new one each time."""
-    return element.system.name, element.path
 
 
 @dataclass(frozen=True, slots=True)

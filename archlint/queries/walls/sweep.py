@@ -12,7 +12,8 @@ from functools import cache
 from typing import Any, TypeVar
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.onset import BRIEF, EVEN, Use, is_over
+from archlint.analysis.formulas.onset import BRIEF, Use, is_over
+from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.growing.drivers import drivers_of, replica_steps
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.engine.linting import analyses_on, settings_finder
@@ -168,7 +169,7 @@ class Sweep:
 
 def _is_held_at_the_limit(last: Raised) -> bool:
     """Whether a rate limit keeps the use at 100%, for a check that only warns of that."""
-    return exposure(last) <= 1 + EVEN and (last.finding.severity or last.check.severity) != ERROR
+    return not exceeds(exposure(last), 1.0) and (last.finding.severity or last.check.severity) != ERROR
 
 
 def _is_of_load(today: Raised, last: Raised | None) -> bool:

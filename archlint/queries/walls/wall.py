@@ -10,7 +10,8 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.growth import figures_date
 from archlint.analysis.outages.flow_sets import FlowSets
 from archlint.engine.places import route_of
-from archlint.queries.walls.probes import Multiple, Place
+from archlint.engine.running.subsumption import Place
+from archlint.queries.walls.probes import Multiple
 from archlint.records import dataclass
 from archlint.system.elements import Element
 
