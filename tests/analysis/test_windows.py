@@ -58,6 +58,23 @@ def test_both_ways_agree() -> None:
     assert two == pytest.approx(one, abs=1e-4)
 
 
+@pytest.mark.parametrize("count", [0.01, 1, 30, 400])
+@pytest.mark.parametrize("used", [0.1, 0.9, 1.0, 1.1, 5])
+def test_the_series_agrees_with_the_closed_form(count, used):
+    """Also where many short failures make the chance fall steeply around the budget."""
+    cost = used * 1000 / count
+    one = chance_kept([Failing(count / DAY, cost)], DAY, 1000)
+    two = chance_kept([Failing(count / 2 / DAY, cost), Failing(count / 2 / DAY, cost * (1 + 1e-9))], DAY, 1000)
+    assert two == pytest.approx(one, abs=2e-6)
+
+
+@pytest.mark.parametrize(("used", "kept"), [(0.9, 1.0), (1.0, 0.5), (1.1, 0.0)])
+def test_thousands_of_short_failures_beside_a_rare_long_one(used, kept):
+    """The short ones use nearly the same in each window; e^-0.1 of the windows have no long one."""
+    kinds = [Failing(10_000 / DAY, used / 10), Failing(0.1 / DAY, 1e9)]
+    assert chance_kept(kinds, DAY, 1000) == pytest.approx(kept * 0.904837, abs=3e-3)
+
+
 def test_ends() -> None:
     assert chance_kept([], DAY, 0) == 1
     assert chance_kept([Failing(1 / DAY, 60)], DAY, 0) == pytest.approx(0.3678794)

@@ -2,21 +2,33 @@
 
 Failures come at random (Poisson), and each lasts a random time (exponential). With one mean repair time, the time lost
 in a window is a sum of n exponential times with the probability of n failures, which has a closed form. With several
-kinds of failures the same sum is computed step by step.
+kinds of failures the sum has a simple Laplace transform, which is inverted by a series.
 
-H. H. Panjer, "Recursive evaluation of a family of compound distributions", ASTIN Bulletin 12(1), 1981.
+J. Abate, W. Whitt, "Numerical inversion of Laplace transforms of probability distributions", ORSA Journal on Computing
+7(1), 1995: the method EULER.
 """
 
 from __future__ import annotations
 
+import cmath
 import math
 from collections.abc import Sequence
 from functools import lru_cache
+from operator import mul
 
 from archlint.records import dataclass
 
 STEPS = 300
-"""Parts of the budget that the recursion goes through."""
+"""Terms of the series at most: it tells times apart that differ by about this part of the budget."""
+
+DAMPING = 18.4
+"""The series is off by e^-18.4 = 1e-8 at most."""
+
+DIGITS = 6
+"""Of a chance by the series; further ones are rounding."""
+
+_EULER = [math.comb(11, place) / 2**11 for place in range(12)]
+"""Weights of the last partial sums."""
 
 MANY = 500.0
 """Failures in a window from which on the total of one kind is normally distributed; e^-746 is 0 in a float."""
@@ -76,18 +88,17 @@ def _of_one_kind(count: float, room: float) -> float:
 
 @lru_cache(maxsize=256)  # flows that need the same ask the same
 def _of_many_kinds(kinds: tuple[Failing, ...], window: float, budget: float) -> float:
-    """Panjer's recursion over the time lost, in steps of a small part of the budget."""
-    step = budget / STEPS
-    count = window * math.fsum(kind.rate for kind in kinds)
-    weights = [(window * kind.rate / count, step / kind.cost) for kind in kinds]
-    # Each time is divided between the two steps around it, so that failures shorter than a step keep their mean.
-    lasts = [math.fsum(weight * (1 + math.expm1(-part) / part) for weight, part in weights)]
-    lasts.extend(
-        math.fsum(weight * math.exp(-(place - 1) * part) * math.expm1(-part) ** 2 / part for weight, part in weights)
-        for place in range(1, STEPS + 1)
-    )
-    scaled = [place * chance for place, chance in enumerate(lasts)]
-    lost = [math.exp(-count * (1 - lasts[0]))]
-    for place in range(1, STEPS + 1):
-        lost.append(count / place * sum(map(float.__mul__, scaled[1 : place + 1], reversed(lost))))
-    return min(1.0, math.fsum(lost) - lost[-1] / 2)
+    """Times are parts of the budget here."""
+    each = [(window * kind.rate, budget / kind.cost) for kind in kinds]
+
+    def term(number: int) -> float:
+        at = complex(DAMPING / 2, number * math.pi)
+        transform = cmath.exp(DAMPING / 2 - at * sum([count / (at + room) for count, room in each])) / at
+        return -transform.real if number % 2 else transform.real
+
+    sums, found, before = [term(0) / 2], -1.0, math.inf
+    while len(sums) < STEPS and abs(found - before) > 10 ** -(DIGITS + 1):
+        for _ in _EULER:
+            sums.append(sums[-1] + term(len(sums)))
+        before, found = found, math.fsum(map(mul, _EULER, sums[-len(_EULER) :]))
+    return min(1.0, max(0.0, round(found, DIGITS)))
