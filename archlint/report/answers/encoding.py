@@ -5,30 +5,83 @@ from __future__ import annotations
 import json
 import math
 import types
-from dataclasses import fields, is_dataclass
+from collections.abc import Iterable, Sequence
+from dataclasses import fields
+from functools import cache, cached_property
+from itertools import chain, repeat
+from json.encoder import encode_basestring
 from typing import Any, Literal, Union, get_args, get_origin, get_type_hints
 
 from archlint.version import VERSION
 
 DIGITS = 12
 
+LONG = 2_000
+"""Characters of a piece that is not copied again at each depth."""
+
 
 def as_json(kind: str, answer: object) -> str:
     """One document: `kind` names the command, the rest is the answer."""
-    data = {"version": 1, "kind": kind, "tool": {"name": "archlint", "version": VERSION}, **_plain(answer)}
-    return json.dumps(data, ensure_ascii=False, indent=1, allow_nan=False) + "\n"
+    head = {"version": 1, "kind": kind, "tool": {"name": "archlint", "version": VERSION}}
+    return "".join((*_Level("\n").pieces(head | _members(answer)), "\n"))
 
 
-def _plain(value: object) -> Any:
-    if isinstance(value, (str, int)) or value is None:
-        return value
-    if isinstance(value, (tuple, list)):
-        return [item if type(item) is str else _plain(item) for item in value]
+class _Level:
+    """Writes values at one depth as `json.dumps(indent=1)` does, but each only once.
+
+    A thousand rows may name the same thousand flows: `json.dumps` then takes ten times as long as the answer.
+    """
+
+    def __init__(self, indent: str) -> None:
+        self._indent = indent
+        self._known: dict[int, Sequence[str]] = {}  # by identity: the answer keeps its values alive
+
+    @cached_property
+    def _inner(self) -> _Level:
+        return _Level(self._indent + " ")
+
+    def pieces(self, value: Any) -> Sequence[str]:
+        if value is None or isinstance(value, (str, float, int)):
+            found: Sequence[str] = (_simple(value),)
+        elif isinstance(value, (tuple, list)):
+            found = self._between("[", repeat((f",{self._inner._indent}",)), value, "]")
+        else:
+            members = value if isinstance(value, dict) else _members(value)
+            found = self._between("{", _keys(self._inner._indent, *members), members.values(), "}")
+        self._known[id(value)] = found
+        return found
+
+    def _between(self, opening: str, before: Iterable[tuple[str]], values: Iterable[Any], closing: str) -> list[str]:
+        """`before` begins with a comma for each value."""
+        known, pieces = self._inner._known.get, self._inner.pieces
+        each = zip(before, [known(id(one)) or pieces(one) for one in values], strict=False)
+        found = list(chain.from_iterable(chain.from_iterable(each)))
+        if not found:
+            return [opening + closing]
+        found[0] = opening + found[0][1:]
+        found.append(self._indent + closing)
+        return found if max(map(len, found)) > LONG else ["".join(found)]
+
+
+@cache
+def _keys(indent: str, *names: str) -> list[tuple[str]]:
+    return [(f",{indent}{_simple(name)}: ",) for name in names]
+
+
+def _simple(value: str | float | None) -> str:
     if isinstance(value, float):
-        return None if not math.isfinite(value) else float(f"{value:.{DIGITS}g}")
-    if is_dataclass(value) and not isinstance(value, type):
-        return {field.name: _plain(getattr(value, field.name)) for field in fields(value)}
-    return value
+        return repr(float(f"{value:.{DIGITS}g}") + 0.0) if math.isfinite(value) else "null"
+    return encode_basestring(value) if isinstance(value, str) else json.dumps(value)
+
+
+def _members(record: Any) -> dict[str, Any]:
+    kind: type = type(record)
+    return {name: getattr(record, name) for name in _names(kind)}
+
+
+@cache
+def _names(record: type) -> tuple[str, ...]:
+    return tuple(field.name for field in fields(record))
 
 
 def schema_of(kinds: dict[str, type]) -> dict[str, Any]:
