@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
+from functools import partial
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.critical_path import Path
+from archlint.analysis.load.critical_path import Path, Step
 from archlint.analysis.load.objectives import LatencyLimit
 from archlint.records import dataclass
-from archlint.system.elements import Call, Flow
+from archlint.system.elements import Flow
 
 NAMED = 5
 
@@ -49,33 +49,40 @@ def latency(analyses: Analyses, flow: Flow, limit: LatencyLimit) -> Latency:
     least = max(entry.least(limit.q), path.bounds(limit.q).low, path.least_by_mean(limit.q))
     most = entry.most(limit.q)
     together = path.if_slow_together(limit.q)
-    if most == math.inf and path.leaves and together < math.inf and not path.open_ends:
+    if most == math.inf and path.leaves and together < math.inf and not path.has_open_ends:
         most = together
     met = False if exceeds(least, limit.seconds) else True if not exceeds(most, limit.seconds) else None
-    spenders = _spenders(path, flow, limit, met=bool(met))
+    spenders = _spenders(path, limit.q, limit.seconds, met=bool(met))
     return Latency(limit.name, limit.seconds, least, None if most == math.inf else max(most, least), met, spenders)
 
 
-def _spenders(path: Path, flow: Flow, limit: LatencyLimit, *, met: bool) -> tuple[Waited, ...]:
+def _spenders(path: Path, q: float, promised: float, *, met: bool) -> tuple[Waited, ...]:
     """The slowest first; only that one is asked what it would have to reach."""
-    steps = [step for step in path.steps if 0 < step.part.stated_most(1 - limit.q) < math.inf]
-    times = {step.call: step.part.stated_most(1 - limit.q) / step.part.rounds for step in steps}
-    steps.sort(key=lambda step: -times[step.call] * step.part.rounds)
-    needs = None if met or not steps else _enough(path, flow, limit, times, steps[0].call)
+    steps = path.longest(q, partial(_stated, q), NAMED)
+    needs = None if met or not steps else _enough(path, q, promised, steps[0])
     return tuple(
-        Waited(step.call.called, times[step.call], step.part.rounds, None if place else needs)
-        for place, step in enumerate(steps[:NAMED])
+        Waited(step.call.called, _stated(q, step) / step.part.rounds, step.part.rounds, None if place else needs)
+        for place, step in enumerate(steps)
     )
 
 
-def _enough(path: Path, flow: Flow, limit: LatencyLimit, times: Mapping[Call, float], slowest: Call) -> float | None:
+def _stated(q: float, step: Step) -> float:
+    """Seconds of all its rounds at the quantile; 0 where nothing states them, or the path follows the call further."""
+    seconds = 0.0 if step.ways else step.part.stated_most(1 - q)
+    return seconds if seconds < math.inf else 0.0
+
+
+def _enough(path: Path, q: float, promised: float, slowest: Step) -> float | None:
     """While the call is the slowest of its stage, the sum is a straight line in its time."""
 
     def total(seconds: float) -> float:
-        return path.added((flow, limit.q, seconds), lambda call: seconds if call is slowest else times.get(call, 0.0))
+        def of_step(step: Step) -> float:
+            return seconds if step.call is slowest.call else _stated(q, step) / step.part.rounds
 
-    now = times[slowest]
-    slope = (total(2 * now) - total(now)) / now
-    if not exceeds(total(now), limit.seconds) or total(0.0) >= limit.seconds or not slope:
+        return path.added_by_step((slowest.call, q, seconds), of_step)
+
+    now = _stated(q, slowest) / slowest.part.rounds
+    if not exceeds(total(now), promised) or total(0.0) >= promised:
         return None
-    return now - (total(now) - limit.seconds) / slope
+    slope = (total(2 * now) - total(now)) / now
+    return now - (total(now) - promised) / slope if slope else None

@@ -10,6 +10,8 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from functools import cached_property
+from itertools import chain
+from operator import itemgetter
 from typing import TypeAlias, TypeVar
 
 from archlint.analysis.formulas.graph import postorder
@@ -82,9 +84,13 @@ class Path:
 
     def added(self, name: Hashable, by_call: Callable[[Call], float]) -> float:
         """What something on the way of each call adds up to, such as proxies; `name` tells measures apart."""
+        return self.added_by_step(name, lambda step: by_call(step.call))
+
+    def added_by_step(self, name: Hashable, by_step: Callable[[Step], float]) -> float:
+        """The same of the seconds of one round of each step."""
 
         def of_step(step: Step, inner: float | None) -> float:
-            return step.part.rounds * (by_call(step.call) + (inner or 0.0))
+            return step.part.rounds * (by_step(step) + (inner or 0.0))
 
         def together(found: _Found[float]) -> float:
             return max((math.fsum(max(stage) for stage in way) for way in found), default=0.0)
@@ -113,6 +119,22 @@ class Path:
             return max(filter(None, _each(found)), key=lambda step: step.part.least(q), default=None)
 
         return self._folded(("slowest", q), of_step, together)
+
+    def longest(self, name: Hashable, seconds: Callable[[Step], float], most: int) -> list[Step]:
+        """Those of `steps` that take the most seconds, each call once; of equal ones the nearest first."""
+
+        def of_step(step: Step, inner: list[_Timed] | None) -> list[_Timed]:
+            if inner is not None:
+                return [(less, depth + 1, one) for less, depth, one in inner]
+            return [(-time, 0, step)] if (time := seconds(step)) else []
+
+        def together(found: _Found[list[_Timed]]) -> list[_Timed]:
+            first: dict[Call, _Timed] = {}
+            for timed in sorted(chain.from_iterable(_each(found)), key=itemgetter(0, 1)):
+                first.setdefault(timed[2].call, timed)
+            return list(first.values())[:most]
+
+        return [step for _, _, step in self._folded(("longest steps", name, most), of_step, together)]
 
     @property
     def steps(self) -> Iterator[Step]:
@@ -146,6 +168,15 @@ class Path:
         """Components whose latency is not known."""
         unknown = (step.call.targets for step in self.steps if not step.part.latency.points)
         return tuple(dict.fromkeys(target for targets in unknown for target in targets))
+
+    @property
+    def has_open_ends(self) -> bool:
+        """Whether there are any, without a look at each step."""
+
+        def of_step(step: Step, inner: bool | None) -> bool:
+            return bool(step.call.targets and not step.part.latency.points) if inner is None else inner
+
+        return self._folded("open", of_step, lambda found: any(_each(found)))
 
     def _total(self, name: Hashable, of_part: Callable[[Part], float], of_stages: _Fold, of_ways: _Fold) -> float:
         """Of every step, the innermost first: no longer than its own call is waited for."""
@@ -181,6 +212,9 @@ class Path:
                 known[id(ways)] = ways, together(found)
         return known[id(self.ways)][1]
 
+
+_Timed: TypeAlias = tuple[float, int, Step]
+"""Less the seconds of a step, and how many calls lead to it."""
 
 _Fold: TypeAlias = Callable[[Iterable[float]], float]
 _Found: TypeAlias = Sequence[Sequence[Sequence[T]]]
