@@ -99,6 +99,10 @@ class Requirements(Generic[N]):
                     queue.append(owner)
         return failed
 
+    def users_of(self, nodes: Iterable[N]) -> set[N]:
+        """The nodes, and all that may use one of them, however indirectly."""
+        return set(postorder(nodes, lambda node: (owner for owner, _ in self._used_in.get(node, ()))))
+
     def critical_elements(self, entry: N, candidates: Iterable[N]) -> list[N]:
         """The candidates whose loss alone stops `entry`, in the order given: its cut sets of order one.
 
@@ -176,7 +180,7 @@ class Requirements(Generic[N]):
             if len(group.alternatives) == 1:
                 mask |= masks.get(group.alternatives[0], 0)
             else:
-                mask |= _more_than(group.spare, [masks.get(other, 0) for other in group.alternatives])
+                mask |= more_than(group.spare, [masks.get(other, 0) for other in group.alternatives])
         masks[node] = mask
         return mask != before
 
@@ -187,7 +191,7 @@ def _dependencies_first(used: Graph[N], entry: N) -> list[list[N]]:
     return [sorted(nodes, key=rank.__getitem__) for nodes in strongly_connected_components(used)]
 
 
-def _more_than(count: int, masks: Sequence[int]) -> int:
+def more_than(count: int, masks: Sequence[int]) -> int:
     """The bits that are set in more than `count` of the masks."""
     at_least = [0] * (count + 1)
     for mask in masks:
