@@ -3,27 +3,31 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable, Iterator
-from functools import cache
+from collections.abc import Iterable, Iterator
+from functools import cache, cached_property, partial
+from itertools import chain
+from operator import attrgetter
 from typing import Literal, TypeAlias
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.downtime import YEAR, Budget
-from archlint.analysis.failures.leaders import Led
-from archlint.analysis.load.paths import Entry, entries_of_draft, reach
-from archlint.analysis.outages.answers import Answers
-from archlint.analysis.outages.cascade import Cascade, Loss, OutOfSlots, answers_after, cascade, delays_of, if_hanging
-from archlint.analysis.outages.delays import NO_WAIT
-from archlint.analysis.outages.expiry import Expired, in_time
-from archlint.analysis.outages.minimal_sets import FailureSet, failing_between, failure_sets
+from archlint.analysis.failures.domains import Domain
+from archlint.analysis.failures.downtime import Budget
+from archlint.analysis.load.paths import Entry
+from archlint.analysis.outages.cascade import Cascade, Loss, OutOfSlots, answers_after, cascade, if_hanging
+from archlint.analysis.outages.expiry import Expired, Timely
+from archlint.analysis.outages.minimal_sets import failing_between
+from archlint.analysis.outages.supplies import Supply
 from archlint.analysis.outages.transitions import running_short
-from archlint.analysis.outages.workers import consumers_behind, edges_of, start_of
+from archlint.analysis.outages.workers import Needed, consumers_behind, start_of
 from archlint.analysis.values import Known
 from archlint.plugin import show
 from archlint.queries.impact_notes import notes, of_overload
+from archlint.queries.impact_paths import SLIGHT, FailingPaths, SlowPaths, asked_instead, at_work
+from archlint.queries.ranking import entries as entries
+from archlint.queries.ranking import ranking as ranking
 from archlint.queries.response import cold_caches, first_steps, owners
 from archlint.records import dataclass
-from archlint.system.elements import Call, Client, Component, Element, Flow, Publish, Topic, stated
+from archlint.system.elements import Call, Client, Component, Dependency, Element, Flow, Publish, stated
 
 State: TypeAlias = Literal["down", "partly down", "at risk", "degraded", "slower", "late", "untouched"]
 STATES: tuple[State, ...] = ("down", "partly down", "at risk", "degraded", "slower", "late", "untouched")
@@ -32,8 +36,8 @@ STATES: tuple[State, ...] = ("down", "partly down", "at risk", "degraded", "slow
 QUIET = ("late", "untouched")
 """States in which users notice nothing yet."""
 
-SLIGHT = 1e-6
-"""Shares of requests below it are rounding."""
+_Seen: TypeAlias = tuple[State, tuple[str, ...], str]
+"""A state, the path to its cause, and the reason."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -139,15 +143,6 @@ def _states(end: Cascade) -> dict[str, str]:
     return found
 
 
-def entries(analyses: Analyses) -> list[Flow | Component]:
-    """The flows of all systems; where a system has none, the components that users enter."""
-    found: list[Flow | Component] = []
-    for system in analyses.systems.values():
-        flows = [flow for flow in system.flows.values() if flow.entry is not None]
-        found.extend(flows or entries_of_draft(system))
-    return found
-
-
 def labels(loss: Loss) -> tuple[str, ...]:
     domains = sorted(loss.domains, key=lambda domain: (domain.kind, domain.name))
     return (*(one.label for one in loss.components), *(domain.label for domain in domains))
@@ -160,23 +155,39 @@ class _View:
         self._analyses = analyses
         self._found = found
         self._waiting = waiting
-        figures = analyses.outages
+        figures, losses, answers = analyses.outages, analyses.outages.losses, found.answers
         self._short = {one.element: one for one in running_short(figures, found, analyses.latencies)}
-        able, self._full = figures.losses.able, found.answers
-        if any(able(edge, fully=True) != able(edge) for one in found.answers.touched for edge in one.incoming):
+        able, self._full = losses.able, answers
+        if any(able(edge, fully=True) != able(edge) for one in answers.touched for edge in one.incoming):
             self._full = answers_after(figures, found.loss, found.refused, fully=True)
+        self._paths, self._paths_if_hanging = FailingPaths(losses, answers), FailingPaths(losses, waiting.answers)
+        self._paths_of_reduced = FailingPaths(losses, self._full, fully=True)
+        self._instead = asked_instead(losses, answers)
+        self._messages = at_work(losses.ways, self._of_messages)
+        self._shortages = at_work(losses.ways, lambda edge: filter(self._short.__contains__, _used_on(edge)))
+        self._needed = Needed(losses.ways)
+        down: list[Component | Domain] = [one for one, share in found.refused.items() if share >= 1]
+        self._between = partial(failing_between, figures, elements=[*down, *found.loss.domains], shared={})
+        self._label = cache(attrgetter("label"))
+
+    @cached_property
+    def _timely(self) -> Timely:
+        callers = (one for one in entries(self._analyses) if start_of(one)[0] in self._found.answers.callers)
+        return Timely(self._analyses.outages, self._found, callers)
+
+    @cached_property
+    def _slow_paths(self) -> SlowPaths:
+        return SlowPaths(self._timely.delays)
 
     def of(self, entry: Flow | Component) -> Affected:
-        answers, full, expired = self._found.answers, self._full, list[Expired]()
-        if self._found.loss.slow and start_of(entry)[0] in answers.callers:
-            timely, expired = in_time(self._analyses.outages, self._found, entry)
-            if expired:  # else the answers that all flows share are the same
-                answers, (full, _) = timely, in_time(self._analyses.outages, self._found, entry, fully=True)
+        answers, full = self._found.answers, self._full
+        if (expired := self._timely.first.get(entry) if self._found.loss.slow else None) is not None:
+            answers, full = self._timely.answers(), self._timely.answers(fully=True)
         failing = answers.failing(entry)
         reduced = full.failing(entry) if failing < 1 else 1.0
         state, path, reason = self._state(entry, failing, reduced, self._waiting.answers.failing(entry))
-        if failing > self._found.answers.failing(entry) + SLIGHT:
-            path, reason = _names(self._slowest(entry)[1]), _of_expiry(expired[0])
+        if expired is not None and failing > self._found.answers.failing(entry) + SLIGHT:
+            path, reason = self._names(self._slowest(entry)[1]), _of_expiry(expired)
         budget = Budget.of_flow(entry) if isinstance(entry, Flow) else None
         rate = _rate(self._analyses, entry)
         allowed = None if budget is None else budget.in_window
@@ -190,78 +201,70 @@ class _View:
             reason=reason,
             budget_used=None if budget is None else 3600 * failing,
             budget_gone=None if allowed is None or failing <= SLIGHT else allowed / failing,
-            at_most=self._at_most(entry, failing),
+            at_most=max(failing, self._between(entry).high) if SLIGHT < failing < 1 - SLIGHT else failing,
         )
 
-    def _at_most(self, entry: Flow | Component, failing: float) -> float:
-        if not SLIGHT < failing < 1 - SLIGHT:
-            return failing
-        down = (one for one, share in self._found.refused.items() if share >= 1)
-        return max(failing, failing_between(self._analyses.outages, entry, (*down, *self._found.loss.domains)).high)
-
-    def _state(
-        self, entry: Flow | Component, failing: float, reduced: float, at_risk: float
-    ) -> tuple[State, tuple[str, ...], str]:
-        answers = self._found.answers
+    def _state(self, entry: Flow | Component, failing: float, reduced: float, at_risk: float) -> _Seen:
         if failing > SLIGHT:
-            path = _path(self._analyses, entry, answers)
-            return (
-                ("down" if failing > 1 - SLIGHT else "partly down"),
-                _names(_to_cause(path, self._found)),
-                self._why(path),
-            )
+            path = self._paths.of(entry)
+            state: State = "down" if failing > 1 - SLIGHT else "partly down"
+            return state, self._names(_to_cause(path, self._found)), self._why(path)
         if at_risk > failing + SLIGHT:
-            path = _path(self._analyses, entry, self._waiting.answers)
-            held = next((self._waiting.out_of_slots[one] for one in path if one in self._waiting.out_of_slots), None)
-            return "at risk", _names(path), "" if held is None else f"if they hang, {_of_slots(held)}"
-        short = sorted(self._shortages(entry), key=lambda one: STATES.index(one[0]))
-        if short and short[0][0] == "at risk":
-            return short[0]
+            path = self._paths_if_hanging.of(entry)
+            held = next(filter(None, map(self._waiting.out_of_slots.get, path)), None)
+            return "at risk", self._names(path), "" if held is None else f"if they hang, {_of_slots(held)}"
+        short = self._shortage(entry) if self._short else None
+        if short is not None and short[0] == "at risk":
+            return short
         if reduced > SLIGHT:
-            return "degraded", _names(_path(self._analyses, entry, self._full, fully=True)), "answers are reduced"
+            return "degraded", self._names(self._paths_of_reduced.of(entry)), "answers are reduced"
         if self._found.loss.slow:
             seconds, path = self._slowest(entry)
-            if len(path) > 1 and answers.is_down(path[-1]):
+            if len(path) > 1 and self._found.answers.is_down(path[-1]):
                 wait = f" up to {show(seconds, 's')}" if seconds else ""
-                return "slower", _names(path), f"requests wait{wait} for {path[-1].label}"
-        covered = _covered(self._analyses, entry, answers)
-        if covered is not None:
-            return "slower", (covered[0].label, covered[1].label), f"{covered[1].label} is asked instead"
-        return _of_messages(self._analyses, entry, answers) or (short[0] if short else ("untouched", (), ""))
+                return "slower", self._names(path), f"requests wait{wait} for {path[-1].label}"
+        for lost, instead in self._instead.nearest_first(entry):
+            return "slower", (lost.label, instead.label), f"{instead.label} is asked instead"
+        return next(self._messages.nearest_first(entry), short or ("untouched", (), ""))
 
-    def _shortages(self, entry: Entry) -> Iterator[tuple[State, tuple[str, ...], str]]:
-        """What LAW027 reports, as far as the flow uses it."""
-        if not self._short:
-            return
-        ways, start = self._analyses.outages.losses.ways, start_of(entry)
-        needed, used = reach([start], ways), list[Element]([start[0]])
-        for edge in edges_of(entry, ways):
-            used += (edge.item, *edge.targets, *(one for to in edge.targets for one in getattr(to, "consumers", ())))
-        for one in (self._short[element] for element in used if element in self._short):
-            service, share = one.element.component, show(one.used(without_a_zone=True), "fraction")
-            assert service is not None
-            waits = one.resource == "consumers" or service not in needed
-            yield (
-                "late" if waits else "at risk",
-                (service.label,),
-                f"{service.label} needs {share} of its {one.resource} at peak",
-            )
+    def _shortage(self, entry: Entry) -> _Seen | None:
+        """What LAW027 reports, as far as the flow uses it: the nearest that puts it at risk, or else the nearest."""
+        start, needed, late = start_of(entry)[0], self._needed.by([entry]), None
+        for element in chain([start] if start in self._short else [], self._shortages.nearest_first(entry)):
+            one = self._short[element]
+            if one.resource != "consumers" and element.component in needed:
+                return _of_shortage("at risk", one)
+            late = late or _of_shortage("late", one)
+        return late
+
+    def _of_messages(self, edge: Dependency) -> Iterator[_Seen]:
+        """Where work stops that a flow leaves for later."""
+        answers, item, target = self._found.answers, edge.item, edge.targets[0]
+        queued = isinstance(item, Call) and stated(item.spec, "fallback.use") == "queue"
+        if (queued or isinstance(item, Publish)) and answers.none_of(edge.targets) > SLIGHT:
+            path = self._names((edge.source, target))
+            if isinstance(item, Publish) and item.spec.on_failure == "drop":
+                yield "degraded", path, f"{edge.source.label} drops its messages to {target.label}"
+            else:
+                yield "late", path, f"messages wait in {edge.source.label} for {target.label}"
+        elif consumer := next((one for one in consumers_behind(edge) if answers.failing(one) > SLIGHT), None):
+            path = self._names((edge.source, target, *self._paths.of(consumer)))
+            yield "late", path, f"messages wait for {consumer.label}"
 
     def _slowest(self, entry: Entry) -> tuple[float, list[Component]]:
         """The longest wait of a request, and the way to what it waits for."""
-        start, flow = start_of(entry)
-        delays, path = delays_of(self._analyses.outages, self._found.answers, flow), [start]
-        while calls := [call for call, _ in delays.calls(path[-1]) if call.targets[0] not in path]:
-            path.append(max(calls, key=lambda call: (max(delays.of_call[call]), delays.hangs(call))).targets[0])
-        return max(delays.of_component.get(start, NO_WAIT)), path
+        start, delays = start_of(entry)[0], self._timely.of_entry.get(entry)
+        return (0.0, [start]) if delays is None else (max(delays.wait(start)), self._slow_paths.of(entry, delays))
 
     def _why(self, path: list[Component]) -> str:
-        last = path[-1] if path else None
-        over = None if last is None else self._found.overloaded.get(last)
+        over = self._found.overloaded.get(path[-1])
         if over is not None:
             return of_overload(over.component, over.use.load, over.use.capacity)
-        held = None if last is None else self._found.out_of_slots.get(last)
+        held = self._found.out_of_slots.get(path[-1])
         return "" if held is None else _of_slots(held)
+
+    def _names(self, path: Iterable[Component]) -> tuple[str, ...]:
+        return tuple(map(self._label, path))
 
 
 def _rate(analyses: Analyses, entry: Flow | Component) -> float | None:
@@ -269,41 +272,6 @@ def _rate(analyses: Analyses, entry: Flow | Component) -> float | None:
         return None if entry.spec.peak is None else float(entry.spec.peak)
     load = analyses.load.requests(entry)
     return load.value if isinstance(load, Known) else None
-
-
-def _names(path: Iterable[Component]) -> tuple[str, ...]:
-    return tuple(one.label for one in path)
-
-
-def _out_of(
-    analyses: Analyses, component: Component, entry: Flow | Component, *, fully: bool = False
-) -> Iterator[tuple[Component, ...]]:
-    """What can do the work of each edge that a request may take; `fully`: so that the answer is not reduced."""
-    losses, flow = analyses.outages.losses, entry if isinstance(entry, Flow) else None
-    start = entry.entry if isinstance(entry, Flow) else entry
-    for edge in losses.ways.out_of(component, flow, entered=component is start):
-        able = tuple(one.of if isinstance(one, Led) else one for one in losses.able(edge, fully=fully))
-        if able:
-            yield able
-
-
-def _path(analyses: Analyses, entry: Flow | Component, answers: Answers, *, fully: bool = False) -> list[Component]:
-    """From the entry to the component that does not answer, by what every step cannot do without."""
-    before = (one for one in getattr(entry, "through", ()) if answers.failing(one) > SLIGHT)
-    component: Component | None = next(before, start_of(entry)[0])
-    path: list[Component] = []
-    while component is not None and component not in path:
-        path.append(component)
-        if answers.is_down(component):
-            break
-        failing = [
-            (answers.none_of(able), -position, able[0])
-            for position, able in enumerate(_out_of(analyses, component, entry, fully=fully))
-            if able[0] not in path
-        ]
-        worst = max(failing, default=(0.0, 0, None), key=lambda row: row[:2])
-        component = worst[2] if worst[0] > SLIGHT else None
-    return path
 
 
 def _to_cause(path: list[Component], end: Cascade) -> list[Component]:
@@ -314,41 +282,14 @@ def _to_cause(path: list[Component], end: Cascade) -> list[Component]:
     return path
 
 
-def _covered(analyses: Analyses, entry: Flow | Component, answers: Answers) -> tuple[Component, Component] | None:
-    """A component on the path that does not answer, and the one that is asked instead."""
-    start = entry.entry if isinstance(entry, Flow) else entry
-    seen = {start: None}
-    for component in (waiting := [start]):
-        if component is None or component not in answers.touched:
-            continue
-        for able in _out_of(analyses, component, entry, fully=True):
-            if answers.failing(able[0]) > SLIGHT and len(able) > 1:
-                return able[0], next((one for one in able[1:] if answers.failing(one) < 1 - SLIGHT), able[1])
-            new = [one for one in able if one not in seen]
-            seen.update(dict.fromkeys(new))
-            waiting.extend(new)
-    return None
+def _used_on(edge: Dependency) -> tuple[Element, ...]:
+    return edge.item, *edge.targets, *(one for to in edge.targets for one in getattr(to, "consumers", ()))
 
 
-def _of_messages(analyses: Analyses, entry: Entry, answers: Answers) -> tuple[State, tuple[str, ...], str] | None:
-    """Where work stops that the flow leaves for later."""
-    if not any(
-        isinstance(one, Topic) or getattr(one, "consumes", ()) or one is start_of(entry)[0] for one in answers.callers
-    ):
-        return None
-    for edge in edges_of(entry, analyses.outages.losses.ways):
-        item, target = edge.item, edge.targets[0]
-        queued = isinstance(item, Call) and stated(item.spec, "fallback.use") == "queue"
-        if (queued or isinstance(item, Publish)) and answers.none_of(edge.targets) > SLIGHT:
-            path = _names((edge.source, target))
-            if isinstance(item, Publish) and item.spec.on_failure == "drop":
-                return "degraded", path, f"{edge.source.label} drops its messages to {target.label}"
-            return "late", path, f"messages wait in {edge.source.label} for {target.label}"
-        for consumer in consumers_behind(edge):
-            if answers.failing(consumer) > SLIGHT:
-                path = _names((edge.source, target, *_path(analyses, consumer, answers)))
-                return "late", path, f"messages wait for {consumer.label}"
-    return None
+def _of_shortage(state: State, short: Supply) -> _Seen:
+    service, share = short.element.component, show(short.used(without_a_zone=True), "fraction")
+    assert service is not None
+    return state, (service.label,), f"{service.label} needs {share} of its {short.resource} at peak"
 
 
 def _of_expiry(one: Expired) -> str:
@@ -380,75 +321,3 @@ def _clients(found: Cascade) -> Iterator[HitClient]:
     for one in found.answers.touched:
         if isinstance(one, Client) and found.answers.failing(one) > SLIGHT:
             yield HitClient(one.label, found.answers.failing(one))
-
-
-@dataclass(frozen=True, slots=True)
-class Stopped:
-    """A flow that a set of failures stops; `failing` is the largest share of its requests that may fail.
-
-    `at_least`: the share that fails in any case, where calls with a `share` make it smaller.
-    """
-
-    flow: str
-    failing: float
-    by_load_on: str | None
-    at_least: float | None = None
-
-
-@dataclass(frozen=True, slots=True)
-class RankedSet:
-    """Failures that together stop flows. Seconds a year: with independent failures, and with common causes.
-
-    `budget`: the same as shares of the error budget of the flow that loses most; None without an objective.
-    """
-
-    lost: tuple[str, ...]
-    flows: tuple[Stopped, ...]
-    down: tuple[float, float] | None
-    budget: tuple[float, float] | None
-
-
-@dataclass(frozen=True, slots=True)
-class Ranking:
-    """Every minimal set of one and two failures, the most expected error budget first."""
-
-    sets: tuple[RankedSet, ...]
-    notes: tuple[str, ...]
-    assumptions: tuple[str, ...] = ()
-
-
-def ranking(analyses: Analyses, of: Flow | Component | None = None) -> Ranking:
-    """What stops flows; with `of` only that flow."""
-    found = failure_sets(analyses.outages, entries(analyses) if of is None else [of])
-    budget_of = cache(Budget.of_flow)
-    sets = sorted((_ranked(one, budget_of) for one in found.sets), key=_order)
-    remarks = [f"{entry.label} has too many alternatives to try all pairs" for entry in found.without_pairs]
-    if any(stop.uncovered != 1 for one in found.sets for stop in one.stops):
-        remarks.append("behind a cached answer, only the time after its `max_age` counts")
-    if not found.followed:
-        remarks.append("the system is large: the load that a loss moves was followed for zones, hosts and caches first")
-    return Ranking(tuple(sets), tuple(remarks))
-
-
-def _order(one: RankedSet) -> tuple[float, float, int, tuple[str, ...]]:
-    """Without a figure after those with one, single failures first."""
-    budget, down = one.budget or (-1.0, -1.0), one.down or (-1.0, -1.0)
-    return -budget[0], -down[0], len(one.lost), one.lost
-
-
-def _ranked(found: FailureSet, budget_of: Callable[[Flow], Budget | None]) -> RankedSet:
-    down = None if found.down is None else (found.down.low * YEAR, found.down.high * YEAR)
-    spent = []
-    for stop in found.stops:
-        budget = budget_of(stop.entry) if isinstance(stop.entry, Flow) else None
-        if budget is not None and budget.in_year and down is not None and stop.uncovered is not None:
-            least, part = stop.share if stop.least is None else stop.least, stop.uncovered / budget.in_year
-            spent.append((down[0] * least * part, down[1] * stop.share * part))
-    flows = (Stopped(s.entry.label, s.share, None if s.by is None else s.by.label, s.least) for s in found.stops)
-    felt = max((stop.uncovered for stop in found.stops if stop.uncovered is not None), default=None)
-    return RankedSet(
-        lost=tuple(one.label for one in found.elements),
-        flows=tuple(flows),
-        down=None if down is None or felt is None else (down[0] * felt, down[1] * felt),
-        budget=max(spent, default=None),
-    )

@@ -13,9 +13,10 @@ from archlint.engine.results import Report, ReportedFinding
 from archlint.queries.cost import Cost, cost
 from archlint.queries.graph import Graph, counted, graph, part_of
 from archlint.queries.headroom import Headroom, headroom
-from archlint.queries.impact import Impact, Ranking, impact_and_states, ranking
+from archlint.queries.impact import Impact, impact_and_states
 from archlint.queries.obligations.answer import Row, rows
 from archlint.queries.obligations.claims import obligations
+from archlint.queries.ranking import Ranking, ranking
 from archlint.queries.slo import Objectives, objectives
 from archlint.records import dataclass
 from archlint.system.elements import Component, Topic, stated

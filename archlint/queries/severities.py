@@ -10,7 +10,8 @@ from archlint.plugin import ERROR, INFO, WARNING, Severity
 if TYPE_CHECKING:
     from archlint.queries.cost import Cost
     from archlint.queries.headroom import Headroom
-    from archlint.queries.impact import Impact, Ranking
+    from archlint.queries.impact import Impact
+    from archlint.queries.ranking import Ranking
     from archlint.queries.slo import Objectives
 
 SURE = 0.9

@@ -3,57 +3,32 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Literal
+from collections.abc import Mapping, Sequence
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.availability import TIGHT, Availability, Contribution, FlowAvailability
-from archlint.analysis.failures.changes import Change
-from archlint.analysis.failures.domains import Domain
+from archlint.analysis.failures.availability import TIGHT, Availability, FlowAvailability
+from archlint.analysis.failures.budget_owners import spent
 from archlint.analysis.failures.downtime import YEAR
-from archlint.analysis.failures.element_availability import repair_of
-from archlint.analysis.failures.parts import Leader, Own, Part
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.formulas.windows import Failing, chance_kept
 from archlint.analysis.load.objectives import limits_of
-from archlint.analysis.outages.common_causes import lost_by_common_causes
+from archlint.analysis.outages.common_causes import CommonCauses
 from archlint.analysis.outages.limits import use_at_peak
-from archlint.analysis.outages.minimal_sets import (
-    SHARES,
-    Element,
-    Fates,
-    overloading,
-    single_losses,
-    single_losses_later,
-)
+from archlint.analysis.outages.minimal_sets import SHARES, MinimalSets, overloading
+from archlint.analysis.outages.stopping import Element, Fates
 from archlint.queries.latency import Latency, latency
-from archlint.records import dataclass, replace
-from archlint.system.elements import Component, External, Flow, Outside, stated
-
-SHARED_BY_MANY = 0.1
-"""The least part of a joint outage that one redundant part is charged with, where rounding leaves it none."""
+from archlint.queries.spenders import LONG, SHORT, Spender, Spending, failings, spenders, usual_repair
+from archlint.records import dataclass
+from archlint.system.elements import Flow, stated
 
 USUAL_WINDOW = 30 * 86400.0
 
-SHORT, LONG = "instance", "zone"
-"""Kinds of failures whose usual recovery bounds how long an outage lasts that states nothing."""
+LARGE = 500
+WORK_OF_ONE = 30
+"""Components beyond which a quick answer saves work, and the work for each of them: about the time of `check`."""
 
-
-@dataclass(frozen=True, slots=True)
-class Spender:
-    """What uses the error budget: seconds a year, the share of all losses, and how long one failure lasts.
-
-    `repair` is None where nothing states it. `needs`: the availability at which the flow meets its objective if only
-    this changes; None if it is met already, or not even perfection is enough.
-    """
-
-    name: str
-    kind: Literal["component", "leader", "domain", "changes", "other"]
-    downtime: float
-    share: float
-    repair: float | None
-    works: float | None
-    needs: float | None
+NEAREST = 1_000
+"""Components that are followed for all flows together for which no work is left."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,103 +98,143 @@ class Objectives:
     assumptions: tuple[str, ...] = ()
 
 
-def objectives(analyses: Analyses, of: Flow | None = None) -> Objectives:
-    """What is promised and what can be expected, of all flows or of one."""
+def objectives(analyses: Analyses, of: Flow | None = None, *, quick: bool = False) -> Objectives:
+    """What is promised and what can be expected, of all flows or of one.
+
+    `quick`: in a large system, the flows that may lose most get the work. The others are followed through their nearest
+    components, and come last; never one that may miss its availability.
+    """
     every = (flow for system in analyses.systems.values() for flow in system.flows.values() if flow.entry)
     flows = [of] if of is not None else list(dict.fromkeys((*analyses.promises.of_availability, *every)))
-    fates, found = Fates(analyses.outages), []
-    moved = list(overloading(analyses.outages, flows, fates))
-    overloaded = _saturated(analyses) if flows else {}
     as_checked = set(analyses.promises.of_availability if of is None else ())
     others = analyses.availability.among(len(flows) - len(as_checked))
-    for flow in flows:
-        run = analyses.availability if flow in as_checked else others
-        needed = single_losses(analyses.outages, flow, fates, SHARES // len(flows))
-        overloads = tuple(
-            Overloading(lost.label, stop.by.label)
-            for lost, stop in moved
-            if stop.entry is flow and stop.by is not None and exceeds(stop.share, needed.get(lost, 0.0))
+    runs = {flow: analyses.availability if flow in as_checked else others for flow in flows}
+    size = len(analyses.availability.losses.components)
+    rest = _without_work(analyses, runs, WORK_OF_ONE * size) if quick and size > LARGE else []
+    runs.update(dict.fromkeys(rest, analyses.availability.among(len(flows), NEAREST // max(1, len(rest)))))
+    found, last = map(_Run(analyses, flows).promised, runs, runs.values()), {flow.label for flow in rest}
+    return Objectives(tuple(sorted(found, key=lambda one: _order(one, is_last=one.cut and one.flow in last))))
+
+
+def _without_work(analyses: Analyses, runs: Mapping[Flow, Availability], work: int) -> list[Flow]:
+    """The flows for which no work is left. Those that `check` has to solve take none of it."""
+    plain = (flow for flow in runs if getattr(analyses.promises.objective(flow), "full_answers", None) is None)
+    each = (runs[flow].of(flow) for flow in plain)
+    waiting = sorted((one for one in each if one.budget is None or one.is_surely_kept), key=_worry)
+    while waiting and work > 0:
+        work -= waiting.pop().work
+    return [one.flow for one in waiting]
+
+
+def _worry(found: FlowAvailability) -> tuple[bool, float]:
+    """The part of its error budget that a flow may lose. Without a budget the share of requests, which counts less."""
+    budget = found.budget
+    return budget is not None, found.lost_at_most if budget is None else spent(found.lost_at_most, budget)
+
+
+def _order(one: Promised, *, is_last: bool) -> tuple[bool, bool, float, float, float, str]:
+    """Where the chances are equal, by the part of the budget that is lost; flows that differ by rounding go by name."""
+    lost = round(1 - one.expected[0], 14)
+    used = lost / (1 - one.availability) if one.availability and one.availability < 1 else 0.0
+    return one.kept is None, is_last, one.kept[0] if one.kept else 0.0, -used, -lost, one.flow
+
+
+class _Run:
+    """What the flows of one answer share."""
+
+    def __init__(self, analyses: Analyses, flows: Sequence[Flow]) -> None:
+        figures, fates = analyses.outages, Fates(analyses.outages)
+        self._analyses = analyses
+        self._sets = MinimalSets(figures, fates, SHARES // max(1, len(flows)))
+        self._spending = Spending(analyses, fates)
+        self._causes = CommonCauses(figures)
+        self._saturated = _saturated(analyses) if flows else {}
+        self._moved: dict[object, list[tuple[Element, float, str]]] = {}
+        for lost, stop in overloading(figures, flows, fates):
+            if stop.by is not None:
+                self._moved.setdefault(stop.entry, []).append((lost, stop.share, stop.by.label))
+
+    def promised(self, flow: Flow, run: Availability) -> Promised:
+        analyses, found, needed = self._analyses, run.of(flow), self._sets.singles(flow)
+        objective, budget = analyses.promises.objective(flow), found.budget
+        expected, window = _bounded(found), None if budget is None else _window(found) or USUAL_WINDOW
+        later = self._sets.singles_later(flow)
+        paid = self._spending.paid(found, {**later, **needed} if later else needed)
+        kinds = [failings(paid, long=long) for long in (True, False)]
+        kept = spends = None
+        if budget is not None and window is not None:
+            allowed = (1 - budget.availability) * window
+            kept = _kept(analyses, found, kinds, math.fsum(one.downtime for one in paid) / YEAR, window, allowed)
+            spends = _pair(*(_mean_cost(one) / allowed for one in kinds)) if allowed > 0 else None
+        saturated = tuple(map(self._saturated.__getitem__, filter(needed.__contains__, self._saturated)))
+        latencies = (
+            Latency(limit.name, limit.seconds, 0.0, None, None) if saturated else latency(analyses, flow, limit)
+            for limit in limits_of(flow, objective)
         )
-        later = single_losses_later(analyses.outages, flow, fates, SHARES // len(flows))
-        found.append(replace(_promised(analyses, run, flow, needed, later, fates, overloaded), overloading=overloads))
-    return Objectives(tuple(sorted(found, key=_order)))
+        full = getattr(objective, "full_answers", None)
+        overlapping = set(map(self._spending.payer, found.overlapping))
+        return Promised(
+            flow=flow.label,
+            availability=None if budget is None else budget.availability,
+            window=window,
+            expected=expected,
+            met=None if budget is None else _is_met(expected, budget.availability),
+            kept=kept,
+            breaks=_pair(*(YEAR * math.fsum(kind.rate for kind in one) for one in kinds)),
+            spends=spends,
+            full_answers=None if full is None else float(full),
+            full=None if full is None else _ends(run.of_full_answers(flow)),
+            latencies=tuple(latencies),
+            spenders=tuple(spenders(found, paid)),
+            missing=found.missing,
+            window_stated=_window(found) is not None,
+            with_common_causes=expected[1] * (1 - self._causes.lost(found, needed)),
+            saturated=saturated,
+            overloading=self._overloading(flow, needed),
+            cut=found.is_cut,
+            overlapping=tuple(one.payer.name for one in paid if one.payer in overlapping),
+        )
 
-
-def _order(one: Promised) -> tuple[float, float, str]:
-    return (2.0 if one.kept is None else one.kept[0], one.expected[0], one.flow)
-
-
-def _promised(
-    analyses: Analyses,
-    run: Availability,
-    flow: Flow,
-    needed: Mapping[Element, float],
-    later: Mapping[Element, float],
-    fates: Fates,
-    overloaded: Mapping[Element, Saturated],
-) -> Promised:
-    """`needed`: what stops requests at once, with the share of them; `later`: once cached answers have expired."""
-    found = run.of(flow)
-    objective, budget = analyses.promises.objective(flow), found.budget
-    expected, window = _bounded(found), None if budget is None else _window(found) or USUAL_WINDOW
-    losses = _losses(analyses, found, {**later, **needed}, fates)
-    total = math.fsum(one.downtime for one, _ in losses)
-    kinds = [[_failing(one, repair[end]) for one, repair in losses] for end in (1, 0)]
-    kept = spends = None
-    if budget is not None and window is not None:
-        allowed = (1 - budget.availability) * window
-        kept = _kept(analyses, kinds, 1 - expected[0] - total / YEAR, window, allowed)
-        if found.overlapping and total:
-            fewer = min(1.0, (1 - expected[1]) * YEAR / total)
-            lighter = [[Failing(kind.rate, kind.cost * fewer) for kind in one] for one in kinds]
-            kept = kept[0], max(kept[1], _kept(analyses, lighter, 0.0, window, allowed)[1])
-        if allowed > 0:
-            spends = _pair(*(_mean_cost(one) / allowed for one in kinds))
-    saturated = tuple(overloaded[element] for element in needed if element in overloaded)
-    latencies = (
-        Latency(limit.name, limit.seconds, 0.0, None, None) if saturated else latency(analyses, flow, limit)
-        for limit in limits_of(flow, objective)
-    )
-    full = getattr(objective, "full_answers", None)
-    overlapping = {_spending(analyses, part, fates) for part in found.overlapping}
-    return Promised(
-        flow=flow.label,
-        availability=None if budget is None else budget.availability,
-        window=window,
-        expected=expected,
-        met=None if budget is None else _is_met(expected, budget.availability),
-        kept=kept,
-        breaks=_pair(*(YEAR * math.fsum(kind.rate for kind in one) for one in kinds)),
-        spends=spends,
-        full_answers=None if full is None else float(full),
-        full=None if full is None else _ends(run.of_full_answers(flow)),
-        latencies=tuple(latencies),
-        spenders=tuple(_spenders(analyses, found, losses, total)),
-        missing=found.missing,
-        window_stated=_window(found) is not None,
-        with_common_causes=expected[1] * (1 - lost_by_common_causes(analyses.outages, found, needed)),
-        saturated=saturated,
-        overloading=(),
-        cut=found.is_cut,
-        overlapping=tuple(one.label for one, _ in losses if one.part in overlapping),
-    )
+    def _overloading(self, flow: Flow, needed: Mapping[Element, float]) -> tuple[Overloading, ...]:
+        moved = self._moved.get(flow, ())
+        return tuple(Overloading(lost.label, by) for lost, share, by in moved if exceeds(share, needed.get(lost, 0.0)))
 
 
 def _kept(
+    analyses: Analyses,
+    found: FlowAvailability,
+    kinds: Sequence[list[Failing]],
+    lost: float,
+    window: float,
+    allowed: float,
+) -> tuple[float, float]:
+    """`lost`: the share of time that the kinds lose. The better end is that if the same requests make all calls."""
+    low, high = _bounded(found)
+    kept = _chances(analyses, kinds, 1 - low - lost, window, allowed)
+    if not found.overlapping or not lost:
+        return kept
+    fewer = min(1.0, (1 - high) / lost)
+    lighter = [[Failing(kind.rate, kind.cost * fewer) for kind in one] for one in kinds]
+    return kept[0], max(kept[1], _chances(analyses, lighter, 0.0, window, allowed)[1])
+
+
+def _chances(
     analyses: Analyses, kinds: Sequence[list[Failing]], unknown: float, window: float, allowed: float
 ) -> tuple[float, float]:
     """With long and with short outages; also with the share of time that unknown parts may lose."""
     cases = [tuple(one) for one in kinds]
     if unknown > TIGHT:
-        repairs = (_usual(analyses, LONG), _usual(analyses, SHORT))
+        repairs = (usual_repair(analyses, LONG), usual_repair(analyses, SHORT))
         cases += [(*one, Failing(unknown / time, time)) for one, time in zip(kinds, repairs, strict=True)]
     chances = [chance_kept(one, window, allowed) for one in dict.fromkeys(cases)]
     return min(chances), max(chances)
 
 
 def _saturated(analyses: Analyses) -> dict[Element, Saturated]:
+    """The fullest first."""
     uses = ((one, use_at_peak(one, analyses.load)) for one in analyses.outages.losses.components)
-    return {one: Saturated(one.label, use.load, use.capacity) for one, use in uses if use and use.share >= 1}
+    full = sorted(((one, use) for one, use in uses if use and use.share >= 1), key=lambda pair: -pair[1].share)
+    return {one: Saturated(one.label, use.load, use.capacity) for one, use in full}
 
 
 def _pair(one: float, other: float) -> tuple[float, float]:
@@ -252,144 +267,6 @@ def _window(found: FlowAvailability) -> float | None:
     return None if own is None else float(own)
 
 
-_Repair = tuple[float, float]
-
-
-def _losses(
-    analyses: Analyses, found: FlowAvailability, needed: Mapping[Element, float], fates: Fates
-) -> list[tuple[Contribution, _Repair]]:
-    """What the flow loses by each part, so that the parts add up to all of it, and the seconds of budget of a failure.
-
-    Parts in series divide it by the logarithms of their availabilities. Redundant parts share what is left, and their
-    outages are shorter by as much: the first repair ends them.
-    """
-    now = max(TIGHT, found.at("usual").low or found.at("usual").high)
-    weights: dict[Part, float] = {}
-    for one in found.contributions(10**9):
-        part = _spending(analyses, one.part, fates)
-        weights[part] = weights.get(part, 0.0) + math.log1p(one.downtime / YEAR / now)
-    shares = {part: _stopped_by(part, needed, fates) for part in weights}
-    alone = math.fsum(weight for part, weight in weights.items() if shares[part])
-    rest = math.fsum(weight for part, weight in weights.items() if not shares[part])
-    shared = min(1.0, max(SHARED_BY_MANY, (-math.log(now) - alone) / rest)) if rest else 0.0
-    losses = []
-    for part, weight in weights.items():
-        short, long = (seconds * (shares[part] or shared) for seconds in _repair(analyses, part))
-        downtime = (1 - now) * YEAR * weight * (1.0 if shares[part] else shared) / (alone + rest * shared)
-        losses.append((Contribution(part, downtime), (short, long)))
-    return sorted(losses, key=lambda one: -one[0].downtime)
-
-
-def _spending(analyses: Analyses, part: Part, fates: Fates) -> Part:
-    """A domain that holds one component, whose stated figure includes it, is that component: a provider, mostly."""
-    only = fates.of(part) if isinstance(part, Domain) else None
-    included = isinstance(only, Component) and part in analyses.availability.parts.whole_domains(only)
-    return Own(only) if included and isinstance(only, Component) else part
-
-
-def _stopped_by(part: Part, needed: Mapping[Element, float], fates: Fates) -> float:
-    """The share of requests that fail with this part alone."""
-    element = getattr(part, "of", part)
-    return needed.get(fates.of(element), 0.0) if isinstance(element, Component | Domain) else 1.0
-
-
-def _repair(analyses: Analyses, part: Part) -> _Repair:
-    """Mean seconds of one failure: the shortest and the longest that is usual, where nothing states it."""
-    if isinstance(part, Change):
-        return (part.restore,) * 2
-    if isinstance(part, Domain):
-        failure = analyses.single_failures.failures.of_domain(part)
-        return (failure.recovery if failure is not None else _usual(analyses, LONG),) * 2
-    component = getattr(part, "of", None)
-    if not isinstance(component, Component):
-        return (_usual(analyses, SHORT),) * 2
-    if isinstance(part, Leader):
-        time = stated(component.spec, "failover.time")
-        return (float(time) if isinstance(time, float) else _usual(analyses, SHORT),) * 2
-    known = repair_of(component)
-    if known is not None:
-        return (known,) * 2
-    if isinstance(component, External | Outside) or analyses.availability.figures.whole(component) is not None:
-        return _usual(analyses, SHORT), _usual(analyses, LONG)
-    return (analyses.single_failures.failures.of_instance(component).recovery,) * 2
-
-
-def _usual(analyses: Analyses, element: str) -> float:
-    rate = analyses.knowledge.failure_rate(element)
-    assert rate is not None
-    assert rate.recovery is not None
-    return rate.recovery.typical
-
-
-def _failing(one: Contribution, cost: float) -> Failing:
-    return Failing(one.downtime / YEAR / cost if cost > 0 else 0.0, cost)
-
-
 def _mean_cost(kinds: list[Failing]) -> float:
     rate = math.fsum(kind.rate for kind in kinds)
     return math.fsum(kind.rate * kind.cost for kind in kinds) / rate if rate else 0.0
-
-
-def _spenders(
-    analyses: Analyses, found: FlowAvailability, losses: list[tuple[Contribution, _Repair]], total: float
-) -> Iterator[Spender]:
-    """The largest first. A component that states its own availability beside a measured one is told apart."""
-    for one, (short, long) in losses:
-        works, needs = _enough(analyses, found, one.part)
-        whole = Spender(
-            name=one.label,
-            kind=_kind(one.part),
-            downtime=one.downtime,
-            share=one.downtime / total if total else 0.0,
-            repair=short if short == long else None,
-            works=works,
-            needs=needs,
-        )
-        yield from _divided(analyses, one.part, whole)
-
-
-def _kind(part: Part) -> Literal["component", "leader", "domain", "changes", "other"]:
-    if isinstance(part, Change):
-        return "changes"
-    if isinstance(part, Domain):
-        return "domain"
-    return "leader" if isinstance(part, Leader) else "component" if isinstance(part, Own) else "other"
-
-
-def _divided(analyses: Analyses, part: Part, whole: Spender) -> Iterator[Spender]:
-    """`measured` decides what is lost, `own` how much of that is the component's."""
-    component = part.of if isinstance(part, Own) else None
-    own = None if component is None else getattr(component.spec, "own", None)
-    measured = None if component is None else stated(component.spec, "measured.availability")
-    if own is None or own.availability is None or not isinstance(measured, float) or measured >= 1:
-        yield whole
-        return
-    share = min(1.0, (1 - float(own.availability)) / (1 - measured))
-    yield replace(whole, name=f"{whole.name} itself", downtime=whole.downtime * share, share=whole.share * share)
-    if share < 1:
-        rest = 1 - share
-        name = f"what {whole.name} needs"
-        yield replace(
-            whole, name=name, downtime=whole.downtime * rest, share=whole.share * rest, works=None, needs=None
-        )
-
-
-def _enough(analyses: Analyses, found: FlowAvailability, part: Part) -> tuple[float | None, float | None]:
-    """The availability of a part, and that at which the flow meets its objective: the flow's is linear in it.
-
-    As the manifest states it: with the domains that a stated figure includes.
-    """
-    model = analyses.availability.parts.of(part) if isinstance(part, Own) else None
-    if model is None:
-        return None, None
-    assert isinstance(part, Own)
-    works, budget, now = model.works("usual", frozenset()), found.budget, found.at("usual").low
-    parts = analyses.availability.parts
-    figures = (parts.figure_of_domain(domain) for domain in parts.whole_domains(part.of))
-    around = math.prod(figure.usual for figure in figures if figure is not None)
-    if budget is None or works >= 1 or not exceeds(1 - now, 1 - budget.availability):
-        return works * around, None
-    best = found.at("usual", frozenset((part,))).low
-    if best <= now or not exceeds(1 - budget.availability, 1 - best):
-        return works * around, None
-    return works * around, around * (works + (budget.availability - now) * (1 - works) / (best - now))

@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import datetime
+import json
 import math
 
 import pytest
 
+from archlint.analysis.formulas.structure import StructureFunction
 from archlint.analysis.outages import minimal_sets
+from archlint.cli.main import main
 from archlint.engine.opening import opened
 from archlint.engine.request import Request
 from archlint.engine.session import run
+from archlint.queries import slo as slo_query
 from archlint.queries.impact import ranking
 from archlint.queries.slo import objectives
 from archlint.report.answers.impact_text import ranking_text
@@ -253,3 +257,60 @@ def test_a_flow_among_many_has_two_ends_and_is_exact_alone(monkeypatch):
     assert among.flows[0].expected[0] == pytest.approx(1 - 6e-4, abs=1e-12)
     assert "--of a has exact figures" in slo_text(among)
     assert (alone.cut, alone.expected) == (False, both(0.9999**6, 1e-12))
+
+
+def test_what_would_be_enough_is_found_without_solving_the_flow_for_each_part(monkeypatch):
+    """Thirty services lose 0.001% each, and x loses 0.2%: at 99.93% of x the flow has 99.9%."""
+    solved, probability = [], StructureFunction.probability
+    monkeypatch.setattr(StructureFunction, "probability", lambda *given: solved.append(1) or probability(*given))
+    names = [f"s{number}" for number in range(30)]
+    each = ", ".join(f"{name}: {{own: {{availability: 99.999%}}}}" for name in names)
+    asked = Asked(f"{calling('x', *names)}, {each}", "externals: {x: {own: {availability: 99.8%}}}")
+    assert [(one.name, one.needs) for one in asked.flow.spenders if one.needs] == [
+        ("x", pytest.approx(0.999 / 0.99999**30, abs=1e-12))
+    ]
+    assert len(solved) < 5
+
+
+def test_two_zones_that_leave_a_topic_too_few_copies_stop_who_publishes():
+    web = "web: {replicas: 3, zones: [a, b, c], publishes: [{to: bus/t, acks: all, via: direct, on_failure: fail}]}"
+    topic = "t: {partitions: 3, replication_factor: 3, min_insync_replicas: 2}"
+    asked = Asked(web, f"brokers: {{bus: {{technology: kafka, nodes: 3, zones: [a, b, c], topics: {{{topic}}}}}}}")
+    assert {"zone a + zone b", "zone a + zone c", "zone b + zone c"} <= asked.rows.keys()
+
+
+class TestALargeSystem:
+    """Six services in a row lose 0.01% each; the flow `n` enters the n-th. There is work for one flow."""
+
+    @pytest.fixture
+    def manifest(self, monkeypatch, tmp_path):
+        for name, value in {"LARGE": 5, "WORK_OF_ONE": 1, "NEAREST": 0}.items():
+            monkeypatch.setattr(slo_query, name, value)
+        own = "own: {availability: 99.99%, repair: 1h}"
+        chain = ", ".join(f"s{n}: {{{own}, calls: [{f's{n + 1}' * (n < 5)}]}}" for n in range(6))
+        promised = {0: "slo: 99%", 1: "slo: 99.9%", 2: "slo: 99.99%", 3: "peak: 1/s"}
+        flows = ", ".join(f"f{n}: {{entry: s{n}, {more}}}" for n, more in promised.items())
+        file = tmp_path / "large.archlint.yaml"
+        file.write_text(f"archlint: 1\nsystem: {{name: s}}\nservices: {{{chain}}}\nflows: {{{flows}}}\n")
+        return file
+
+    @staticmethod
+    def flows(manifest, capsys, *options):
+        main(["slo", str(manifest), "--format", "json", *options])
+        return {one["flow"]: one for one in json.loads(capsys.readouterr().out)["flows"]}
+
+    def test_the_work_goes_to_what_may_miss_and_then_to_what_may_lose_most(self, manifest, capsys):
+        found = self.flows(manifest, capsys)
+        assert [(name, one["cut"], one["met"]) for name, one in found.items()] == [
+            ("f2", False, False),
+            ("f1", False, True),
+            ("f0", True, True),
+            ("f3", True, None),
+        ]
+        assert found["f0"]["expected"] == pytest.approx([1 - 6e-4, 0.9999**2], abs=1e-11)
+
+    @pytest.mark.parametrize("options", [["--thorough"], ["--fail-on", "warning"]])
+    def test_all_get_the_work_on_request_and_for_a_gate_on_risks(self, manifest, capsys, options):
+        found = self.flows(manifest, capsys, *options)
+        assert not any(one["cut"] for one in found.values())
+        assert found["f0"]["expected"] == pytest.approx([0.9999**6] * 2, abs=1e-11)

@@ -11,7 +11,7 @@ import itertools
 import math
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from functools import cached_property
-from operator import attrgetter
+from operator import attrgetter, itemgetter
 from typing import TYPE_CHECKING
 
 from archlint.analysis.failures.changes import Change, change, classes_of
@@ -25,6 +25,7 @@ from archlint.analysis.failures.union_bound import UnionBounds
 from archlint.analysis.formulas.blocks import Interval
 from archlint.analysis.formulas.graph import Graph, strongly_connected_components
 from archlint.analysis.formulas.requirements import Group
+from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.paths import share_of
 from archlint.analysis.load.promises import Promises
 from archlint.analysis.values import Unknown
@@ -58,6 +59,8 @@ workspace whose systems all need each other, the time would grow with its square
 TIGHT = 1e-9
 """Width below which an interval is as good as a number: 30 milliseconds a year."""
 
+_NO_FAILURE = (Idle, Brief)
+
 
 @dataclass(frozen=True, slots=True)
 class Contribution:
@@ -90,15 +93,18 @@ class Availability:
         """What components need, where that is the same for all flows."""
         self.models: dict[int, Whole | Copies] = {}
         """Of the flows, by identity: thousands are looked up faster than by their figures."""
-        self._works: dict[tuple[View, frozenset[object]], _Works] = {}
+        self.states: dict[Hashable, list[tuple[frozenset[object], float]]] = {}
+        self._works: dict[tuple[View | None, frozenset[object]], _Works] = {}
         self._flows: dict[Flow, FlowAvailability] = {}
         self._same: dict[Hashable, FlowAvailability] = {}
 
-    def among(self, flows: int) -> Availability:
+    def among(self, flows: int, most_followed: int | None = None) -> Availability:
         """The same, with the work that a run may take divided among so many flows."""
         other = Availability(self.losses, self.promises, self._knowledge)
         other.figures, other.parts, other.union_bounds = self.figures, self.parts, self.union_bounds
         other.flows = max(1, flows)
+        if most_followed is not None:
+            other.most_followed = min(most_followed, other.most_followed)
         return other
 
     @cached_property
@@ -118,8 +124,8 @@ class Availability:
             self._flows[flow] = found if same is found else Twin(self, flow, same)
         return self._flows[flow]
 
-    def works(self, view: View, lost: frozenset[object]) -> _Works:
-        """How likely each model works if these domains are lost; found once for all flows."""
+    def works(self, view: View | None, lost: frozenset[object]) -> _Works:
+        """How likely each model works if these domains are lost; without a view, if nothing else fails."""
         if (view, lost) not in self._works:
             self._works[view, lost] = _Works(self.models, view, lost)
         return self._works[view, lost]
@@ -148,14 +154,18 @@ class Availability:
 class _Works(dict[int, float]):
     """How likely models work in one state, by their identity; each is found when it is first asked for."""
 
-    def __init__(self, models: Mapping[int, Whole | Copies], view: View, lost: frozenset[object]) -> None:
+    def __init__(self, models: Mapping[int, Whole | Copies], view: View | None, lost: frozenset[object]) -> None:
         super().__init__()
         self._models = models
         self._state = view, lost
 
     def __missing__(self, key: int) -> float:
-        found = self[key] = self._models[key].works(*self._state)
-        return found
+        model, (view, lost) = self._models[key], self._state
+        if view is not None:
+            self[key] = model.works(view, lost)
+        else:
+            self[key] = model.without_failures(lost) if isinstance(model, Copies) else 1.0
+        return self[key]
 
 
 class FlowAvailability:
@@ -168,6 +178,7 @@ class FlowAvailability:
         known = None if fully else run.groups
         self._needs = Needs(run.losses, run.figures, run.parts, flow, known, run.most_followed, fully=fully)
         self._known: dict[tuple[View, frozenset[Part]], Interval] = {}
+        self._in_state: dict[tuple[View, frozenset[object], frozenset[Part]], Interval] = {}
 
     @property
     def losses(self) -> Losses:
@@ -184,13 +195,26 @@ class FlowAvailability:
         """The share of requests that fail is no larger, with usual figures and if the unknown is bad."""
         return self._run.union_bounds.of(self.flow, self.changes)
 
+    @property
+    def is_surely_kept(self) -> bool:
+        """Whether the error budget allows the downtime of all that the flow may use: a quick answer."""
+        budget = self.budget
+        return budget is not None and not exceeds(self.lost_at_most, (1 - TIGHT) * budget.in_year / YEAR)
+
+    @property
+    def work(self) -> int:
+        """As that of a structure function."""
+        return self._function.work
+
     def at(self, view: View, perfect: frozenset[Part] = frozenset()) -> Interval:
         """The share of requests that succeed, if the parts in `perfect` never fail."""
-        key = view, perfect
-        if key not in self._known:
-            found = self._evaluated(view, perfect)
-            self._known[key] = Interval(0.0, found.high) if self._needs.cut and view == "usual" else found
-        return self._known[key]
+        found = self._as_followed(view, perfect)
+        return Interval(0.0, found.high) if self._needs.cut and view == "usual" else found
+
+    def _as_followed(self, view: View, perfect: frozenset[Part]) -> Interval:
+        if (view, perfect) not in self._known:
+            self._known[view, perfect] = self._evaluated(view, perfect)
+        return self._known[view, perfect]
 
     @cached_property
     def exact(self) -> bool:
@@ -265,16 +289,25 @@ class FlowAvailability:
 
     def ceiling(self, part: Part) -> float:
         """The availability that the flow reaches if only this part fails."""
-        whole = self._run.figures.whole(part.of) if isinstance(part, Own) else None
-        if part in self.required:
-            return self._models[self.parts.index(part)].works("usual", frozenset())
-        works = [
-            model.works("usual", frozenset()) if other == part or isinstance(other, Idle | Brief) else 1.0
-            for other, model in zip(self.parts, self._models, strict=True)
-        ]
-        if whole is not None and part in self._places:
-            works[self._places[part]] = whole.usual  # with the domains that the figure includes
+        place, works = self._places.get(part), list(self._without_failures)
+        if place is not None:
+            works[place] = self._models[place].works("usual", frozenset())
+            if place in self._required_places:
+                return works[place]
+            if isinstance(part, Own) and (whole := self._run.figures.whole(part.of)) is not None:
+                works[place] = whole.usual  # with the domains that the figure includes
         return self._function.probability(works).high + self._open_by_shares(works).high
+
+    @cached_property
+    def _required_places(self) -> frozenset[int]:
+        return frozenset(self._function.required)
+
+    @cached_property
+    def _without_failures(self) -> list[float]:
+        return [
+            model.works("usual", frozenset()) if isinstance(part, _NO_FAILURE) else 1.0
+            for part, model in zip(self.parts, self._models, strict=True)
+        ]
 
     def contributions(self, most: int = 3) -> list[Contribution]:
         """The parts that cost most, largest first."""
@@ -285,28 +318,22 @@ class FlowAvailability:
         gains = [0.0] * len(self.parts)
         for lost, probability in self._states("usual", frozenset(), TIGHT):
             works = self._works("usual", lost, frozenset())
-            slopes = self._function.derivatives(works)
-            for position, slope in enumerate(slopes):
-                gains[position] += probability * slope * (self._best(position, lost) - works[position])
+            best = map(self._run.works(None, lost).__getitem__, self._keys)
+            each = zip(gains, self._function.derivatives(works), best, works, strict=True)
+            gains = [gain + probability * slope * (most - now) for gain, slope, most, now in each]
         for position, times in self._overlaps.items():
             gains[position] *= times.high  # as the low end of the availability
+        for position, _ in self._placed_conditions:
+            gains[position] = 0.0
         found = [
-            Contribution(part, gain * YEAR)
-            for part, gain in zip(self.parts, gains, strict=True)
-            if not isinstance(part, Idle | Brief) and part not in self._conditions
+            (part, gain) for part, gain in zip(self.parts, gains, strict=True) if not isinstance(part, _NO_FAILURE)
         ]
-        now = self.at("usual").low
+        now = self._as_followed("usual", frozenset()).low
         found.extend(
-            Contribution(domain, (self.at("usual", frozenset((domain,))).low - now) * YEAR)
-            for domain in self._conditions
+            (domain, self._as_followed("usual", frozenset((domain,))).low - now) for domain in self._conditions
         )
-        return sorted((one for one in found if one.downtime > 0), key=lambda one: -one.downtime)
-
-    def _best(self, position: int, lost: frozenset[object]) -> float:
-        model = self._models[position]
-        if isinstance(model, Copies):
-            return model.without_failures(lost)
-        return 1.0
+        found.sort(key=itemgetter(1), reverse=True)
+        return [Contribution(part, gain * YEAR) for part, gain in found if gain > 0]
 
     # Evaluation
 
@@ -317,13 +344,15 @@ class FlowAvailability:
     @cached_property
     def _conditions(self) -> tuple[Domain, ...]:
         """Domains that hold some copies of a component but not all, in a fixed order."""
-        found = {domain for model in self._models for domain in model.domains if isinstance(domain, Domain)}
-        return tuple(sorted(found, key=lambda domain: (domain.kind, domain.name)))
+        found = frozenset[object]().union(*{model.domains for model in self._models})
+        return tuple(sorted((one for one in found if isinstance(one, Domain)), key=attrgetter("kind", "name")))
 
     def _evaluated(self, view: View, perfect: frozenset[Part]) -> Interval:
         low, high, seen = [], [], []
+        others = perfect.difference(self._conditions)  # a perfect domain only takes states away
         for lost, probability in self._states(view, perfect):
-            found = self._function.probability(self._works(view, lost, perfect))
+            if (found := self._in_state.get((view, lost, others))) is None:
+                found = self._in_state[view, lost, others] = self._function.probability(self._works(view, lost, others))
             low.append(probability * found.low)
             high.append(probability * found.high)
             seen.append(probability)
@@ -366,15 +395,6 @@ class FlowAvailability:
         return works
 
     @cached_property
-    def _conditional(self) -> tuple[int, ...]:
-        """Positions of the parts that depend on the state of the domains."""
-        return tuple(
-            position
-            for position, (part, model) in enumerate(zip(self.parts, self._models, strict=True))
-            if model.domains or part in self._conditions
-        )
-
-    @cached_property
     def _keys(self) -> tuple[int, ...]:
         """Of the models, in the order of the parts."""
         keys = tuple(map(id, self._models))
@@ -387,8 +407,7 @@ class FlowAvailability:
             works[place] = float(domain not in lost)
         for part in perfect:
             if part in self._places:
-                model = self._models[self._places[part]]
-                works[self._places[part]] = model.without_failures(lost) if isinstance(model, Copies) else 1.0
+                works[self._places[part]] = self._run.works(None, lost)[self._keys[self._places[part]]]
         return works
 
     @cached_property
@@ -401,12 +420,22 @@ class FlowAvailability:
 
     def _states(
         self, view: View, perfect: frozenset[Part], negligible: float = NEGLIGIBLE
+    ) -> list[tuple[frozenset[object], float]]:
+        """Sets of lost domains and their probabilities; flows in the same places have the same."""
+        domains = tuple(one for one in self._conditions if one not in perfect)
+        key = domains, view, negligible, self._most_states, *self.common_causes.items()
+        if (found := self._run.states.get(key)) is None:
+            found = self._run.states[key] = list(self._with_causes(domains, view, negligible))
+        return found
+
+    def _with_causes(
+        self, domains: Sequence[Domain], view: View, negligible: float
     ) -> Iterator[tuple[frozenset[object], float]]:
-        """Sets of lost domains and their probabilities; a set comes once for each common cause that leads to it.
+        """A set comes once for each common cause that leads to it.
 
         A common cause changes which domains fail together, and not how often each fails.
         """
-        figures = {one: self._parts.figure_of_domain(one) for one in self._conditions if one not in perfect}
+        figures = {one: self._parts.figure_of_domain(one) for one in domains}
         up = {domain: 1.0 if figure is None else figure.at(view) for domain, figure in figures.items()}
         strikes = {}
         for spread, cause in self.common_causes.items():
@@ -453,7 +482,8 @@ class FlowAvailability:
 
     @cached_property
     def _most_states(self) -> int:
-        work = self._run.flows * max(1, len(self._conditional))
+        conditional = len(self._placed_conditions) + sum(1 for model in self._models if model.domains)
+        work = self._run.flows * max(1, conditional)
         return min(STATES, max(FEWEST_STATES, WORK // work))
 
     @cached_property
@@ -484,6 +514,10 @@ class Twin(FlowAvailability):
     @cached_property
     def lost_at_most(self) -> float:
         return self._other.lost_at_most
+
+    @property
+    def work(self) -> int:
+        return len(self.parts)
 
     def at(self, view: View, perfect: frozenset[Part] = frozenset()) -> Interval:
         return self._other.at(view, frozenset(map(self._there, perfect)))

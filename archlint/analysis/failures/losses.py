@@ -242,7 +242,7 @@ class Losses:
         """Of everything, as requests of any flow take it."""
         led = (Led(store) for store in self.read_groups)
         nodes: tuple[Node, ...] = (*self.components, *led, *(entry for entry, _ in self.entries))
-        return Requirements({node: self._groups_of(node, None) for node in nodes})
+        return Requirements({node: self.groups_of(node, None) for node in nodes})
 
     def requirements_of(self, flow: Flow) -> Requirements[Node]:
         """Of what one flow may use, as its own requests take it."""
@@ -257,11 +257,11 @@ class Losses:
         waiting = list(entries)
         for node in waiting:
             if node not in groups:
-                groups[node] = self._groups_of(node, flow)
+                groups[node] = self.groups_of(node, flow)
                 waiting.extend(other for group in groups[node] for other in group.alternatives)
         return groups
 
-    def _groups_of(self, node: Node, flow: Flow | None) -> list[Group[Node]]:
+    def groups_of(self, node: Node, flow: Flow | None) -> list[Group[Node]]:
         """What a component or a flow needs; an instance or a domain needs nothing."""
         if isinstance(node, Flow) and node.entry is not None:
             before = (Group[Node]((network,)) for network in node.through)

@@ -8,20 +8,18 @@ it fails no more often than all of that together: the union bound (G. Boole, "An
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator, Mapping
-from typing import TypeAlias
+from collections.abc import Iterable
 
 from archlint.analysis.failures.changes import Change
 from archlint.analysis.failures.domains import Domain
 from archlint.analysis.failures.element_availability import Figures, of_change
 from archlint.analysis.failures.losses import Instance, Losses, Undecided
 from archlint.analysis.failures.parts import Leader, Parts
+from archlint.analysis.formulas.closures.bits import Bits, chosen
+from archlint.analysis.formulas.closures.widest import Closures, Edges
 from archlint.analysis.load.paths import alternatives
 from archlint.analysis.values import Known
 from archlint.system.elements import Component, Flow
-
-_Loss: TypeAlias = tuple[float, Mapping[Domain, object]]
-"""The unavailability of a component without what it needs, and its domains."""
 
 
 class UnionBounds:
@@ -31,43 +29,35 @@ class UnionBounds:
         self._losses = losses
         self._figures = figures
         self._parts = parts
-        self._known: dict[Component, _Loss] = {}
+        self._bits = Bits[Component | Domain]()
+        self._lost: list[float] = []
+        self._way = Closures[Component](self._for_all, self._marks)
 
     def of(self, flow: Flow, changes: Iterable[Change]) -> float:
         """The unavailability of the flow is no larger than this."""
-        lost = [1.0 - of_change(change).at("doubtful") for change in changes]
-        placed: dict[int, Mapping[Domain, object]] = {}
-        for component in self._first_way(flow):
-            own, domains = self._known.get(component) or self._note(component)
-            lost.append(own)
-            placed[id(domains)] = domains
-        together = dict.fromkeys(domain for domains in placed.values() for domain in domains)
-        lost.extend(self._of_domain(domain) for domain in together)
-        return math.fsum(lost)
-
-    def _first_way(self, flow: Flow) -> Iterator[Component]:
-        """Components that let the flow work if they all do."""
         entry = flow.entry
         assert entry is not None
-        seen, waiting = {entry, *flow.through}, [entry, *flow.through]
-        while waiting:
-            component = waiting.pop()
-            yield component
-            if self._figures.stated(component) is not None:
-                continue
-            for edge in self._losses.ways.out_of(component, flow, entered=component is entry):
+        bits = self._way.of((entry, *flow.through), lambda one: self._first(one, flow, entered=one is entry))
+        new = self._bits.members[len(self._lost) :]
+        self._lost += (self._of_domain(one) if isinstance(one, Domain) else self._loss(one) for one in new)
+        return math.fsum([*(1.0 - of_change(change).at("doubtful") for change in changes), *chosen(self._lost, bits)])
+
+    def _for_all(self, component: Component) -> Edges[Component] | None:
+        return self._first(component, None, entered=False) if self._losses.ways.are_for_all(component) else None
+
+    def _first(self, component: Component, flow: Flow | None, *, entered: bool) -> Edges[Component]:
+        """Components that let this one work if they all do."""
+        if self._figures.stated(component) is None:
+            for edge in self._losses.ways.out_of(component, flow, entered=entered):
                 bridge = self._losses.bridges.get(edge)
-                for other in (alternatives(edge) if bridge is None else bridge.others)[:1]:
-                    if other not in seen:
-                        seen.add(other)
-                        waiting.append(other)
+                yield from ((1.0, other) for other in (alternatives(edge) if bridge is None else bridge.others)[:1])
 
-    def _note(self, component: Component) -> _Loss:
-        found = self._known[component] = self._loss(component)
-        return found
+    def _marks(self, component: Component) -> int:
+        return self._bits.of(component, *self._losses.shares(component), *self._parts.movable_over(component))
 
-    def _loss(self, component: Component) -> _Loss:
-        model, domains = self._parts.own(component), self._losses.shares(component)
+    def _loss(self, component: Component) -> float:
+        """The unavailability of a component without what it needs."""
+        model = self._parts.own(component)
         lost = 0.0 if model is None else 1.0 - model.works("doubtful", frozenset())
         for group in self._losses.groups.get(component, ()) if self._figures.alone(component) is None else ():
             element = group.alternatives[0]
@@ -75,8 +65,7 @@ class UnionBounds:
                 lost += 1.0 - self._figure_of(element)
         if component in self._losses.read_groups:
             lost += 1.0 - self._figure_of(Leader(component))
-        floating = self._parts.movable_over(component)
-        return lost, {**domains, **dict.fromkeys(floating)} if floating else domains
+        return lost
 
     def _is_led(self, component: Component) -> bool:
         """Whether the loss of an instance has to count separately: only a leader has to be replaced."""

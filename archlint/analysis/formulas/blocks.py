@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Sequence
+from itertools import accumulate
+from operator import mul
 
 from archlint.analysis.formulas.diagram import Compiled
 from archlint.records import dataclass
@@ -23,12 +25,8 @@ class Interval:
 
 def products_of_others(values: Sequence[float]) -> list[float]:
     """For each value the product of all the others, zeros included."""
-    before, after = [1.0], [1.0]
-    for value in values[:-1]:
-        before.append(before[-1] * value)
-    for value in reversed(values[1:]):
-        after.append(after[-1] * value)
-    return [left * right for left, right in zip(before, reversed(after), strict=True)] if values else []
+    after = list(accumulate(reversed(values), mul, initial=1.0))[-2::-1] if values else []
+    return list(map(mul, accumulate(values, mul, initial=1.0), after))
 
 
 class Exact:

@@ -37,6 +37,12 @@ NODES_OF_ONE = 100
 NODES_AS_FOUND = 10
 """Nodes by variable up to which the order of a depth-first walk is kept: a better one takes longer to find."""
 
+CHOICE = 8
+"""A node below a choice takes about so many times more work than one that is needed in any case."""
+
+KEPT = 64
+"""Lists of probabilities whose results are kept: the derivatives ask for those that the probability has asked for."""
+
 ROUNDING = 1e-12
 
 LEVELS = 400
@@ -64,6 +70,9 @@ class StructureFunction(Generic[N]):
         """Positions of the variables without which the entry cannot work."""
         self._choices = [_Block(reduced, choices, place) for choices in reduced.blocks]
         self._budget = budget
+        self._solved_for: dict[tuple[float, ...], list[Interval]] = {}
+        self.work = len(reduced.nodes) + CHOICE * sum(map(len, reduced.members.values()))
+        """About what it takes to solve the function, in nodes that are needed in any case."""
 
     @cached_property
     def blocks(self) -> list[Exact | Bounded]:
@@ -82,16 +91,25 @@ class StructureFunction(Generic[N]):
 
     def probability(self, works: Sequence[float]) -> Interval:
         """That the entry works."""
-        low = high = math.prod(works[position] for position in self.required)
-        for block in self.blocks if high else ():
-            part = block.interval(works)
+        low = high = math.prod(map(works.__getitem__, self.required))
+        for part in self._of_blocks(works) if high else ():
             low, high = low * part.low, high * part.high
         return Interval(low, high)
 
+    def _of_blocks(self, works: Sequence[float]) -> list[Interval]:
+        key = tuple(works) if self.blocks else ()
+        if (found := self._solved_for.get(key)) is None:
+            found = [block.interval(works) for block in self.blocks]
+            if len(self._solved_for) < KEPT:
+                self._solved_for[key] = found
+        return found
+
     def derivatives(self, works: Sequence[float]) -> list[float]:
         """By variable, what its working rather than failing adds to the probability; 0 in blocks that are bounded."""
+        if not self._choices and len(self.required) == len(works):
+            return products_of_others(works)
         found = [0.0] * len(self.variables)
-        parts = [block.interval(works).low for block in self.blocks]
+        parts = [part.low for part in self._of_blocks(works)]
         needed = [works[position] for position in self.required]
         rest = math.prod(parts)
         for position, others in zip(self.required, products_of_others(needed), strict=True):
@@ -192,12 +210,13 @@ class _Block(Generic[N]):
 
     def _pairs(self, budget: int) -> tuple[list[tuple[int, ...]], list[tuple[int, int]] | None]:
         """The levels, and the pairs of them whose loss stops the block; None where there are too many to try all."""
-        nodes = [node for node in self._below(self._choices) if self._members(node)]
+        below = self._below(self._choices)
+        nodes = [node for node in below if self._members(node)]
         levels = [self._members(node) for node in nodes]
         if len(nodes) > min(LEVELS, math.isqrt(budget)):
             return levels, None
         entry = self._reduced.nodes[0]
-        structure = Requirements({**self._reduced.groups, entry: self._choices})
+        structure = Requirements({node: self._reduced.groups[node] for node in below} | {entry: self._choices})
         place = {node: number for number, node in enumerate(nodes)}
         return levels, [(place[one], place[other]) for one, other in structure.critical_pairs(entry, nodes)]
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import TypeAlias
 
@@ -47,22 +47,35 @@ class AnyOf:
 
 @dataclass(frozen=True, slots=True)
 class InTime:
-    """That an answer comes while it is waited for."""
+    """That an answer comes while it is waited for; with a flow, to the requests of that one."""
 
-    of: Call
+    of: Call | tuple[Flow, Call]
 
 
-Node: TypeAlias = LossNode | InTime | Alone | Refusal | Gone | AnyOf | Idle
+@dataclass(frozen=True, slots=True)
+class _For:
+    """A node as the requests of one flow take it."""
+
+    flow: Flow
+    node: Node
+
+
+Node: TypeAlias = LossNode | InTime | Alone | Refusal | Gone | AnyOf | Idle | _For
 Asked: TypeAlias = Flow | Component | AnyOf
+Late: TypeAlias = Mapping[Call | Flow | Component | tuple[Flow, Call], float]
 
 GONE = Gone()
+
+APART = 3_000
+"""Entries times the components that a loss concerns, up to which each flow is followed all by itself."""
 
 
 class Answers:
     """The answers that requests get while some domains are lost, and some components refuse a share of requests.
 
     `refused`: by component the share, 1 where it is down. `fully`: an answer that a fallback reduces counts as none.
-    `late`: by call or entry, the share of answers that come when nobody waits any more. `effort`: that of the run.
+    `late`: by entry, by call, or by flow and call, the share of answers that come when nobody waits any more.
+    `effort`: that of the run.
     """
 
     def __init__(
@@ -73,7 +86,7 @@ class Answers:
         refused: Mapping[Component, float],
         *,
         fully: bool = False,
-        late: Mapping[Call | Flow | Component, float] | None = None,
+        late: Late | None = None,
         effort: Effort | None = None,
     ) -> None:
         self._effort = effort or Effort()
@@ -119,16 +132,24 @@ class Answers:
         """Those, and who calls them without needing an answer: it may still wait for one."""
         return self._above(lambda edge: True)
 
+    @cached_property
+    def differing(self) -> Container[Component]:
+        """The callers that are solved for each flow: those above a call with `in`. All flows share the others.
+
+        Where there is time, all are: a circle of calls is then cut where each flow comes back.
+        """
+        if self._is_small:
+            return self.callers
+        return _with_callers((one for one in self.callers if not self._losses.ways.are_for_all(one)), lambda _: True)
+
+    @cached_property
+    def _is_small(self) -> bool:
+        flows = sum(len(system.flows) for system in self._losses.systems.values())
+        return max(flows, len(self._losses.entries)) * len(self.callers) <= APART
+
     def _above(self, counts: Callable[[Dependency], bool]) -> dict[Component, None]:
-        found = {one: None for one in self._losses.components if self._lost and self._in_lost(one)}
-        found.update(dict.fromkeys(self._refused))
-        waiting = list(found)
-        for component in waiting:
-            for edge in component.incoming:
-                if edge.source not in found and counts(edge):
-                    found[edge.source] = None
-                    waiting.append(edge.source)
-        return found
+        in_domains = (one for one in self._losses.components if self._lost and self._in_lost(one))
+        return _with_callers((*in_domains, *self._refused), counts)
 
     def _in_lost(self, component: Component) -> bool:
         return not self._lost.isdisjoint(self._losses.shares(component))
@@ -139,13 +160,18 @@ class Answers:
         if not before and any(start is not None and start not in self.touched for start in starts):
             return 0.0
         flow = asked if isinstance(asked, Flow) and self._is_apart(asked) else None
-        if flow not in self._chances:
-            self._chances[flow] = Chances[Node](lambda node: self._groups(node, flow), self._works, self._effort)
-        return 1.0 - self._chances[flow].of(asked)
+        alone = flow if flow is not None and self._is_small else None
+        if alone not in self._chances:
+            self._chances[alone] = Chances[Node](self._needs, self._works, self._effort)
+        return 1.0 - self._chances[alone].of(asked if flow is None else _For(flow, flow))
 
     def _is_apart(self, flow: Flow) -> bool:
-        """Whether its requests may take other ways than those of any flow, after its entry."""
-        return any(one is not flow.entry or one.incoming for one in self._restricting)
+        """Whether its requests may take other ways or times than those of any flow, after its entry."""
+        return flow in self._late_apart or any(one is not flow.entry or one.incoming for one in self._restricting)
+
+    @cached_property
+    def _late_apart(self) -> set[Flow]:
+        return {key[0] for key in self._late if isinstance(key, tuple)}
 
     @cached_property
     def _restricting(self) -> list[Component]:
@@ -163,6 +189,16 @@ class Answers:
         if isinstance(node, InTime):
             return 1.0 - self._late[node.of]
         return 1.0 - node.share if isinstance(node, Idle) else 0.0 if node is GONE else None
+
+    def _needs(self, node: Node) -> Sequence[Group[Node]]:
+        if not isinstance(node, _For):
+            return self._groups(node, None)
+
+        def taken(one: Node) -> Node:
+            component = one.of if isinstance(one, Led | Alone) else one
+            return _For(node.flow, one) if component in self.differing else one
+
+        return [Group(tuple(map(taken, group.alternatives))) for group in self._groups(node.node, node.flow)]
 
     def _groups(self, node: Node, flow: Flow | None) -> Sequence[Group[Node]]:
         if isinstance(node, AnyOf):
@@ -189,8 +225,10 @@ class Answers:
             if able and share and all((one.of if isinstance(one, Led) else one) in self.touched for one in able):
                 idle = (Idle(edge.item, share),) if share < 1 else ()
                 yield Group((*able, *idle))
-                if isinstance(edge.item, Call) and edge.item in self._late:
-                    yield Group((InTime(edge.item), *able[1:], *idle))
+                if self._late and isinstance(call := edge.item, Call):
+                    timed = (flow, call) if flow is not None and (flow, call) in self._late else call
+                    if self._late.get(timed):
+                        yield Group((InTime(timed), *able[1:], *idle))
 
     def _of_itself(self, component: Component, without: tuple[Component, ...]) -> Iterator[Group[Node]]:
         if self._refused.get(component):
@@ -212,6 +250,16 @@ class Answers:
         for group in self._losses.groups[store]:
             if group.alternatives[0] in self._lost and group not in self._losses.read_groups[store]:
                 yield Group((GONE, *group.alternatives[1:]))
+
+
+def _with_callers(components: Iterable[Component], counts: Callable[[Dependency], bool]) -> dict[Component, None]:
+    found = dict.fromkeys(components)
+    for component in (waiting := list(found)):
+        for edge in component.incoming:
+            if edge.source not in found and counts(edge):
+                found[edge.source] = None
+                waiting.append(edge.source)
+    return found
 
 
 def _of_flows(edge: Dependency) -> float:

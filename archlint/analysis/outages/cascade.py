@@ -16,7 +16,7 @@ from archlint.analysis.formulas.chances import Effort
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.propagation import Amount, Part
 from archlint.analysis.load.waiting import requests_making
-from archlint.analysis.outages.answers import Answers
+from archlint.analysis.outages.answers import Answers, Late
 from archlint.analysis.outages.delays import Delays, mean
 from archlint.analysis.outages.held_slots import pool_leaves_slots
 from archlint.analysis.outages.limits import Use, refuses_excess, use_of
@@ -120,7 +120,7 @@ def answers_after(
     refused: Mapping[Component, float],
     *,
     fully: bool = False,
-    late: Mapping[Call | Flow | Component, float] | None = None,
+    late: Late | None = None,
 ) -> Answers:
     """With the effort of the run, and with the shares that are refused now."""
     return Answers(
@@ -197,12 +197,13 @@ def _out_of_slots(figures: Figures, state: Cascade) -> Iterator[OutOfSlots]:
 
 def _mean_waits(figures: Figures, answers: Answers) -> dict[Call, float]:
     """Seconds, of the calls that wait; where flows take different ways, weighted by their rates."""
-    waits = {call: mean(wait) for call, wait in delays_of(figures, answers, None).of_call.items()}
+    delays = delays_of(figures, answers, None)
+    waits = {call: mean(wait) for call, wait in delays.of_call.items()}
     if any(seconds and (call.spec.only_in or call.operation) for call, seconds in waits.items()):
         weighted: dict[Call, list[tuple[float, float]]] = {}
         for system in figures.losses.systems.values():
             for flow in (one for one in system.flows.values() if one.entry in answers.callers):
-                for call, wait in delays_of(figures, answers, flow).of_call.items():
+                for call, wait in delays.for_flow(flow).of_call.items():
                     weighted.setdefault(call, []).append((float(flow.spec.peak or 1.0), mean(wait)))
         for call, pairs in weighted.items():
             waits[call] = sum(rate * seconds for rate, seconds in pairs) / sum(rate for rate, _ in pairs)

@@ -6,43 +6,71 @@ Each group adds what the beta-factor model adds to the time without all of it, t
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.analysis.failures.availability import FlowAvailability
 from archlint.analysis.failures.domains import Domain
 from archlint.analysis.failures.element_availability import USUAL_COMMON_CAUSE
 from archlint.analysis.failures.parts import Copies, Own
 from archlint.analysis.failures.survival import stand_ins
-from archlint.analysis.load.paths import alternatives, share_of
+from archlint.analysis.load.paths import alternatives, is_on_path, share_of
 from archlint.analysis.outages.cascade import Figures
-from archlint.analysis.outages.minimal_sets import Element, all_lost, stated_common_cause, time_lost
-from archlint.system.elements import Component
+from archlint.analysis.outages.lost_time import all_lost, stated_common_cause, time_lost
+from archlint.analysis.outages.stopping import Element
+from archlint.system.elements import Component, Dependency, Flow
 
 
-def lost_by_common_causes(figures: Figures, found: FlowAvailability, needed: Mapping[Element, float]) -> float:
-    """A share of requests. `needed`: the single failures of the flow, with the share of requests that each stops."""
-    counted = {part.of for part in found.parts if isinstance(part, Own)}
-    added: dict[object, float] = {}
-    same: dict[tuple[int, int], list[tuple[str | None, float]]] = {}  # equal copies in equal places add the same
-    for component, share in needed.items():
-        if not isinstance(component, Component):
-            continue
-        if component in counted:
+class CommonCauses:
+    """Of the flows of a run."""
+
+    def __init__(self, figures: Figures) -> None:
+        self._figures = figures
+        self._choices: dict[Component, dict[Dependency, tuple[Component, ...]]] = {}
+        for component in figures.losses.components:
+            for edge in component.outgoing:
+                group = tuple(dict.fromkeys(one for able in alternatives(edge) for one in (able, *stand_ins(able))))
+                if len(group) > 1:
+                    self._choices.setdefault(component, {})[edge] = group
+
+    def lost(self, found: FlowAvailability, needed: Mapping[Element, float]) -> float:
+        """A share of requests. `needed`: the single failures of the flow, with the share that each stops."""
+        counted = {part.of: None for part in found.parts if isinstance(part, Own)}
+        added = self._of_copies(found, counted, needed) | self._of_choices(found.flow, counted, needed)
+        return math.fsum(added.values())
+
+    def _of_copies(
+        self, found: FlowAvailability, counted: Iterable[Component], needed: Mapping[Element, float]
+    ) -> dict[object, float]:
+        figures, added = self._figures, dict[object, float]()
+        same: dict[tuple[int, int], list[tuple[str | None, float]]] = {}  # equal copies in equal places add the same
+        for component in filter(needed.__contains__, counted):
             placed = id(figures.parts.own(component)), id(figures.losses.shares(component))
             if placed not in same:
                 same[placed] = list(_of_copies(figures, component, needed, found.common_causes))
             for kind, more in same[placed]:
                 key = kind or component
-                added[key] = max(added.get(key, 0.0), share * more)
-        for edge in figures.losses.ways.out_of(component, found.flow, entered=component is found.flow.entry):
-            if edge.hard and len(edge.targets) == 1 and edge.targets[0] in needed:
-                continue
-            group = tuple(dict.fromkeys(one for able in alternatives(edge) for one in (able, *stand_ins(able))))
-            if len(group) > 1 and counted.issuperset(group) and needed.keys().isdisjoint(group):
-                cause = stated_common_cause(figures, group)
-                more = _added(figures, group, USUAL_COMMON_CAUSE if cause is None else cause)
-                added[frozenset(group)] = share * share_of(edge, None) * more
-    return math.fsum(added.values())
+                added[key] = max(added.get(key, 0.0), needed[component] * more)
+        return added
+
+    def _of_choices(
+        self, flow: Flow, counted: Mapping[Component, None], needed: Mapping[Element, float]
+    ) -> dict[object, float]:
+        figures, added = self._figures, dict[object, float]()
+        for component in filter(needed.__contains__, self._choices):
+            for edge, group in self._choices[component].items():
+                if not all(one in counted and one not in needed for one in group):
+                    continue
+                if is_on_path(edge, flow, entered=component is flow.entry):
+                    cause = stated_common_cause(figures, group)
+                    more = _added(figures, group, USUAL_COMMON_CAUSE if cause is None else cause)
+                    key = frozenset(group)
+                    added[key] = max(added.get(key, 0.0), needed[component] * share_of(edge, None) * more)
+        return added
+
+
+def lost_by_common_causes(figures: Figures, found: FlowAvailability, needed: Mapping[Element, float]) -> float:
+    """`CommonCauses.lost` of one flow."""
+    return CommonCauses(figures).lost(found, needed)
 
 
 def _of_copies(

@@ -38,17 +38,41 @@ def mean(wait: Wait) -> float:
 class Delays:
     """The waits of the requests of one flow, or of any. What `answers` knows as down, hangs.
 
-    `of_call` has the calls that wait, per request that makes them; `unknown` those that state no time limit.
+    `of_call` has the calls that wait, per request that makes them; `unknown` those that state no time limit. With
+    `shared`, the waits of any flow, these and `of_component` have only what differs from flow to flow.
     """
 
-    def __init__(self, answers: Answers, ways: Ways, capacity: Capacity, retries: Retries, flow: Flow | None) -> None:
+    def __init__(
+        self,
+        answers: Answers,
+        ways: Ways,
+        capacity: Capacity,
+        retries: Retries,
+        flow: Flow | None,
+        shared: Delays | None = None,
+    ) -> None:
         self._answers, self._ways, self._capacity, self._retries, self.flow = answers, ways, capacity, retries, flow
         self._entry = None if flow is None else flow.entry
+        self._shared = shared
         self.of_component: dict[Component, Wait] = {}
         self.of_call: dict[Call, Wait] = {}
         self.unknown: list[Call] = []
-        for component in postorder(answers.callers if self._entry is None else (self._entry,), self._called):
+        for component in postorder(self._own(answers.callers if self._entry is None else (self._entry,)), self._next):
             self.of_component[component] = self._of_requests(component)
+
+    def for_flow(self, flow: Flow | None) -> Delays:
+        """Those of one flow, from these of any."""
+        return self if flow is None else Delays(self._answers, self._ways, self._capacity, self._retries, flow, self)
+
+    def wait(self, component: Component) -> Wait:
+        """Of the requests to it, whether that is shared or not."""
+        if self._shared is not None and component not in self._answers.differing:
+            return self._shared.wait(component)
+        return self.of_component.get(component, NO_WAIT)
+
+    def called(self, component: Component) -> Iterator[Component]:
+        """The targets of its `calls`."""
+        return (target for call, _ in self.calls(component) for target in call.targets)
 
     def calls(self, component: Component) -> Iterator[tuple[Call, Dependency]]:
         """The calls for which a request to the component may have to wait."""
@@ -68,8 +92,11 @@ class Delays:
         """Whether its own targets hang, and not only what these call."""
         return all(map(self._answers.is_down, call.targets))
 
-    def _called(self, component: Component) -> Iterator[Component]:
-        return (target for call, _ in self.calls(component) for target in call.targets)
+    def _next(self, component: Component) -> Iterable[Component]:
+        return self._own(self.called(component))
+
+    def _own(self, components: Iterable[Component]) -> Iterable[Component]:
+        return components if self._shared is None else filter(self._answers.differing.__contains__, components)
 
     def _of_requests(self, component: Component) -> Wait:
         stages: dict[object, Wait] = {}
@@ -107,7 +134,7 @@ class Delays:
         return _joined(
             (most if seconds > limit else min(most, seconds * rounds(call)), share / len(up))
             for target in up
-            for seconds, share in self.of_component.get(target, NO_WAIT).items()
+            for seconds, share in self.wait(target).items()
         )
 
 

@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator
+from collections import ChainMap
+from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.paths import Entry
 from archlint.analysis.load.retry_policy import try_limit
 from archlint.analysis.outages.answers import Answers
 from archlint.analysis.outages.cascade import Cascade, Figures, answers_after, delays_of
-from archlint.analysis.outages.delays import NO_WAIT, Delays
+from archlint.analysis.outages.delays import Delays
 from archlint.analysis.outages.workers import start_of
 from archlint.analysis.values import Derived, Known
 from archlint.records import dataclass
-from archlint.system.elements import Call, Client, Component
+from archlint.system.elements import Call, Client, Component, Flow
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,30 +32,78 @@ class Expired:
     share: float
 
 
+class Timely:
+    """The answers that reach the users of the entries while they still wait. All entries share the work."""
+
+    def __init__(self, figures: Figures, end: Cascade, entries: Iterable[Entry]) -> None:
+        self._figures, self._end = figures, end
+        self.delays = delays_of(figures, end.answers, None)
+        shared = list(_of_calls(self.delays, end.answers))
+        deepest = _deepest(self.delays, shared, {})
+        self._late: dict[Call | Entry | tuple[Flow, Call], float] = {one.call: one.share for one in shared if one.call}
+        self._answers: dict[bool, Answers] = {}
+        self.first: dict[Entry, Expired] = {}
+        """For the entries that lose answers: where these expire first."""
+        self.of_entry: dict[Entry, Delays] = {}
+        for entry in entries:
+            self._add(entry, deepest)
+
+    def answers(self, *, fully: bool = False) -> Answers:
+        if fully not in self._answers:
+            end = self._end
+            self._answers[fully] = answers_after(self._figures, end.loss, end.refused, fully=fully, late=self._late)
+        return self._answers[fully]
+
+    def _add(self, entry: Entry, deepest: Mapping[Component, Expired | None]) -> None:
+        (start, flow), answers = start_of(entry), self._end.answers
+        delays = self.of_entry[entry] = self.delays.for_flow(flow)
+        if flow is not None:
+            own = {one.call: one for one in _of_calls(delays, answers)}
+            self._late.update({(flow, call): own[call].share if call in own else 0.0 for call in delays.of_call})
+            deepest = _deepest(delays, own.values(), deepest)
+        of_users = _expired(delays, answers, None, start)
+        if of_users is not None:
+            self._late[entry] = of_users.share
+        if (first := deepest.get(start) or of_users) is not None:
+            self.first[entry] = first
+
+
 def in_time(figures: Figures, end: Cascade, entry: Entry, *, fully: bool = False) -> tuple[Answers, list[Expired]]:
-    """The answers that reach the users of the entry while they still wait, and where others expire."""
+    """`Timely.answers` of one entry, and all places where others expire."""
     start, flow = start_of(entry)
     delays = delays_of(figures, end.answers, flow)
-    expired = list(_expired(delays, end.answers, start))
-    late = {one.call or entry: one.share for one in expired}
-    return answers_after(figures, end.loss, end.refused, fully=fully, late=late), expired
+    expired = filter(None, (*_of_calls(delays, end.answers), _expired(delays, end.answers, None, start)))
+    return Timely(figures, end, [entry]).answers(fully=fully), list(expired)
 
 
-def _expired(delays: Delays, answers: Answers, start: Component) -> Iterator[Expired]:
-    waiting: list[tuple[Call | None, Component, float | None]] = [
-        (call, call.targets[0], _seconds(try_limit(call))) for call in delays.of_call if len(call.targets) == 1
-    ]
-    for call, target, limit in (*waiting, (None, start, _of_users(start))):
-        longest = sys.float_info.max / 2 if limit is None else limit
-        over = {
-            time: share for time, share in delays.of_component.get(target, NO_WAIT).items() if exceeds(time, longest)
-        }
-        if not over:
-            continue
-        # Requests that fail have waited too: they must not count twice.
-        failing = answers.failing(target) if call is not None or delays.flow is None else answers.failing(delays.flow)
-        if exceeds(sum(over.values()), failing):
-            yield Expired(call, target, max(over), limit, min(1.0, (sum(over.values()) - failing) / (1 - failing)))
+def _deepest(
+    delays: Delays, expired: Iterable[Expired], shared: Mapping[Component, Expired | None]
+) -> Mapping[Component, Expired | None]:
+    """By component, where answers expire first: below it, or else at one of its own calls."""
+    own: dict[Component, Expired] = {one.call.caller: one for one in reversed(list(expired)) if one.call is not None}
+    found = ChainMap(dict.fromkeys(delays.of_component), shared)  # type: ignore[arg-type]
+    for component in delays.of_component:
+        found[component] = next(filter(None, map(found.get, delays.called(component))), own.get(component))
+    return found
+
+
+def _of_calls(delays: Delays, answers: Answers) -> Iterator[Expired]:
+    each = (_expired(delays, answers, call, call.targets[0]) for call in delays.of_call if len(call.targets) == 1)
+    return filter(None, each)
+
+
+def _expired(delays: Delays, answers: Answers, call: Call | None, target: Component) -> Expired | None:
+    """Without a call: for the users of the entry."""
+    limit = _of_users(target) if call is None else _seconds(try_limit(call))
+    longest = sys.float_info.max / 2 if limit is None else limit
+    over = {time: share for time, share in delays.wait(target).items() if exceeds(time, longest)}
+    if not over:
+        return None
+    # Requests that fail have waited too: they must not count twice.
+    failing = answers.failing(target) if call is not None or delays.flow is None else answers.failing(delays.flow)
+    if not exceeds(sum(over.values()), failing):
+        return None
+    return Expired(call, target, max(over), limit, min(1.0, (sum(over.values()) - failing) / (1 - failing)))
 
 
 def _of_users(start: Component) -> float | None:

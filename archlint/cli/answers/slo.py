@@ -20,11 +20,14 @@ if TYPE_CHECKING:
 
 @click.command("slo", cls=ReportingCommand)
 @click.option("--of", metavar="FLOW", help="Only this flow, or the SLO of this service.")
+@click.option("--thorough", is_flag=True, help="In a large system, follow safe flows as far as the others. Slower.")
 @format_option("text", "json", "openslo", "prometheus")
 @gate_options("error: an objective is missed; warning: it is at risk; info: it is not known.")
 @query_options
 @click.pass_context
-def command(context: click.Context, /, of: str | None, format: str, output: str | None, **_: Any) -> int:
+def command(
+    context: click.Context, /, of: str | None, thorough: bool, format: str, output: str | None, **_: Any
+) -> int:
     """Show the SLO of each flow, its expected availability, and what uses its error budget.
 
     `openslo` and `prometheus` write the objectives for other tools: OpenSLO v1, and recording and alert rules.
@@ -36,8 +39,10 @@ def command(context: click.Context, /, of: str | None, format: str, output: str 
     from archlint.report.answers.encoding import as_json
     from archlint.report.answers.slo_text import slo_text
 
+    gate = context.params["fail_on"]
+    quick = not thorough and gate in (None, "never", "error")  # also a flow that keeps its objective may be at risk
     with progress("computing"):
-        answer = replace(objectives(found.analyses, flow), assumptions=found.assumptions)
+        answer = replace(objectives(found.analyses, flow, quick=quick), assumptions=found.assumptions)
     if format in ("openslo", "prometheus"):
         from archlint.report.answers.objectives import as_openslo, as_rules
 

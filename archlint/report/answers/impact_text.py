@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.plugin import show
-from archlint.queries.impact import Affected, Impact, RankedSet, Ranking
+from archlint.queries.impact import Affected, Impact
+from archlint.queries.ranking import RankedSet, Ranking
 from archlint.report.answers.words import ROWS, about, columns, listed, wrapped
 
 FLOWS = 7

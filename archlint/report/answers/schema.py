@@ -9,7 +9,8 @@ from archlint.decision.answer import Design
 from archlint.queries.cost import Cost
 from archlint.queries.graph import Graph
 from archlint.queries.headroom import Headroom
-from archlint.queries.impact import Impact, Ranking
+from archlint.queries.impact import Impact
+from archlint.queries.ranking import Ranking
 from archlint.queries.slo import Objectives
 from archlint.report.answers.encoding import schema_of
 

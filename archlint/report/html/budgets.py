@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from archlint.queries.review import Review
-from archlint.queries.slo import Promised, Spender
+from archlint.queries.slo import Promised
+from archlint.queries.spenders import Spender
 from archlint.report.answers.slo_text import SPENT, facts
 from archlint.report.answers.words import about
 from archlint.report.html.markup import Html, joined, tag

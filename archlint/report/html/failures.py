@@ -6,7 +6,8 @@ import json
 from collections.abc import Iterator, Sequence
 
 from archlint.queries.graph import USERS, Line, Part
-from archlint.queries.impact import Affected, RankedSet
+from archlint.queries.impact import Affected
+from archlint.queries.ranking import RankedSet
 from archlint.queries.review import Outage, Review
 from archlint.report.answers.impact_text import effect
 from archlint.report.answers.words import about

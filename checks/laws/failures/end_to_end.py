@@ -12,7 +12,6 @@ from archlint.analysis.failures.changes import Change
 from archlint.analysis.failures.domains import Domain
 from archlint.analysis.failures.downtime import YEAR, Budget
 from archlint.analysis.formulas.blocks import Interval
-from archlint.analysis.formulas.thresholds import exceeds
 from archlint.checks.laws.failures.dependency_budgets import (  # where the first version had them
     OWNED,
     can_be_told,
@@ -143,7 +142,7 @@ def availability_below_slo(system: System, analyses: Analyses) -> Iterator[Findi
     for flow in flows:
         budget = flow.budget
         assert budget is not None
-        if not _surely_kept(flow, budget) and over(flow.at("usual").high, budget):
+        if not flow.is_surely_kept and over(flow.at("usual").high, budget):
             if _depends_on_published_slas(flow, budget, analyses, SURELY_MISSED):
                 missing["measured.availability"] = None
             elif not analyses.budget_owners.single_failures_explain(flow.flow):
@@ -162,7 +161,7 @@ def availability_below_slo(system: System, analyses: Analyses) -> Iterator[Findi
 def _missing(flow: FlowAvailability, budget: Budget) -> Iterator[str]:
     """Fields that may show that a flow misses its objective."""
     yield from flow.unquantified_changes
-    if not _surely_kept(flow, budget) and over(flow.at("doubtful").low, budget):
+    if not flow.is_surely_kept and over(flow.at("doubtful").low, budget):
         yield from flow.missing
 
 
@@ -172,11 +171,6 @@ def _depends_on_published_slas(found: FlowAvailability, budget: Budget, analyses
         return False
     published = analyses.budget_owners.with_published_slas(found)
     return bool(published) and not over(found.at("usual", published).high, budget)
-
-
-def _surely_kept(found: FlowAvailability, budget: Budget) -> bool:
-    """Whether the error budget allows the downtime of all that the flow may use: a quick answer."""
-    return not exceeds(found.lost_at_most, (1 - TIGHT) * budget.in_year / YEAR)
 
 
 def _below_slo(found: FlowAvailability, budget: Budget, severity: Severity, analyses: Analyses) -> Finding:
