@@ -99,6 +99,36 @@ def flows(services: int) -> str:
     return sections(services=[*fronts, *core], flows=[flow(i, i) for i in range(entries)])
 
 
+def entries(services: int) -> str:
+    """A chain, and a flow without an objective that enters each service."""
+    flows = (f"  flow-{i:05}: {{entry: {name(i)}, peak: 3/s}}\n" for i in range(1, services))
+    return chain(services) + "".join(flows)
+
+
+def cached(services: int) -> str:
+    """As `flows`, with a cached answer for a tenth of the calls."""
+    random, (first, *rest) = Random(services), flows(services).split("timeout: 100ms")
+    ages = (random.choice(("1m", "10m", "1h")) if random.random() < 0.1 else None for _ in rest)
+    fallbacks = ("" if age is None else f", fallback: {{use: cached, max_age: {age}}}" for age in ages)
+    return first + "".join(f"timeout: 100ms{fallback}{text}" for fallback, text in zip(fallbacks, rest, strict=True))
+
+
+def missed(services: int) -> str:
+    """One flow that misses its objective, through services that each state another availability and repair."""
+    random = Random(services)
+    own = [f"own: {{availability: 99.9{random.randint(1, 99)}%, repair: {i % 60 + 1}m}}" for i in range(services)]
+    lines = [service(i, f"{PLACED}, {own[i]}", *_children(i, 0, services)) for i in range(services)]
+    return sections(services=lines, flows=[flow(0, 0)])
+
+
+def twins(services: int) -> str:
+    """Two trees of a tenth each; all others need one of the two, and a tenth are entries: pairs by the thousand."""
+    size, either = services // 10, f"timeout: 1s, fallback: {{use: alternate, to: {name(services // 10)}}}"
+    trees = [service(i, PLACED, *_children(i, at, at + size)) for at in (0, size) for i in range(at, at + size)]
+    fronts = [service(i, PLACED, call(name(0), either)) for i in range(2 * size, services)]
+    return sections(services=[*trees, *fronts], flows=[flow(i, i) for i in range(2 * size, 3 * size)])
+
+
 def losses(services: int) -> str:
     """As `flows`, with a single replica of everything: each loss stops each flow."""
     return flows(services).replace(PLACED, "replicas: 1, zones: [eu-1a]")
@@ -183,6 +213,10 @@ SHAPES: dict[str, Callable[[int], str]] = {
     "store": store,
     "topic": topic,
     "flows": flows,
+    "entries": entries,
+    "cached": cached,
+    "missed": missed,
+    "twins": twins,
     "losses": losses,
     "operations": operations,
     "zones": zones,
