@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.failures.availability import TIGHT, Availability, FlowAvailability
-from archlint.analysis.failures.budget_owners import spent
+from archlint.analysis.failures.budget_owners import spent, surely_kept
 from archlint.analysis.failures.downtime import YEAR
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.formulas.windows import Failing, chance_kept
@@ -120,7 +120,7 @@ def _without_work(analyses: Analyses, runs: Mapping[Flow, Availability], work: i
     """The flows for which no work is left. Those that `check` has to solve take none of it."""
     plain = (flow for flow in runs if getattr(analyses.promises.objective(flow), "full_answers", None) is None)
     each = (runs[flow].of(flow) for flow in plain)
-    waiting = sorted((one for one in each if one.budget is None or one.is_surely_kept), key=_worry)
+    waiting = sorted((one for one in each if one.budget is None or surely_kept(one, one.budget)), key=_worry)
     while waiting and work > 0:
         work -= waiting.pop().work
     return [one.flow for one in waiting]

@@ -1,4 +1,4 @@
-"""What is found for all starts together, against a plain walk for each, in random graphs with circles."""
+"""What is found for all starts together, against a plain walk for each, in random graphs with cycles."""
 
 import itertools
 from random import Random

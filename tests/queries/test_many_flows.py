@@ -23,7 +23,7 @@ def analyses_of(text):
 
 
 def random_system(seed):
-    """Without circles; with timeouts that expire, fallbacks, shares, and calls for some flows."""
+    """Without cycles; with timeouts that expire, fallbacks, shares, and calls for some flows."""
     random = Random(seed)
 
     def call(caller, target):

@@ -25,7 +25,6 @@ from archlint.analysis.failures.union_bound import UnionBounds
 from archlint.analysis.formulas.blocks import Interval
 from archlint.analysis.formulas.graph import Graph, strongly_connected_components
 from archlint.analysis.formulas.requirements import Group
-from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.paths import share_of
 from archlint.analysis.load.promises import Promises
 from archlint.analysis.values import Unknown
@@ -194,12 +193,6 @@ class FlowAvailability:
     def lost_at_most(self) -> float:
         """The share of requests that fail is no larger, with usual figures and if the unknown is bad."""
         return self._run.union_bounds.of(self.flow, self.changes)
-
-    @property
-    def is_surely_kept(self) -> bool:
-        """Whether the error budget allows the downtime of all that the flow may use: a quick answer."""
-        budget = self.budget
-        return budget is not None and not exceeds(self.lost_at_most, (1 - TIGHT) * budget.in_year / YEAR)
 
     @property
     def work(self) -> int:

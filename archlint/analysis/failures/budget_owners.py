@@ -10,7 +10,7 @@ from functools import cached_property
 from math import prod
 from typing import Literal
 
-from archlint.analysis.failures.availability import Availability, FlowAvailability
+from archlint.analysis.failures.availability import TIGHT, Availability, FlowAvailability
 from archlint.analysis.failures.changes import Change
 from archlint.analysis.failures.cuts import SingleFailures
 from archlint.analysis.failures.domains import WIDE, Domain
@@ -61,6 +61,11 @@ def spent(unavailability: float, budget: Budget) -> float:
 def over(availability: float, budget: Budget) -> bool:
     """Whether an availability is below the objective, rounding aside."""
     return exceeds(1.0 - availability, budget.in_year / YEAR)
+
+
+def surely_kept(found: FlowAvailability, budget: Budget) -> bool:
+    """Whether the error budget allows the downtime of all that the flow may use: a quick answer."""
+    return not exceeds(found.lost_at_most, (1 - TIGHT) * budget.in_year / YEAR)
 
 
 def _promises(component: Component) -> float | None:

@@ -136,7 +136,7 @@ class Answers:
     def differing(self) -> Container[Component]:
         """The callers that are solved for each flow: those above a call with `in`. All flows share the others.
 
-        Where there is time, all are: a circle of calls is then cut where each flow comes back.
+        Where there is time, all are: a cycle of calls is then cut where each flow comes back.
         """
         if self._is_small:
             return self.callers

@@ -297,7 +297,7 @@ def failing_between(
         stopped[one] = {None: (1.0, 1.0)} if is_gone else all_stopped(each)
         below = (other for able, _ in needs(one) for other in able)
         if shared is not None and one not in answers.differing and all(map(shared.__contains__, below)):
-            shared[one] = stopped[one]  # never a circle: each entry cuts it at another place
+            shared[one] = stopped[one]  # never a cycle: each entry cuts it at another place
     least, most = stopped[start].get(None, (usual, usual))
     return Ends(usual, usual) if most - least < RARE else Ends(min(least, usual), max(most, usual))
 

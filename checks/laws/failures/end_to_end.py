@@ -8,6 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.depth import longest_chain
 from archlint.analysis.failures.availability import TIGHT, Contribution, FlowAvailability
 from archlint.analysis.failures.budget_owners import DependencyLimit, over, spent
+from archlint.analysis.failures.budget_owners import surely_kept as _surely_kept
 from archlint.analysis.failures.changes import Change
 from archlint.analysis.failures.domains import Domain
 from archlint.analysis.failures.downtime import YEAR, Budget
@@ -142,7 +143,7 @@ def availability_below_slo(system: System, analyses: Analyses) -> Iterator[Findi
     for flow in flows:
         budget = flow.budget
         assert budget is not None
-        if not flow.is_surely_kept and over(flow.at("usual").high, budget):
+        if not _surely_kept(flow, budget) and over(flow.at("usual").high, budget):
             if _depends_on_published_slas(flow, budget, analyses, SURELY_MISSED):
                 missing["measured.availability"] = None
             elif not analyses.budget_owners.single_failures_explain(flow.flow):
@@ -161,7 +162,7 @@ def availability_below_slo(system: System, analyses: Analyses) -> Iterator[Findi
 def _missing(flow: FlowAvailability, budget: Budget) -> Iterator[str]:
     """Fields that may show that a flow misses its objective."""
     yield from flow.unquantified_changes
-    if not flow.is_surely_kept and over(flow.at("doubtful").low, budget):
+    if not _surely_kept(flow, budget) and over(flow.at("doubtful").low, budget):
         yield from flow.missing
 
 

@@ -12,13 +12,13 @@ N = TypeVar("N", bound=Hashable)
 
 
 class Numbered(Generic[N]):
-    """Nodes by numbers: each has a higher one than what it leads to, but for what closes a circle."""
+    """Nodes by numbers: each has a higher one than what it leads to, but for what closes a cycle."""
 
     def __init__(self, following: Callable[[N], Sequence[N]]) -> None:
         self.numbers: dict[N, int] = {}
         self.following: list[list[int]] = []
         self._following = following
-        self._has_circle = False
+        self._has_cycle = False
 
     def add(self, start: N) -> tuple[list[N], range]:
         """The nodes that are new, and their numbers."""
@@ -32,12 +32,12 @@ class Numbered(Generic[N]):
         numbers.update(zip(new, count(first)))
         for number, node in enumerate(new, first):
             self.following.append([numbers[other] for other in ahead[node]])
-            self._has_circle = self._has_circle or max(self.following[number], default=-1) > number
+            self._has_cycle = self._has_cycle or max(self.following[number], default=-1) > number
         return new, range(first, len(numbers))
 
     def settle(self, order: Sequence[int], update: Callable[[int], bool]) -> None:
         """Until no update changes anything. Sweeps go to and fro: calls in both directions take few of them."""
-        while sum(map(update, order)) and self._has_circle:
+        while sum(map(update, order)) and self._has_cycle:
             order = order[::-1]
 
     def gather(self, order: Sequence[int], masks: list[int]) -> None:
