@@ -35,7 +35,7 @@ class Search(Generic[T]):
         self._look = cache(look)
         self._below = Closures[Component](self._onward, lambda one: any(self._look(edge)[0] for edge in one.outgoing))
         self._for_all: dict[Component, tuple[list[T], list[Component]]] = {}
-        self._leads_on = cache(lambda component: self._below.of([component], self._onward))
+        self._leads_on = cache(lambda component: self._below.of([component]))
 
     def nearest_first(self, entry: Entry) -> Iterator[T]:
         start, flow = start_of(entry)

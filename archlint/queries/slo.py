@@ -111,7 +111,7 @@ def objectives(analyses: Analyses, of: Flow | None = None, *, quick: bool = Fals
     runs = {flow: analyses.availability if flow in as_checked else others for flow in flows}
     size = len(analyses.availability.losses.components)
     rest = _without_work(analyses, runs, WORK_OF_ONE * size) if quick and size > LARGE else []
-    runs.update(dict.fromkeys(rest, analyses.availability.among(len(flows), NEAREST // max(1, len(rest)))))
+    runs.update(dict.fromkeys(rest, analyses.availability.briefly(len(flows), NEAREST // max(1, len(rest)))))
     found, last = map(_Run(analyses, flows).promised, runs, runs.values()), {flow.label for flow in rest}
     return Objectives(tuple(sorted(found, key=lambda one: _order(one, is_last=one.cut and one.flow in last))))
 

@@ -8,6 +8,7 @@ import math
 
 import pytest
 
+from archlint.analysis.failures.parts import Brief
 from archlint.analysis.formulas.structure import StructureFunction
 from archlint.analysis.outages import minimal_sets
 from archlint.cli.main import main
@@ -241,6 +242,17 @@ def test_what_outlasts_several_cached_answers_adds_up():
     each = "{own: {availability: 99.8%, repair: 1h}}"
     asked = Asked(calling(cached("1h"), cached("1h", "y")), f"externals: {{x: {each}, y: {each}}}")
     assert asked.findings()["LAW100"].exposure == pytest.approx(4 / math.e, 1e-3)
+
+
+def test_an_outage_is_divided_only_by_the_cached_answers_that_stand_before_it():
+    """Twenty partners, each behind another `max_age`: each has one span, and not up to twenty."""
+    ages = range(1, 21)
+    partners = ", ".join(f"x{age}: {{own: {{availability: 99.99%, repair: 1h}}}}" for age in ages)
+    asked = Asked(calling(*(cached(f"{age}m", f"x{age}") for age in ages)), f"externals: {{{partners}}}")
+    assert asked.lost == both(1 - math.prod(1 - 1e-4 * math.exp(-age / 60) for age in ages))
+    analyses = opened(asked._request()).analyses
+    parts = analyses.availability.of(analyses.systems["s"].flows["buy"]).parts
+    assert sum(isinstance(part, Brief) for part in parts) == 20
 
 
 def test_a_flow_among_many_has_two_ends_and_is_exact_alone(monkeypatch):

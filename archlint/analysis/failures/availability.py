@@ -43,6 +43,9 @@ FEWEST_STATES = 64
 WORK = 150_000
 """States of failure domains that are gone through, times parts and flows; what is left widens the interval."""
 
+FEW_STATES = 16
+"""States that take about as long as to make a structure function."""
+
 MOST_CAUSES = 2
 """Common causes that strike at the same time; more of them widen the interval."""
 
@@ -92,18 +95,23 @@ class Availability:
         """What components need, where that is the same for all flows."""
         self.models: dict[int, Whole | Copies] = {}
         """Of the flows, by identity: thousands are looked up faster than by their figures."""
+        self.most_states = STATES
         self.states: dict[Hashable, list[tuple[frozenset[object], float]]] = {}
         self._works: dict[tuple[View | None, frozenset[object]], _Works] = {}
         self._flows: dict[Flow, FlowAvailability] = {}
         self._same: dict[Hashable, FlowAvailability] = {}
 
-    def among(self, flows: int, most_followed: int | None = None) -> Availability:
+    def among(self, flows: int) -> Availability:
         """The same, with the work that a run may take divided among so many flows."""
         other = Availability(self.losses, self.promises, self._knowledge)
         other.figures, other.parts, other.union_bounds = self.figures, self.parts, self.union_bounds
         other.flows = max(1, flows)
-        if most_followed is not None:
-            other.most_followed = min(most_followed, other.most_followed)
+        return other
+
+    def briefly(self, flows: int, most_followed: int) -> Availability:
+        """The same through few components of each flow, and with one lost domain at most."""
+        other = self.among(flows)
+        other.most_followed, other.most_states = min(most_followed, other.most_followed), 0
         return other
 
     @cached_property
@@ -197,7 +205,7 @@ class FlowAvailability:
     @property
     def work(self) -> int:
         """As that of a structure function."""
-        return self._function.work
+        return round(self._function.work * max(1.0, len(self._states("usual", frozenset())) / FEW_STATES))
 
     def at(self, view: View, perfect: frozenset[Part] = frozenset()) -> Interval:
         """The share of requests that succeed, if the parts in `perfect` never fail."""
@@ -477,7 +485,7 @@ class FlowAvailability:
     def _most_states(self) -> int:
         conditional = len(self._placed_conditions) + sum(1 for model in self._models if model.domains)
         work = self._run.flows * max(1, conditional)
-        return min(STATES, max(FEWEST_STATES, WORK // work))
+        return min(self._run.most_states, max(FEWEST_STATES, WORK // work))
 
     @cached_property
     def _function(self) -> StructureFunction[Node]:

@@ -22,6 +22,8 @@ from archlint.analysis.failures.survival import (
     spreads_itself,
     stand_ins,
 )
+from archlint.analysis.formulas.closures.bits import Bits
+from archlint.analysis.formulas.closures.widest import Closures
 from archlint.analysis.formulas.requirements import Group, Requirements, all_of
 from archlint.analysis.load.paths import Entry, Ways, alternatives, answers_fully, full_alternatives, share_of
 from archlint.analysis.values import Known, Unknown
@@ -115,6 +117,7 @@ class Losses:
         self._sizes: dict[Component, Known[Redundancy] | Unknown] = {}
         self._for_all: dict[Component, list[Group[Node]]] = {}
         self._expired: dict[Dependency, Bridge] = {}
+        self._ages: dict[Component | None, Sequence[float]] = {}
         self._later: dict[float, Losses] = {}
 
     @cached_property
@@ -122,6 +125,23 @@ class Losses:
         """The edges that a cached answer replaces for a limited time."""
         edges = (edge for component in self.components for edge in component.outgoing if not edge.hard)
         return {edge: bridge for edge in edges if (bridge := bridge_of(edge)) is not None}
+
+    def ages_before(self, component: Component | None) -> Sequence[float]:
+        """The `max_age` of the cached answers on all ways to it, the smallest first; without a component, of all."""
+        if component not in self._ages:
+            ages, above = self._ages_above
+            self._ages[component] = ages.members if component is None else ages.named(above.of([component]))
+        return self._ages[component]
+
+    @cached_property
+    def _ages_above(self) -> tuple[Bits[float], Closures[Component]]:
+        ages = Bits[float]()
+        ages.of(*sorted({bridge.max_age for bridge in self.bridges.values()}))
+
+        def before(component: Component) -> int:
+            return ages.of(*(self.bridges[edge].max_age for edge in component.incoming if edge in self.bridges))
+
+        return ages, Closures(lambda component: [(1.0, edge.source) for edge in component.incoming], before)
 
     def after(self, seconds: float = math.inf) -> Losses:
         """The same once an outage has lasted so long: cached answers with no larger `max_age` are gone."""

@@ -45,6 +45,10 @@ Node: TypeAlias = Component | Led | Flow | Core | Lately | Part
 COMPOSED = (Component, Led, Flow, Core, Lately)
 """Nodes that fail only with what they need."""
 
+FREE_SPANS = 12
+SPANS = 3
+"""Different `max_age`s divide the outages of a part into spans. Beyond the free ones, so many count as a component."""
+
 
 class Needs:
     """The requirement structure below one flow, made as it is walked; `fully`: what its full answers need."""
@@ -121,15 +125,15 @@ class Needs:
             elif isinstance(node, Component | Led | Core):
                 found.append(Lately(node, max_age))
             elif isinstance(node, Failing) and self._parts.of(node) is not None:
-                ages = (0.0, *(age for age in self._ages if age < max_age), max_age)
+                ages = (0.0, *(age for age in self._ages(node) if age < max_age), max_age)
+                self._left -= max(0, len(ages) - 1 - FREE_SPANS) / SPANS
                 found += (node, *(Brief(node, since, until) for since, until in pairwise(ages) if since < until))
             else:
                 found.append(node)
         return Group(tuple(found))
 
-    @cached_property
-    def _ages(self) -> list[float]:
-        return sorted({bridge.max_age for bridge in self._losses.bridges.values()})
+    def _ages(self, part: Failing) -> Sequence[float]:
+        return self._losses.ages_before(None if isinstance(part, Domain) else part.of)
 
     @property
     def cut(self) -> bool:

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Hashable, Iterable, Mapping, Sequence
-from functools import cached_property
+from functools import cached_property, reduce
+from operator import and_
 from typing import Generic, TypeVar
 
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
@@ -193,6 +194,8 @@ def _dependencies_first(used: Graph[N], entry: N) -> list[list[N]]:
 
 def more_than(count: int, masks: Sequence[int]) -> int:
     """The bits that are set in more than `count` of the masks."""
+    if count == len(masks) - 1:
+        return reduce(and_, masks)
     at_least = [0] * (count + 1)
     for mask in masks:
         for level in range(count, 0, -1):

@@ -61,7 +61,7 @@ class Closures(Generic[N]):
             if seen != before:
                 yield value, seen & ~before
 
-    def of(self, starts: Iterable[N], own: Callable[[N], Edges[N]]) -> int:
+    def of(self, starts: Iterable[N], own: Callable[[N], Edges[N]] = lambda _: ()) -> int:
         """The marks of all levels."""
         return sum(marks for _, marks in self.levels(starts, own))
 
