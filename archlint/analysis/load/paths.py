@@ -7,6 +7,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from operator import itemgetter
 from typing import Any, TypeAlias
 
+from archlint.analysis.formulas.closures.bits import Bits
+from archlint.analysis.formulas.closures.widest import Closures, Edges
 from archlint.records import dataclass
 from archlint.system.elements import (
     Cache,
@@ -136,6 +138,38 @@ def is_on_path(edge: Dependency, flow: Flow | None, *, entered: bool) -> bool:
     return not entered or flow.spec.operation is None or flow.spec.operation in operations
 
 
+class SameFlows:
+    """Flows whose requests take the same edges below a component: most are named by no call there."""
+
+    def __init__(self) -> None:
+        self._bits = Bits[Dependency]()
+        self._below = Closures[Component](_onward, self._note)
+        self._for_some: dict[Component, int] = {}
+        self._naming: dict[str, int] = {}
+        self._first: dict[tuple[Component, System, int], Flow] = {}
+
+    def first(self, flow: Flow, component: Component) -> Flow:
+        """The one that stands for all of them, where they do not enter at the component."""
+        if component not in self._for_some:
+            self._for_some[component] = self._below.of([component])
+        named = self._for_some[component] & self._naming.get(flow.name, 0)
+        return self._first.setdefault((component, flow.system, named), flow)
+
+    def _note(self, component: Component) -> int:
+        """The bits of its edges that are for some flows only."""
+        edges = list(filter(_is_for_some, component.outgoing))
+        for edge in edges:
+            item = edge.item
+            assert isinstance(item, _OF_REQUESTS)
+            for name in (item.operation,) if item.operation else item.spec.only_in or ():
+                self._naming[name] = self._naming.get(name, 0) | self._bits.of(edge)
+        return self._bits.of(*edges)
+
+
+def _onward(component: Component) -> Edges[Component]:
+    return ((1.0, other) for edge in component.outgoing for other in (*edge.targets, *filter(None, edge.stand_ins)))
+
+
 class Ways:
     """The edges by which requests leave components, found without a look at those of all other flows.
 
@@ -146,6 +180,7 @@ class Ways:
         self._for_all: dict[Component, bool] = {}
         self._asked: dict[Component, list[tuple[float, Component]]] = {}
         self._placed: dict[Component, tuple[list[_Placed], dict[str, list[_Placed]]]] = {}
+        self.same = SameFlows()
 
     def out_of(self, component: Component, flow: Flow | None, *, entered: bool) -> Sequence[Dependency]:
         """The edges that a request of the flow may take, in their order."""

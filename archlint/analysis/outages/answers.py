@@ -196,7 +196,9 @@ class Answers:
 
         def taken(one: Node) -> Node:
             component = one.of if isinstance(one, Led | Alone) else one
-            return _For(node.flow, one) if component in self.differing else one
+            if not isinstance(component, Component) or component not in self.differing:
+                return one
+            return _For(node.flow if self._late_apart else self._losses.ways.same.first(node.flow, component), one)
 
         return [Group(tuple(map(taken, group.alternatives))) for group in self._groups(node.node, node.flow)]
 

@@ -1,6 +1,6 @@
 """Which losses stop the requests of each entry, alone and in pairs, and what share of them by the widest path.
 
-All entries of a run share the work. Only what leads to a call with `in` is solved for each flow apart.
+All entries of a run share the work. Only what leads to a call with `in` is solved apart for the flows that it names.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ from itertools import filterfalse
 from typing import TYPE_CHECKING, TypeAlias
 
 from archlint.analysis.failures.domains import Domain, host_of
+from archlint.analysis.failures.leaders import Led
 from archlint.analysis.failures.losses import Node
 from archlint.analysis.formulas.closures.bits import Bits, chosen
 from archlint.analysis.formulas.closures.stoppers import Stoppers
@@ -176,11 +177,15 @@ class Stopping:
     def _groups(self, node: Node | _For) -> Sequence[Group[Node | _For]]:
         if not isinstance(node, _For):
             return self._losses.groups_of(node, None)  # type: ignore[return-value]
-        differing = self._differing
-        return [
-            Group(tuple(_For(node.flow, one) if one in differing else one for one in group.alternatives), group.needed)
-            for group in self._losses.groups_of(node.node, node.flow)
-        ]
+
+        def taken(one: Node) -> Node | _For:
+            component = one.of if isinstance(one, Led) else one
+            if not isinstance(component, Component) or one not in self._differing:
+                return one
+            return _For(self._losses.ways.same.first(node.flow, component), one)
+
+        groups = self._losses.groups_of(node.node, node.flow)
+        return [Group(tuple(map(taken, group.alternatives)), group.needed) for group in groups]
 
     @cached_property
     def _differing(self) -> set[Node]:
