@@ -161,6 +161,12 @@ def _is_more(now: Amount, before: Amount | None) -> bool:
     )
 
 
+def has_capacities(figures: Figures) -> bool:
+    """Whether any component can be overloaded."""
+    load, topologies = Amount(Part(3.0), Part(1.0), Part(1.0)), figures.losses.topologies
+    return any(use_of(one, load, frozenset(), topologies) for one in figures.losses.components)
+
+
 def unknown_loads(figures: Figures, end: Cascade) -> list[Component]:
     """Who states a capacity, loses a part of it or takes over, and may get more than what is known of its load."""
     load, answers, topologies = figures.capacity.load, end.answers, figures.losses.topologies

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
-from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from functools import cache, partial
 from itertools import groupby
 from typing import TYPE_CHECKING, TypeAlias
@@ -20,7 +20,7 @@ from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.structure import all_stopped, any_stopped
 from archlint.analysis.load.paths import Entry, reach, share_of
 from archlint.analysis.outages.cached_answers import CachedAnswers
-from archlint.analysis.outages.cascade import Loss, cascade
+from archlint.analysis.outages.cascade import Loss, cascade, has_capacities
 from archlint.analysis.outages.lost_time import Ends as Ends
 from archlint.analysis.outages.lost_time import LostTimes
 from archlint.analysis.outages.lost_time import all_lost as all_lost
@@ -115,9 +115,9 @@ def failure_sets(figures: Figures, entries: Sequence[Flow | Component]) -> Failu
 
 
 def _add(found: dict[_Set, list[Stops]], entries: Sequence[Entry], sets: Mapping[_Set, _How]) -> None:
-    stops = {how: [_stops(entry, how) for entry in entries] for how in set(sets.values())}
+    stops: dict[_How, list[Stops]] = {}
     for elements, how in sets.items():
-        found[elements] += stops[how]
+        found[elements] += stops.get(how) or stops.setdefault(how, [_stops(entry, how) for entry in entries])
 
 
 def _stops(entry: Entry, how: _How) -> Stops:
@@ -142,7 +142,8 @@ class MinimalSets:
         self._work = work
         self._cached = CachedAnswers(figures.losses)
         self._later: dict[float, Stopping] = {}
-        self._longer_than = cache(self.times.longer_than)
+        self._from = cache(partial(_from, self.times))  # many entries ask the same
+        self._alone: Callable[[Element], _Set] = cache(lambda element: (element,))
 
     def singles(self, entry: Entry) -> dict[Element, float]:
         """What stops requests of the entry alone and at once, with the largest share of them."""
@@ -178,15 +179,13 @@ class MinimalSets:
             return early
         found = dict(early)
         for elements, how in later.items():
-            share, least, _ = _stated(how)
-            if elements in found and _stated(found[elements])[0] >= share:
+            if (first := found.get(elements)) is not None and _stated(first)[0] >= _stated(how)[0]:
                 continue
             since = asked.get(elements[0], age)
             if len(elements) > 1:
                 since = max(since, asked.get(elements[1], age))
-            if (uncovered := self._longer_than(elements, since)) is None or uncovered > RARE:
-                stop = share, least, uncovered
-                found[elements] = _joined(_stated(found[elements]), stop) if elements in found else stop
+            if (stop := self._from(elements, how, since)) is not None:
+                found[elements] = stop if first is None else _joined(_stated(first), stop)
         return found
 
     def _singles(self, stopping: Stopping, entry: Entry) -> dict[Element, float]:
@@ -199,7 +198,8 @@ class MinimalSets:
     def _at(self, stopping: Stopping, entry: Entry) -> _Found:
         widest = stopping.singles(entry)
         pairs = stopping.pairs(entry, widest)
-        found = _Found(dict(zip(zip(widest), widest.values(), strict=True)), pairs or {}, pairs is not None)
+        singles = dict(zip(map(self._alone, widest), widest.values(), strict=True))
+        found = _Found(singles, pairs or {}, pairs is not None)
         if not self._has_shares(stopping, entry, len(found.singles) + len(found.pairs)):
             return found
         exact = partial(_exact, stopping.figures, entry)
@@ -236,6 +236,12 @@ def _exact(figures: Figures, entry: Entry, sets: Iterable[_Set]) -> Iterator[tup
 
 def _stated(how: _How) -> _Stated:
     return how if isinstance(how, tuple) else (how, None, 1.0)
+
+
+def _from(times: LostTimes, elements: _Set, how: _How, since: float) -> _Stated | None:
+    """What the set stops once it has lasted so many seconds; None if it as good as never does."""
+    (share, least, _), uncovered = _stated(how), times.longer_than(elements, since)
+    return (share, least, uncovered) if uncovered is None or uncovered > RARE else None
 
 
 def _joined(first: _Stated, later: _Stated) -> _Stated:
@@ -310,6 +316,8 @@ def _add_cascades(
     work: int = WORK,
 ) -> bool:
     """The single losses that stop a flow by the load that they move; whether all were followed."""
+    if not has_capacities(figures):
+        return True
     components = [one for one in figures.losses.components if host_of(one) is one and not isinstance(one, Outside)]
     domains = dict.fromkeys(
         domain for one in components for domain in figures.losses.shares(one) if isinstance(fates.of(domain), Domain)
