@@ -9,7 +9,6 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache, partial
 from typing import Generic, TypeAlias, TypeVar
 
-from archlint.analysis.failures.leaders import Led
 from archlint.analysis.failures.losses import Losses
 from archlint.analysis.formulas.closures.widest import Closures
 from archlint.analysis.load.paths import Entry, Ways
@@ -73,7 +72,7 @@ def asked_instead(losses: Losses, answers: Answers) -> Search[tuple[Component, C
     """Components that do not answer, each with the one that is asked instead."""
 
     def look(edge: Dependency) -> tuple[list[tuple[Component, Component]], Sequence[Component]]:
-        able = _able(losses, edge, fully=True) if edge.source in answers.touched else ()
+        able = losses.able_components(edge, fully=True) if edge.source in answers.touched else ()
         if len(able) < 2 or answers.failing(able[0]) <= SLIGHT:
             return [], able
         return [(able[0], next((one for one in able[1:] if answers.failing(one) < 1 - SLIGHT), able[1]))], ()
@@ -98,7 +97,7 @@ class FailingPaths:
     def _worst_first(self, entry: Entry, component: Component) -> list[Component]:
         (start, flow), ways, answers = start_of(entry), self._losses.ways, self._answers
         edges = () if answers.is_down(component) else ways.out_of(component, flow, entered=component is start)
-        each = filter(None, (_able(self._losses, edge, fully=self._fully) for edge in edges))
+        each = filter(None, (self._losses.able_components(edge, fully=self._fully) for edge in edges))
         failing = sorted(((answers.none_of(able), able[0]) for able in each), key=lambda one: -one[0])
         found = [first for share, first in failing if share > SLIGHT]
         if ways.are_for_all(component):
@@ -141,7 +140,3 @@ def _followed(
                 break
         else:
             return list(path)
-
-
-def _able(losses: Losses, edge: Dependency, *, fully: bool) -> tuple[Component, ...]:
-    return tuple(one.of if isinstance(one, Led) else one for one in losses.able(edge, fully=fully))

@@ -17,7 +17,7 @@ from archlint.analysis.outages.limits import use_at_peak
 from archlint.analysis.outages.minimal_sets import SHARES, MinimalSets, overloading
 from archlint.analysis.outages.stopping import Element, Fates
 from archlint.queries.latency import Latency, latency
-from archlint.queries.spenders import LONG, SHORT, Spender, Spending, failings, spenders, usual_repair
+from archlint.queries.spenders import LONG, SHORT, Spender, Spending, failings, spenders
 from archlint.records import dataclass
 from archlint.system.elements import Flow, stated
 
@@ -224,7 +224,7 @@ def _chances(
     """With long and with short outages; also with the share of time that unknown parts may lose."""
     cases = [tuple(one) for one in kinds]
     if unknown > TIGHT:
-        repairs = (usual_repair(analyses, LONG), usual_repair(analyses, SHORT))
+        repairs = map(analyses.availability.figures.usual_repair, (LONG, SHORT))
         cases += [(*one, Failing(unknown / time, time)) for one, time in zip(kinds, repairs, strict=True)]
     chances = [chance_kept(one, window, allowed) for one in dict.fromkeys(cases)]
     return min(chances), max(chances)

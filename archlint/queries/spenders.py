@@ -52,11 +52,11 @@ class Payer:
     loses that is its own, where it states both `own` and `measured`.
     """
 
-    __slots__ = ("around", "element", "itself", "kind", "name", "part", "repair", "works")
+    __slots__ = ("around", "element", "itself", "kind", "name", "repair", "works")
 
     def __init__(self, analyses: Analyses, fates: Fates, part: Part) -> None:
         parts, of = analyses.availability.parts, getattr(part, "of", part)
-        self.part, self.name, self.kind = part, Contribution(part, 0.0).label, _kind(part)
+        self.name, self.kind = Contribution(part, 0.0).label, _kind(part)
         self.element = fates.of(of) if isinstance(of, Component | Domain) else None
         self.repair = _repair(analyses, part)
         model = parts.of(part) if isinstance(part, Own) else None
@@ -194,27 +194,21 @@ def _kind(part: Part) -> Literal["component", "leader", "domain", "changes", "ot
 
 def _repair(analyses: Analyses, part: Part) -> tuple[float, float]:
     """Mean seconds of one failure: the shortest and the longest that is usual, where nothing states it."""
+    figures = analyses.availability.figures
     if isinstance(part, Change):
         return (part.restore,) * 2
     if isinstance(part, Domain):
         failure = analyses.single_failures.failures.of_domain(part)
-        return (failure.recovery if failure is not None else usual_repair(analyses, LONG),) * 2
+        return (failure.recovery if failure is not None else figures.usual_repair(LONG),) * 2
     component = getattr(part, "of", None)
     if not isinstance(component, Component):
-        return (usual_repair(analyses, SHORT),) * 2
+        return (figures.usual_repair(SHORT),) * 2
     if isinstance(part, Leader):
         time = stated(component.spec, "failover.time")
-        return (float(time) if isinstance(time, float) else usual_repair(analyses, SHORT),) * 2
+        return (float(time) if isinstance(time, float) else figures.usual_repair(SHORT),) * 2
     known = repair_of(component)
     if known is not None:
         return (known,) * 2
-    if isinstance(component, External | Outside) or analyses.availability.figures.whole(component) is not None:
-        return usual_repair(analyses, SHORT), usual_repair(analyses, LONG)
+    if isinstance(component, External | Outside) or figures.whole(component) is not None:
+        return figures.usual_repair(SHORT), figures.usual_repair(LONG)
     return (analyses.single_failures.failures.of_instance(component).recovery,) * 2
-
-
-def usual_repair(analyses: Analyses, element: str) -> float:
-    rate = analyses.knowledge.failure_rate(element)
-    assert rate is not None
-    assert rate.recovery is not None
-    return rate.recovery.typical

@@ -67,7 +67,7 @@ def visible_in_json(text: str) -> str:
 
     Other machine formats have only texts that are `visible`, and stay as they are.
     """
-    if text.isascii() and "#" not in text and "\x7f" not in text:  # fifty times as quick as the pattern
+    if text.isascii() and "#" not in text and "\x7f" not in text:  # the pattern is slow on megabytes
         return text
     return _UNSAFE_IN_JSON.sub(lambda found: f"\\u{ord(found[0]):04x}", text)
 

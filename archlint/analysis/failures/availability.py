@@ -290,13 +290,13 @@ class FlowAvailability:
 
     def ceiling(self, part: Part) -> float:
         """The availability that the flow reaches if only this part fails."""
-        place, works = self._places.get(part), list(self._without_failures)
+        place = self._places.get(part)
+        if place is not None and place in self._required_places:
+            return self._models[place].works("usual", frozenset())
+        works = list(self._without_failures)
         if place is not None:
-            works[place] = self._models[place].works("usual", frozenset())
-            if place in self._required_places:
-                return works[place]
-            if isinstance(part, Own) and (whole := self._run.figures.whole(part.of)) is not None:
-                works[place] = whole.usual  # with the domains that the figure includes
+            whole = self._run.figures.whole(part.of) if isinstance(part, Own) else None  # with the domains it includes
+            works[place] = self._models[place].works("usual", frozenset()) if whole is None else whole.usual
         return self._function.probability(works).high + self._open_by_shares(works).high
 
     @cached_property

@@ -19,6 +19,7 @@ from archlint.analysis.failures.element_availability import Basis
 from archlint.analysis.failures.losses import Instance, Undecided
 from archlint.analysis.failures.parts import Own, Part
 from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.load.paths import with_callers
 from archlint.analysis.load.promises import hard_closure
 from archlint.records import dataclass
 from archlint.system.elements import Component, Flow, Service, System, stated
@@ -113,12 +114,7 @@ class BudgetOwners:
     def _with_wholes(self) -> tuple[FlowAvailability, ...]:
         """The flows that may need a component of which one figure is known as a whole: only they have to be solved."""
         components = self._availability.losses.components
-        above = dict.fromkeys(one for one in components if self._availability.parts.is_whole(one))
-        for component in (waiting := list(above)):
-            for edge in component.incoming:
-                if edge.source not in above:
-                    above[edge.source] = None
-                    waiting.append(edge.source)
+        above = with_callers(filter(self._availability.parts.is_whole, components))
         return tuple(flow for flow in self.flows if any(one in above for one in (flow.flow.entry, *flow.flow.through)))
 
     def _dependencies_of(self, flow: FlowAvailability) -> Iterator[DependencyLimit]:

@@ -312,6 +312,10 @@ class Losses:
             return self.with_leaders(edge, self._expired[edge].others)
         return self.with_leaders(edge, full_alternatives(edge) if fully else alternatives(edge))
 
+    def able_components(self, edge: Dependency, *, fully: bool = False) -> tuple[Component, ...]:
+        """The same with the store in the place of its leader."""
+        return tuple(one.of if isinstance(one, Led) else one for one in self.able(edge, fully=fully))
+
     def with_leaders(self, edge: Dependency, found: tuple[Component, ...]) -> tuple[Component | Led, ...]:
         """The components, and of stores among them the leader too where the work of the edge needs it."""
         if not self.read_groups or not needs_leader(edge):

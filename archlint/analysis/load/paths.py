@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import heapq
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cached_property
 from operator import itemgetter
 from typing import Any, TypeAlias
 
@@ -180,7 +181,10 @@ class Ways:
         self._for_all: dict[Component, bool] = {}
         self._asked: dict[Component, list[tuple[float, Component]]] = {}
         self._placed: dict[Component, tuple[list[_Placed], dict[str, list[_Placed]]]] = {}
-        self.same = SameFlows()
+
+    @cached_property
+    def same(self) -> SameFlows:
+        return SameFlows()
 
     def out_of(self, component: Component, flow: Flow | None, *, entered: bool) -> Sequence[Dependency]:
         """The edges that a request of the flow may take, in their order."""
@@ -198,6 +202,10 @@ class Ways:
         if component not in self._asked:
             self._asked[component] = self._next(component, None, entered=False)
         return self._asked[component]
+
+    def asked_by_all(self, component: Component) -> list[tuple[float, Component]] | None:
+        """The same of any flow; None where flows differ."""
+        return self.asked(component, None, entered=False) if self.are_for_all(component) else None
 
     def _next(self, component: Component, flow: Flow | None, *, entered: bool) -> list[tuple[float, Component]]:
         return [
@@ -246,6 +254,19 @@ def _flows_of(edge: Dependency) -> set[str]:
         return set()
     names = set(item.spec.only_in or ())
     return names if names <= item.system.flows.keys() else set()
+
+
+def with_callers(
+    components: Iterable[Component], counts: Callable[[Dependency], bool] = lambda _: True
+) -> dict[Component, None]:
+    """Them, and all that leads to one of them over edges that count, the nearest first."""
+    found = dict.fromkeys(components)
+    for component in (waiting := list(found)):
+        for edge in component.incoming:
+            if edge.source not in found and counts(edge):
+                found[edge.source] = None
+                waiting.append(edge.source)
+    return found
 
 
 def reach(sources: Iterable[tuple[Component, Flow | None]], ways: Ways) -> dict[Component, Reached]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import TypeAlias
 
@@ -14,7 +14,7 @@ from archlint.analysis.failures.parts import Idle, Parts
 from archlint.analysis.failures.survival import stand_ins
 from archlint.analysis.formulas.chances import Chances, Effort
 from archlint.analysis.formulas.requirements import Group
-from archlint.analysis.load.paths import share_of
+from archlint.analysis.load.paths import share_of, with_callers
 from archlint.records import dataclass
 from archlint.system.elements import Call, Component, Dependency, Flow, Publish
 
@@ -140,7 +140,7 @@ class Answers:
         """
         if self._is_small:
             return self.callers
-        return _with_callers((one for one in self.callers if not self._losses.ways.are_for_all(one)), lambda _: True)
+        return with_callers(one for one in self.callers if not self._losses.ways.are_for_all(one))
 
     @cached_property
     def _is_small(self) -> bool:
@@ -149,7 +149,7 @@ class Answers:
 
     def _above(self, counts: Callable[[Dependency], bool]) -> dict[Component, None]:
         in_domains = (one for one in self._losses.components if self._lost and self._in_lost(one))
-        return _with_callers((*in_domains, *self._refused), counts)
+        return with_callers((*in_domains, *self._refused), counts)
 
     def _in_lost(self, component: Component) -> bool:
         return not self._lost.isdisjoint(self._losses.shares(component))
@@ -252,16 +252,6 @@ class Answers:
         for group in self._losses.groups[store]:
             if group.alternatives[0] in self._lost and group not in self._losses.read_groups[store]:
                 yield Group((GONE, *group.alternatives[1:]))
-
-
-def _with_callers(components: Iterable[Component], counts: Callable[[Dependency], bool]) -> dict[Component, None]:
-    found = dict.fromkeys(components)
-    for component in (waiting := list(found)):
-        for edge in component.incoming:
-            if edge.source not in found and counts(edge):
-                found[edge.source] = None
-                waiting.append(edge.source)
-    return found
 
 
 def _of_flows(edge: Dependency) -> float:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
+from archlint.analysis.formulas.closures.bits import chosen
 from archlint.analysis.load.paths import Ways
 from archlint.analysis.outages.workers import causes_work, consumers_behind
 from archlint.system.elements import Component, Element, Flow, System
@@ -48,7 +49,7 @@ class FlowSets:
 
     def _names(self, bits: int) -> tuple[str, ...]:
         if bits not in self._named:
-            self._named[bits] = tuple(self._labels[number] for number in _numbers(bits))
+            self._named[bits] = tuple(chosen(self._labels, bits))
         return self._named[bits]
 
     def _worked_on(self, component: Component, flow: Flow | None) -> Iterator[tuple[Element, bool]]:
@@ -89,8 +90,4 @@ class FlowSets:
         """Each flow alone where some edges are only for some flows."""
         if self._ways.are_for_all(component):
             return [(None, bits)]
-        return [(self._flows[number], 1 << number) for number in _numbers(bits)]
-
-
-def _numbers(bits: int) -> Iterator[int]:
-    return (number for number, digit in enumerate(reversed(f"{bits:b}")) if digit == "1")
+        return [(self._flows[number], 1 << number) for number in chosen(range(len(self._flows)), bits)]

@@ -14,7 +14,6 @@ from itertools import groupby
 from typing import TYPE_CHECKING, TypeAlias
 
 from archlint.analysis.failures.domains import Domain, host_of
-from archlint.analysis.failures.leaders import Led
 from archlint.analysis.failures.survival import stand_ins
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.structure import all_stopped, any_stopped
@@ -289,7 +288,7 @@ def failing_between(
     def needs(component: Component) -> list[tuple[tuple[Component, ...], float]]:
         found = []
         for edge in figures.losses.ways.out_of(component, flow, entered=component is start):
-            able = tuple(one.of if isinstance(one, Led) else one for one in figures.losses.able(edge))
+            able = figures.losses.able_components(edge)
             if all(one in answers.touched for one in able):
                 found.append((able, min(1.0, share_of(edge, flow if component is start else None))))
         return found

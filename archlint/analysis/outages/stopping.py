@@ -15,7 +15,7 @@ from archlint.analysis.failures.leaders import Led
 from archlint.analysis.failures.losses import Node
 from archlint.analysis.formulas.closures.bits import Bits, chosen
 from archlint.analysis.formulas.closures.stoppers import Stoppers
-from archlint.analysis.formulas.closures.widest import Closures, Edges
+from archlint.analysis.formulas.closures.widest import Closures
 from archlint.analysis.formulas.requirements import Group
 from archlint.analysis.load.paths import Entry
 from archlint.analysis.outages.workers import start_of
@@ -81,7 +81,7 @@ class Stopping:
         self._bits = Bits[Element | _Behind]()
         self._behind = 0
         self._fate_of_each: list[Element] = []
-        self._reach = Closures[Component](self._for_all, self._marks)
+        self._reach = Closures[Component](self._losses.ways.asked_by_all, self._marks)
         self._stoppers = Stoppers[Node | _For](self._groups, self._bit)
         self._levels: dict[Entry, list[tuple[float, int]]] = {}
         self._named = cache(self._name)
@@ -151,10 +151,6 @@ class Stopping:
             new = self._bits.members[len(self._fate_of_each) :]
             self._fate_of_each += map(self._fates.of, map(_element, new))
         return self._levels[entry]
-
-    def _for_all(self, component: Component) -> Edges[Component] | None:
-        ways = self._losses.ways
-        return ways.asked(component, None, entered=False) if ways.are_for_all(component) else None
 
     def _marks(self, component: Component) -> int:
         losses, bit = self._losses, self._bits.of(component)

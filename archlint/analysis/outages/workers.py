@@ -7,7 +7,7 @@ from functools import reduce
 from operator import or_
 
 from archlint.analysis.formulas.closures.bits import Bits
-from archlint.analysis.formulas.closures.widest import Closures, Edges
+from archlint.analysis.formulas.closures.widest import Closures
 from archlint.analysis.load.paths import Entry, Ways
 from archlint.system.elements import Call, Component, Dependency, Flow, Topic
 
@@ -27,7 +27,7 @@ class Needed:
 
     def __init__(self, ways: Ways) -> None:
         self._ways, self._bits = ways, Bits[Component]()
-        self._closures = Closures[Component](self._for_all, self._bits.of, free=0.0, along=min)
+        self._closures = Closures[Component](ways.asked_by_all, self._bits.of, free=0.0, along=min)
 
     def by(self, entries: Iterable[Entry]) -> set[Component]:
         """By any of them."""
@@ -36,9 +36,6 @@ class Needed:
     def _of(self, entry: Entry) -> int:
         start, flow = start_of(entry)
         return self._closures.of([start], lambda one: self._ways.asked(one, flow, entered=one is start))
-
-    def _for_all(self, component: Component) -> Edges[Component] | None:
-        return self._ways.asked(component, None, entered=False) if self._ways.are_for_all(component) else None
 
 
 def edges_of(entry: Entry, ways: Ways) -> Iterator[Dependency]:

@@ -65,7 +65,8 @@ def command(
         raise UsageError("use one of --of, --down, --slow, --zone and --region; --down takes several names: a,b")
     found = opened(context)
     from archlint.analysis.outages.cascade import Loss
-    from archlint.queries.impact import impact, ranking
+    from archlint.queries.impact import impact
+    from archlint.queries.ranking import ranking
     from archlint.queries.severities import of_impact, of_ranking
     from archlint.report.answers.encoding import as_json
     from archlint.report.answers.impact_text import impact_text, ranking_text

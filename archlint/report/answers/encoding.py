@@ -29,7 +29,7 @@ def as_json(kind: str, answer: object) -> str:
 class _Level:
     """Writes values at one depth as `json.dumps(indent=1)` does, but each only once.
 
-    A thousand rows may name the same thousand flows: `json.dumps` then takes ten times as long as the answer.
+    A thousand rows may name the same thousand flows: `json.dumps` writes each of them again, in pure Python.
     """
 
     def __init__(self, indent: str) -> None:
