@@ -194,7 +194,7 @@ def _import(asked: Sequence[Asked], search: Search, draft: Draft, flows: bool, o
             told[source] = tuple(dict.fromkeys((*told.get(source, ()), *names)))
             source_of = dict.fromkeys((part.name for part in draft), importer_of(source).feeds or source) | source_of
     guess_shared_addresses(draft)
-    if draft.programs and search.repositories:
+    if draft.production.programs and search.repositories:
         from archlint.importers.sources.applications import state_applications
 
         state_applications(draft, search.repositories)
@@ -242,7 +242,7 @@ def _production(draft: Draft, search: Search) -> Production:
 
 
 def _retract_replaced_tags(draft: Draft, pipelines: Sequence[Pipelines]) -> None:
-    for program in draft.programs:
+    for program in draft.production.programs:
         component = draft.find(program.component)
         is_tagged = component is not None and component.section == "services" and component.stated("deploy.moving_tag")
         if component is not None and is_tagged and any(own.replace_tag_of(program.image) for own in pipelines):

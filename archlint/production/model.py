@@ -8,8 +8,10 @@ from typing import Literal
 from archlint.production.certainty import GUESS, Guess
 from archlint.production.charts import RenderedChart
 from archlint.production.identity import Address, Move
+from archlint.production.monitoring import Monitoring
 from archlint.production.objects import Objects
 from archlint.production.parts import Origin
+from archlint.production.programs import Program
 from archlint.production.resources import Resource
 from archlint.production.workloads import Selecting, Workload, services_of
 from archlint.records import dataclass, field
@@ -64,6 +66,10 @@ class Production:
     objects: Objects = field(default_factory=lambda: Objects(()))
     workloads: list[Workload] = field(default_factory=list)
     resources: list[Resource] = field(default_factory=list)
+    programs: list[Program] = field(default_factory=list)
+    """What the workloads of all formats run; of several for one component, the first counts."""
+    monitoring: list[Monitoring[Resource]] = field(default_factory=list)
+    """Of each source that has alarms."""
     moves: list[Move] = field(default_factory=list)
     hidden: list[Address] = field(default_factory=list)
     """Roots, modules and blocks that may hold more resources than are known."""

@@ -10,7 +10,6 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any, Literal
 
 from archlint.importers.drafting.copying import may_be_copied
-from archlint.importers.drafting.programs import Program
 from archlint.manifest.origins import ESTIMATED
 from archlint.manifest.text.credentials import names_a_secret, without_credentials
 from archlint.production.identity import NOWHERE, Address
@@ -290,8 +289,6 @@ class Draft:
         self.side_doors: set[str] = set()
         self.tools: set[str] = set()
         self.controllers: set[str] = set()
-        self.programs: list[Program] = []
-        """What the workloads run; of several for one component, the first counts."""
         self.production = Production()
         self.addresses: dict[str, Address] = {}
         """By the name of a component: what it was first drafted from."""

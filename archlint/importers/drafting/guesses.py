@@ -12,7 +12,7 @@ def guess_shared_addresses(draft: Draft) -> None:
 
     Workloads of one image are one program. What an application's own files say later confirms a call.
     """
-    images = {program.component: program.image for program in reversed(draft.programs) if program.image}
+    images = {program.component: program.image for program in reversed(draft.production.programs) if program.image}
     readers: dict[tuple[str, str, int], set[str]] = defaultdict(set)
     for (caller, target), places in draft.given_addresses.items():
         for place in places:

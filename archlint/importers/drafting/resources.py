@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator
 
 from archlint.importers.drafting.draft import Component
+from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.resource_kinds import KINDS
 from archlint.production import resources as deployed
 from archlint.production.parts import Origin, Part
@@ -205,6 +206,12 @@ def _host(text: str) -> str:
     if text.startswith("arn:") or ("." not in text):
         return ""
     return text.rpartition("://")[2].partition("/")[0].partition(":")[0]
+
+
+def topic_name(resource: Resource) -> str:
+    assert resource.component is not None
+    physical = resource.physical or ""
+    return physical if physical and as_name(physical) == physical else resource.component.name
 
 
 def arn_names(arn: str) -> tuple[str, str] | None:

@@ -5,14 +5,53 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from archlint.importers.drafting.copying import may_be_copied
-from archlint.importers.drafting.draft import Component
+from archlint.importers.drafting.draft import Component, Draft, Statement
+from archlint.importers.drafting.names import as_name
+from archlint.importers.drafting.resources import Resource, topic_name
+from archlint.manifest.fast_path.compiled import MODELS
 from archlint.production.verdicts import NoEffect
+from archlint.production.verdicts.alarms import AlarmVerdicts, BrokenAlarm
 
 
 def state_verdicts(component: Component, verdicts: Iterable[NoEffect]) -> None:
-    """Of several with one name the first stands."""
+    """Of several with one name the first stands. A variable that is not read is no setting."""
     for verdict in verdicts:
+        if verdict.because == "not-read":
+            component.retract_entries("settings", verdict.origin)
         if may_be_copied("no_effect", verdict.name):
             entry = component.mapping("no_effect", verdict.name, verdict.origin)
             for field in ("because", "instead", "meant_for"):
                 entry.state(field, getattr(verdict, field), verdict.origin, default=True)
+
+
+def state_alarms(draft: Draft, verdicts: AlarmVerdicts[Resource]) -> None:
+    """Instances of one block with the same flaw are one entry."""
+    names: dict[object, str] = {}
+    for broken in verdicts.broken:
+        resource = broken.resource
+        if (key := (str(resource.origin), broken.flaw, broken.series.spec.on)) not in names:
+            name = as_name(resource.label).replace(".", "-") or "alarm"
+            names[key] = f"{name}-{len(names) + 1}" if name in names.values() else name
+            _state_alarm(draft.top.mapping("operations", "alarms", resource.origin), names[key], broken)
+    for queue in verdicts.unwatched_queues():
+        if queue.component is not None:
+            origin = queue.origin.noted("no alarm watches it")
+            queue.component.topic(topic_name(queue), queue.origin).state("alert", False, origin)
+    for database in verdicts.unwatched_disks():
+        if database.component is not None:
+            origin, most = database.get("allocated_storage").origin, database.get("max_allocated_storage")
+            database.component.state("disk.alert_at", "none", origin.without("an alarm on FreeStorageSpace"))
+            database.component.entry("settings", "MaxAllocatedStorage", 0, most.origin if most else origin)
+
+
+def _state_alarm(alarms: Statement, name: str, broken: BrokenAlarm) -> None:
+    series = broken.series
+    for field, *_ in MODELS["AlarmSpec"][0]:
+        value, fact = series.values.get(field), getattr(series.spec, field)
+        origin = value.origin if value else broken.resource.origin
+        if field == "dimensions" and fact is not None:
+            entry = alarms.mapping(name, field, origin)
+            for dimension, form in fact.items():
+                entry.state(dimension, form, (series.dimensions or {})[dimension].origin)
+        else:
+            alarms.state(f"{name}.{field}", fact, origin)

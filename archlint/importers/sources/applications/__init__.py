@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.importers.drafting.draft import Draft
-from archlint.importers.drafting.programs import Program, Value
+from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.startup import MEMORY_KEYS, state_memory
+from archlint.importers.drafting.verdicts import state_verdicts
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.applications.application import Application
 from archlint.importers.sources.applications.code import Files
@@ -18,16 +18,17 @@ from archlint.importers.sources.applications.folders import Folders
 from archlint.importers.sources.applications.lifecycle import state_lifecycle
 from archlint.importers.sources.applications.stating import Stating
 from archlint.importers.sources.applications.targets import Targets
-from archlint.importers.sources.applications.unread import state_unread_by_image, state_unread_by_program
 from archlint.importers.sources.applications.versions import state_runtime_of, state_version
 from archlint.production.parts import SourceFile
+from archlint.production.programs import Program, Value
+from archlint.production.verdicts.unread_settings import removed_commands, unread_by_image, unread_by_program
 
 _STORES = ("datastores", "caches", "brokers")
 
 
 def state_applications(draft: Draft, repositories: Sequence[Repository]) -> None:
     """After all sources: a library's figures belong to the calls that they have found."""
-    first = {program.component: program for program in reversed(draft.programs)}
+    first = {program.component: program for program in reversed(draft.production.programs)}
     waiting = [program for program in reversed(first.values()) if _section(program, draft) in ("services", "jobs")]
     waiting.sort(key=lambda program: _section(program, draft) == "jobs")  # they use the stores that services show
     targets = Targets(draft)
@@ -37,7 +38,7 @@ def state_applications(draft: Draft, repositories: Sequence[Repository]) -> None
             store = draft.find(program.component)
             if store and store.section in _STORES and _lies_in(program.origin.file, repository):
                 state_version(store, program, repository)
-                state_unread_by_image(store, program, draft.programs)
+                state_verdicts(store, unread_by_image(program, draft.production.programs))
         files_inside = {file for file in {one.origin.file for one in waiting} if _lies_in(file, repository)}
         own = [program for program in waiting if program.origin.file in files_inside]
         waiting = [program for program in waiting if program.origin.file not in files_inside]
@@ -49,10 +50,20 @@ def state_applications(draft: Draft, repositories: Sequence[Repository]) -> None
             if component.section == "services" and component.name not in draft.tools:
                 state_runtime_of(component, application, repository)
             if component.section == "services" or application.starts_its_code:
-                state_unread_by_program(component, application)
+                _state_unread(component, application)
                 Stating(application, component, draft, targets).run()
             if component.section == "services":
                 state_lifecycle(application, component)
+
+
+def _state_unread(component: Component, application: Application) -> None:
+    """Before the variables of the image are stated: those without effect are taken out."""
+    variables = application.program.environment.variables.items()
+    for verdict in unread_by_program(application.words, application.environment):
+        state_verdicts(component, [verdict])
+        application.of_image.pop(verdict.name, None)
+        state_memory(component, (), {key: (own.text, own.origin) for key, own in variables if key != verdict.name})
+    state_verdicts(component, removed_commands(application.program, application.has_package))
 
 
 def _state_heaps(programs: Sequence[Program], draft: Draft) -> None:

@@ -8,17 +8,18 @@ from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 from functools import cached_property
 
-from archlint.importers.drafting.programs import Environment, Mount, Program, Value, by_shell
 from archlint.importers.drafting.technologies import of_image
 from archlint.importers.sources.applications import dependencies
 from archlint.importers.sources.applications.code import Code, Files
-from archlint.importers.sources.applications.commands import Start, program_name
+from archlint.importers.sources.applications.commands import Start
 from archlint.importers.sources.applications.dockerfile import Image, read_image
 from archlint.importers.sources.applications.folders import Source
 from archlint.importers.sources.applications.texts import Text
+from archlint.knowledge.conditions import VersionRange
 from archlint.knowledge.libraries.building import languages
 from archlint.knowledge.libraries.library import Library
 from archlint.production.parts import UNKNOWN_TEXT, Origin
+from archlint.production.programs import Environment, Mount, Program, Value, by_shell, program_name
 from archlint.records import dataclass, field
 
 
@@ -74,6 +75,10 @@ class Application:
         is_usual = self.program.entrypoint is None and self.program.command is None
         name = program_name(self.words)
         return is_usual or any(fnmatchcase(name, own) for own in languages()[self.code.language].programs)
+
+    def has_package(self, name: str, versions: VersionRange) -> bool:
+        found = self.code.package([name]) if self.code else None
+        return bool(found and versions.admits(found.version))
 
     def variable(self, name: str) -> Value | None:
         return self.environment.get(name, self.program.origin)

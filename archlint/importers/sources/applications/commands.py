@@ -7,11 +7,11 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from fnmatch import fnmatchcase
 
-from archlint.importers.drafting.programs import Environment, Value
 from archlint.importers.sources.applications.shell import Command, Script
 from archlint.importers.sources.applications.texts import Text
 from archlint.knowledge.libraries.building import languages
 from archlint.production.parts import Origin, SourceError
+from archlint.production.programs import Environment, Value, program_name
 from archlint.records import replace
 
 _SHELLS = frozenset({"sh", "bash", "ash", "dash", "zsh"})
@@ -31,10 +31,6 @@ _AFTER_THE_SERVER = frozenset({"wait", "tee", "cat", "exit", "echo"})
 _OF_SUPERVISOR = re.compile(r"%\(ENV_(\w{1,80})\)s")
 _DEEPEST = 12
 _MOST_SCRIPTS = 40
-
-
-def program_name(words: Sequence[Value]) -> str:
-    return posixpath.basename(words[0].text) if words else ""
 
 
 def starts(words: Sequence[Value], command: str) -> bool:

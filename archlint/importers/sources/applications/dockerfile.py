@@ -8,10 +8,10 @@ import re
 from collections.abc import Iterator, Mapping
 
 from archlint.importers.drafting.configuration import words_of
-from archlint.importers.drafting.programs import Environment, Value, by_shell
 from archlint.importers.sources.applications.shell import expand
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import Origin
+from archlint.production.programs import Environment, Value, by_shell
 from archlint.records import dataclass, field, replace
 
 _INSTRUCTION = re.compile(r"^[ \t]*+([A-Za-z]++)[ \t]++((?:[^\n\\]|\\[ \t\r]*+\n\s*+|\\)*+)", re.MULTILINE)

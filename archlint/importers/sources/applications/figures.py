@@ -8,7 +8,6 @@ from decimal import Decimal
 from fnmatch import fnmatchcase
 from functools import cached_property
 
-from archlint.importers.drafting.programs import Value
 from archlint.importers.drafting.quantities import duration, seconds_of
 from archlint.importers.sources.applications.application import Use
 from archlint.importers.sources.applications.formats import plain, properties, python_settings, ruby, source
@@ -17,6 +16,7 @@ from archlint.importers.sources.applications.formats.lookups import Lookup
 from archlint.knowledge.libraries.library import Setting
 from archlint.manifest.origins import COMMON
 from archlint.production.parts import Origin
+from archlint.production.programs import Value
 from archlint.records import dataclass
 
 READERS: Mapping[str, Callable[[Use], Lookup]] = {
@@ -61,6 +61,8 @@ class Figure:
     doubt: str = ""
     usual: str = ""
     per_core: float | None = None
+    is_read: bool = False
+    """Whether the value stands at `origin` as it is: it is no default, and follows from no others."""
 
 
 class Figures:
@@ -111,7 +113,7 @@ class Figures:
         if stated is not None and (other := self._overriding(setting)):
             return Figure(setting, None, stated.origin, f"{other} may override `{setting.name}`")
         if stated is not None:
-            return Figure(setting, _converted(stated.text, setting), stated.origin)
+            return Figure(setting, _converted(stated.text, setting), stated.origin, is_read=not stated.origin.basis)
         if not defaults and setting.per_core is None:
             return None
         if doubt := self._doubt(setting, defaults):

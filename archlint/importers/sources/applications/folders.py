@@ -8,7 +8,6 @@ import re
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
-from archlint.importers.drafting.programs import Program
 from archlint.importers.drafting.technologies import is_for_operators, of_image
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.applications import dependencies
@@ -16,6 +15,7 @@ from archlint.importers.sources.applications.dockerfile import read_image
 from archlint.importers.sources.applications.texts import FileText
 from archlint.manifest.names import normal
 from archlint.production.parts import UNKNOWN_TEXT, Part
+from archlint.production.programs import Program
 from archlint.records import dataclass, replace
 
 _DOCKERFILES = (

@@ -6,9 +6,10 @@ from fnmatch import fnmatchcase
 
 from archlint.importers.drafting.draft import Component
 from archlint.importers.sources.applications.application import Application
-from archlint.importers.sources.applications.commands import program_name, starts
+from archlint.importers.sources.applications.commands import starts
 from archlint.importers.sources.applications.formats.properties import properties_of
 from archlint.knowledge.libraries.building import languages
+from archlint.production.programs import program_name
 
 
 def state_lifecycle(application: Application, component: Component) -> None:

@@ -6,10 +6,10 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from fnmatch import fnmatchcase
 
-from archlint.importers.drafting.programs import Environment, Value
 from archlint.importers.sources.applications.formats.expressions import CORES, arithmetic
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT, Origin
+from archlint.production.programs import Environment, Value
 from archlint.records import dataclass
 
 _TOKEN = re.compile(

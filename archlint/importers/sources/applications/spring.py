@@ -6,7 +6,6 @@ import re
 from collections.abc import Iterator
 
 from archlint.importers.drafting.addresses import addresses
-from archlint.importers.drafting.programs import Value
 from archlint.importers.sources.applications.application import Use
 from archlint.importers.sources.applications.figures import Figures
 from archlint.importers.sources.applications.formats.properties import Properties, properties_of
@@ -14,6 +13,7 @@ from archlint.importers.sources.applications.formats.source import ending, evalu
 from archlint.importers.sources.applications.texts import Text
 from archlint.knowledge.libraries.building import languages
 from archlint.production.parts import UNKNOWN_TEXT
+from archlint.production.programs import Value
 from archlint.records import replace
 
 _NAMED = re.compile(r'(?:(\w{1,40})\s{0,4}=\s{0,4})?"([^"\n]{1,200})"|(\w{1,40})\s{0,4}=\s{0,4}[{\[]?([\w.]{1,200})')

@@ -7,7 +7,6 @@ from collections.abc import Mapping
 from archlint.importers.drafting.addresses import configured
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft, Statement
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.programs import Value
 from archlint.importers.drafting.startup import OVERRIDING_OPTIONS, names_a_lock, state_startup
 from archlint.importers.drafting.technologies import is_for_operators
 from archlint.importers.drafting.telemetry import is_telemetry
@@ -17,6 +16,7 @@ from archlint.importers.sources.applications.formats.properties import appsettin
 from archlint.importers.sources.applications.targets import Targets
 from archlint.importers.sources.applications.uses import calls_of, topics_of, uses_of
 from archlint.production.parts import Origin
+from archlint.production.programs import Value
 from archlint.records import replace
 
 _ASKED = {
@@ -114,7 +114,7 @@ class Stating:
         if address is not None and address.is_known and not self._component.holds("depends_on", queue.name):
             self._component.call(queue.name, address.origin)  # it may stand only in the source
         queue.state("holds_jobs", True, use.origin.noted(f"of {use.library.name}"))
-        image = next((own.image for own in self._draft.programs if own.component == queue.name), "")
+        image = next((own.image for own in self._draft.production.programs if own.component == queue.name), "")
         if "bitnami" in image:  # its start script writes a configuration of its own
             self._draft.configured.discard(queue.name)
 
@@ -159,7 +159,7 @@ class Stating:
         threads, replicas = figures.pop("threads", None), self._component.stated(INSTANCES)
         if threads is not None and isinstance(threads.value, int) and isinstance(replicas, int) and replicas:
             origin = threads.origin.noted(f"{threads.value} x {replicas} replicas")
-            figures["instances"] = replace(threads, value=threads.value * replicas, origin=origin)
+            figures["instances"] = replace(threads, value=threads.value * replicas, origin=origin, is_read=False)
         for topic in topics_of(use) if len(brokers) == 1 and brokers[0].section == "brokers" else ():
             if topic.is_known and as_name(topic.text) == topic.text:
                 brokers[0].topic(topic.text, topic.origin)
@@ -265,16 +265,16 @@ def _combined(first: Figure, second: Figure | None, sign: str) -> Figure:
         return first
     if not isinstance(second.value, int):
         return replace(first, value=None, doubt=second.doubt)
-    place = next(
-        (origin for origin in (first.origin, second.origin) if not origin.basis and not origin.note), first.origin
-    )
-    origin = place.noted(f"{first.value} {sign} {second.value}") if 1 not in (first.value, second.value) else place
+    placed = second if second.is_read and not first.is_read else first
+    place, is_same = placed.origin, 1 in (first.value, second.value)
+    origin = place if is_same else place.noted(f"{first.value} {sign} {second.value}")
     # By default there is one process, or one thread. No setting could make the figure smaller.
     basis = next(
         (own.origin.basis for own in (first, second) if own.origin.basis and (own.value != 1 or place.basis)), ""
     )
     value = first.value * second.value if sign == "x" else first.value + second.value
-    return replace(first, value=value, origin=origin.based_on(basis) if basis else origin)
+    is_read = placed.is_read and is_same and not basis
+    return replace(first, value=value, origin=origin.based_on(basis) if basis else origin, is_read=is_read)
 
 
 def _of_route(route: Use) -> dict[str, Figure]:

@@ -8,12 +8,12 @@ from collections.abc import Iterator
 from archlint.importers.drafting.addresses import named_hosts
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.programs import Value
 from archlint.importers.sources.applications.application import Application, Use
 from archlint.importers.sources.applications.figures import Figures
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.libraries.building import languages
 from archlint.production.parts import UNKNOWN_TEXT
+from archlint.production.programs import Value
 
 _ALIKE = {"mariadb": "mysql", "valkey": "redis", "pgbouncer": "postgresql", "pgpool": "postgresql", "redpanda": "kafka"}
 _RELATIONAL = frozenset({"postgresql", "mysql", "sql-server", "oracle"})

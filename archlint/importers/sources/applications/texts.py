@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterator
 from functools import cached_property
 
-from archlint.importers.drafting.programs import Value
 from archlint.importers.reading.files import ParsedFile, decode
 from archlint.importers.selection.folder import Folder
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceError, SourceFile
+from archlint.production.programs import Value
 
 _LONGEST = 500_000
 """Bytes. Longer source is generated, or bundled."""

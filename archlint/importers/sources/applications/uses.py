@@ -7,11 +7,10 @@ from collections.abc import Callable, Iterator, Mapping
 from fnmatch import fnmatchcase
 from itertools import islice
 
-from archlint.importers.drafting.programs import Value
 from archlint.importers.sources.applications import spring
 from archlint.importers.sources.applications.application import Application, Use
 from archlint.importers.sources.applications.code import Code
-from archlint.importers.sources.applications.commands import program_name, starts
+from archlint.importers.sources.applications.commands import starts
 from archlint.importers.sources.applications.formats import grpc, proxies, traefik
 from archlint.importers.sources.applications.formats.properties import appsettings_of, properties_of
 from archlint.importers.sources.applications.formats.python_settings import sites, value_at
@@ -20,6 +19,7 @@ from archlint.importers.sources.applications.texts import Text
 from archlint.knowledge.libraries.building import languages
 from archlint.knowledge.libraries.library import Library
 from archlint.production.parts import Origin
+from archlint.production.programs import Value, program_name
 from archlint.records import replace
 
 _TAG = re.compile(r"v?(\d{1,4}(?:\.\d{1,4}){0,2})")

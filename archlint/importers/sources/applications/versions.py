@@ -8,7 +8,6 @@ from collections.abc import Iterator
 from fnmatch import fnmatchcase
 
 from archlint.importers.drafting.draft import Component
-from archlint.importers.drafting.programs import Program
 from archlint.importers.drafting.startup import state_runtime
 from archlint.importers.drafting.technologies import of_image
 from archlint.importers.selection.environments import read_path
@@ -17,6 +16,7 @@ from archlint.importers.sources.applications.application import Application
 from archlint.importers.sources.applications.dockerfile import read_image
 from archlint.importers.sources.applications.texts import FileText
 from archlint.production.parts import Origin, Part
+from archlint.production.programs import Program
 
 _LEVELS = 3
 """From `app/chart/templates` up to `app`."""

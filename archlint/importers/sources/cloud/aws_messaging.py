@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft, Statement
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.resources import Cloud, Resource, arn_names
+from archlint.importers.drafting.resources import Cloud, Resource, arn_names, topic_name
 from archlint.importers.sources.cloud.facts import (
     GIB,
     state_count,
@@ -26,7 +26,6 @@ from archlint.importers.sources.cloud.topics import (
     deliveries,
     has_managed_key,
     is_topic,
-    topic_name,
     topic_of,
 )
 from archlint.production.parts import Origin

@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.resource_kinds import KINDS, NETWORK_KINDS, is_worth_a_note
 from archlint.importers.drafting.resources import Cloud, Resource
+from archlint.importers.drafting.verdicts import state_alarms
 from archlint.importers.sources.cloud import (
     access,
     aws_alarms,
@@ -25,6 +26,7 @@ from archlint.importers.sources.cloud.naming import name_components
 from archlint.importers.sources.cloud.omissions import tell_omissions
 from archlint.importers.sources.cloud.programs import programs_of
 from archlint.production.identity import NOWHERE
+from archlint.production.verdicts.alarms import AlarmVerdicts
 
 _MODULES = (aws_compute, aws_stores, aws_messaging, aws_events, aws_entries, google, azure)
 
@@ -69,9 +71,11 @@ def draft_resources(cloud: Cloud, draft: Draft, further: Relating | None = None)
     access.relate_by_settings(cloud)
     aws_entries.open_to_clients(cloud, draft)
     aws_entries.state_timeouts(cloud)
-    aws_alarms.state_alarms(cloud, draft)
+    if (monitoring := aws_alarms.monitoring_of(cloud)) is not None:
+        draft.production.monitoring.append(monitoring)
+        state_alarms(draft, AlarmVerdicts(monitoring))
     state_billing(cloud, draft)
-    draft.programs += programs_of(cloud)
+    draft.production.programs += programs_of(cloud)
     _tell(cloud, draft)
     tell_omissions(cloud, draft)
 

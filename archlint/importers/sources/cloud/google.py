@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft, Statement
 from archlint.importers.drafting.quantities import duration, seconds_of, share, size
-from archlint.importers.drafting.resources import Cloud, Resource
+from archlint.importers.drafting.resources import Cloud, Resource, topic_name
 from archlint.importers.sources.cloud.aws_events import start_by_cron
 from archlint.importers.sources.cloud.facts import (
     DAY,
@@ -25,7 +25,7 @@ from archlint.importers.sources.cloud.facts import (
     state_words,
     state_zones,
 )
-from archlint.importers.sources.cloud.topics import consume, topic_name, topic_of
+from archlint.importers.sources.cloud.topics import consume, topic_of
 from archlint.manifest.grammar import BYTES
 from archlint.production.certainty import is_certain
 from archlint.production.values import Value

@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.importers.drafting.programs import Build, Environment, Program, Value, is_proxy
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.sources.cloud.aws_compute import tasks_of
 from archlint.importers.sources.cloud.aws_tasks import GRACE, containers
 from archlint.production import values
 from archlint.production.parts import UNKNOWN_TEXT
+from archlint.production.programs import Build, Environment, Program, Value, is_proxy
 
 _REPOSITORY = re.compile(r"\$\{([^{}.]+)\.(?:repository_url|RepositoryUri)\}")
 _START_GRACE = "health_check_grace_period_seconds"

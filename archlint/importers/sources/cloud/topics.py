@@ -3,17 +3,10 @@
 from __future__ import annotations
 
 from archlint.importers.drafting.draft import Component, Statement
-from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.resources import Cloud, Resource
+from archlint.importers.drafting.resources import Cloud, Resource, topic_name
 from archlint.importers.sources.cloud.facts import state_seconds
 from archlint.production.parts import Origin
 from archlint.production.values import Value
-
-
-def topic_name(resource: Resource) -> str:
-    assert resource.component is not None
-    physical = resource.physical or ""
-    return physical if physical and as_name(physical) == physical else resource.component.name
 
 
 def topic_of(resource: Resource) -> str:

@@ -10,7 +10,6 @@ from itertools import chain
 
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.programs import Program
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.drafting.technologies import is_for_operators, of_slug, store_behind, watches
 from archlint.importers.sources.compose.clusters import clusters_of, name_of
@@ -42,6 +41,7 @@ from archlint.importers.sources.compose.recognition import HOLDS_DATA, Kind, kin
 from archlint.importers.sources.compose.service import Service
 from archlint.production.identity import COMPOSE, Address
 from archlint.production.parts import Origin
+from archlint.production.programs import Program
 from archlint.records import dataclass, replace
 
 HOST = "compose-host"
@@ -102,7 +102,7 @@ class Drafting:
             self._connect(key, reaches[key], directory)
         if not self._is_stand_in:
             self._draft.production.add(deployed(self._project, self._scope, self._services, directory))
-            self._draft.programs += (self._program(key, directory) for key in self._components)
+            self._draft.production.programs += (self._program(key, directory) for key in self._components)
         if self._is_stand_in:
             what = "another source deploys these services: what Compose assumes, such as one host, is left out"
             self._draft.note(what, self._project.section("services").origin)

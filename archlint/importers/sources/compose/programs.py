@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from archlint.importers.drafting.configuration import words_of
-from archlint.importers.drafting.programs import Build, Environment, Mount, Program, Value
 from archlint.importers.sources.compose.environment import Variable, environment_of
 from archlint.importers.sources.compose.facts import GRACE
 from archlint.importers.sources.compose.interpolation import UNKNOWN, Text
 from archlint.importers.sources.compose.layers import Layers
 from archlint.importers.sources.compose.service import Service
 from archlint.production.parts import UNKNOWN_TEXT, Part
+from archlint.production.programs import Build, Environment, Mount, Program, Value
 
 
 def program_of(service: Service, name: str, configs: Layers, resolve: Callable[[str], str | None]) -> Program:

@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from archlint.importers.drafting.programs import Value
 from archlint.importers.sources.compose.connections import Reach
 from archlint.importers.sources.compose.service import Service
 from archlint.production.parts import Origin
+from archlint.production.programs import Value
 
 _PROXIES: Mapping[str, re.Pattern[str]] = {
     "traefik": re.compile(r"traefik\.(http|tcp|udp)\.|traefik\.enable$"),

@@ -94,7 +94,7 @@ def draft_objects(objects: Objects, draft: Draft, *, is_all_read: bool = True) -
     draft.tools.update(operated)
     tell_unresolved([lost for one in workloads for lost in state_calls(one, directory, objects, operated)], draft)
     draft.production.hosts += (host for one in workloads for host in hosts_of(one, directory, objects))
-    draft.programs += (program_of(group[0], objects, directory) for group in versions)
+    draft.production.programs += (program_of(group[0], objects, directory) for group in versions)
     state_consumers(objects, workloads, directory, draft)
     state_entries(objects, workloads, directory, draft)
     state_served(objects, workloads, pods, draft)

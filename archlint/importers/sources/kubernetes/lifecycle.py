@@ -6,11 +6,11 @@ import re
 from collections.abc import Sequence
 
 from archlint.importers.drafting import startup
-from archlint.importers.drafting.programs import is_proxy
 from archlint.importers.drafting.quantities import duration
 from archlint.importers.sources.kubernetes.workloads import Workload
 from archlint.production.certainty import is_certain
 from archlint.production.parts import UNKNOWN_TEXT, Part
+from archlint.production.programs import is_proxy
 from archlint.production.workloads import GRACE
 
 _DECIDED_BY_ROLLOUT = ("singleton", "scheduling.claims", "deploy.migrations")

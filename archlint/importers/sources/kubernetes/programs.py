@@ -6,7 +6,6 @@ import posixpath
 from collections.abc import Iterator
 from functools import partial
 
-from archlint.importers.drafting.programs import Environment, Hidden, Mount, Program, Value, is_pooler, is_proxy
 from archlint.importers.sources.kubernetes.configuration import expanded, referred
 from archlint.importers.sources.kubernetes.directory import Directory
 from archlint.importers.sources.kubernetes.lifecycle import has_stop_hook
@@ -14,6 +13,7 @@ from archlint.importers.sources.kubernetes.workloads import Workload
 from archlint.production.certainty import is_certain, is_whole
 from archlint.production.objects import Objects
 from archlint.production.parts import UNKNOWN_TEXT, Part
+from archlint.production.programs import Environment, Hidden, Mount, Program, Value, is_pooler, is_proxy
 from archlint.production.workloads import GRACE
 
 

@@ -14,7 +14,6 @@ from archlint.importers.drafting.configuration import (
     without_comments,
     words_of,
 )
-from archlint.importers.drafting.programs import Value
 from archlint.importers.drafting.startup import filled
 from archlint.importers.sources.kubernetes.configuration import mounted_files
 from archlint.importers.sources.kubernetes.programs import environment_of, mounts_of
@@ -22,6 +21,7 @@ from archlint.importers.sources.kubernetes.workloads import Workload
 from archlint.production.certainty import is_certain
 from archlint.production.objects import Objects
 from archlint.production.parts import Origin
+from archlint.production.programs import Value
 
 Setting = tuple[str, str | int, Origin]
 

@@ -7,7 +7,6 @@ from collections.abc import Iterator, Mapping
 from archlint.importers.drafting import quantities
 from archlint.importers.drafting.addresses import configured
 from archlint.importers.drafting.draft import Component, Draft, Statement
-from archlint.importers.drafting.programs import Build, Environment, Program, Value, by_shell
 from archlint.importers.drafting.startup import state_moving_tag, state_startup, state_withdrawn_image
 from archlint.importers.drafting.technologies import is_for_operators, of_image
 from archlint.importers.drafting.telemetry import is_telemetry
@@ -15,6 +14,7 @@ from archlint.importers.selection.candidates import Evidence
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.compose.facts import bytes_of
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
+from archlint.production.programs import Build, Environment, Program, Value, by_shell
 
 
 def of_production(repository: Repository, applications: Mapping[str, object], form: str) -> list[str]:

@@ -15,7 +15,6 @@ from archlint.importers.drafting import kinds
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft
 from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.programs import Build
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.drafting.startup import state_runtime
 from archlint.importers.reading.expanded import ExpandedFile, merged, placed
@@ -32,6 +31,7 @@ from archlint.importers.sources.platforms.applications import (
     state_memory,
 )
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Origin, Part, SourceError, SourceFile
+from archlint.production.programs import Build
 
 FORM = "Cloud Foundry manifest"
 _VARIABLE = re.compile(r"\(\(([\w./-]+)\)\)")
@@ -171,7 +171,9 @@ def draft_from(sources: Sources, draft: Draft) -> None:
                 running.append((component, application))
                 image, variables = application.at("docker", "image"), dict(application["env"].items())
                 build = None if image else Build(application["path"].text() or "", application.origin, "")
-                draft.programs.append(program_of(component, build, image, process["command"], variables, hosts))
+                draft.production.programs.append(
+                    program_of(component, build, image, process["command"], variables, hosts)
+                )
         hosts |= dict.fromkeys(filter(None, map(_host_of, application["routes"].each())), name)
     for component, application in running:
         # An application knows its own address for the links that it writes.

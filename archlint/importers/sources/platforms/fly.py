@@ -12,7 +12,6 @@ from archlint.importers.drafting import quantities
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft
 from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.programs import Build
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.platforms.applications import (
@@ -26,6 +25,7 @@ from archlint.importers.sources.platforms.applications import (
     state_memory,
 )
 from archlint.production.parts import Part, SourceError, SourceFile
+from archlint.production.programs import Build
 
 FORM = "fly.toml"
 _NAMES = ("fly.toml", "fly[._-]*.toml", "*[._-]fly.toml")
@@ -72,7 +72,9 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             running.append((component, config))
             image, command = config.at("build", "image"), config.at("processes", group)
             build = None if image else Build(".", config.origin, config.at("build", "dockerfile").text())
-            draft.programs.append(program_of(component, build, image, command, dict(config["env"].items()), hosts))
+            draft.production.programs.append(
+                program_of(component, build, image, command, dict(config["env"].items()), hosts)
+            )
             hosts[f"{group}.process.{app}.internal".lower()] = name
             if services or len(groups) == 1:
                 hosts |= {f"{app}.{domain}".lower(): name for domain in _DOMAINS}

@@ -13,7 +13,6 @@ from archlint.importers.drafting.configuration import from_arguments, from_envir
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft
 from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.programs import Build
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.expanded import ExpandedFile, merged
 from archlint.importers.reading.placeholders import has_placeholders, read_template
@@ -28,6 +27,7 @@ from archlint.importers.sources.platforms.applications import (
     state_memory,
 )
 from archlint.production.parts import UNKNOWN_TEXT, Part, SourceError, SourceFile
+from archlint.production.programs import Build
 
 FORM = "Kamal configuration"
 _GENERATED_HOST = "192.168.0.1"
@@ -151,7 +151,9 @@ def draft_from(sources: Sources, draft: Draft) -> None:
             state_command(component, role["cmd"], variables)
             builder = config["builder"]
             build = Build(f"../{builder['context'].text() or ''}", config.origin, builder["dockerfile"].text())
-            draft.programs.append(program_of(component, build, config["image"], role["cmd"], variables, hosts))
+            draft.production.programs.append(
+                program_of(component, build, config["image"], role["cmd"], variables, hosts)
+            )
             for accessory, stated in accessories.items():
                 _use(component, variables, accessory, stated, draft)
 

@@ -9,8 +9,8 @@ import warnings
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from archlint.importers.drafting.programs import Environment
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Origin
+from archlint.production.programs import Environment
 from archlint.records import dataclass
 
 CORES = "x0cores0x"

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
-from archlint.importers.drafting.programs import Value
 from archlint.importers.sources.applications.application import Use
 from archlint.importers.sources.applications.texts import Text
 from archlint.knowledge.libraries.library import Setting
 from archlint.production.parts import UNKNOWN_TEXT
+from archlint.production.programs import Value
 
 Lookup = Callable[[Setting], Value | None]
 """None: the place does not state the setting. A value that is not known ends the search all the same."""

@@ -6,7 +6,6 @@ import re
 from collections.abc import Sequence
 
 from archlint.importers.drafting.configuration import words_of
-from archlint.importers.drafting.programs import Value
 from archlint.importers.sources.applications.application import Use
 from archlint.importers.sources.applications.formats.lookups import (
     Lookup,
@@ -18,6 +17,7 @@ from archlint.importers.sources.applications.formats.lookups import (
 from archlint.importers.sources.applications.shell import expand
 from archlint.knowledge.libraries.library import Setting
 from archlint.production.parts import UNKNOWN_TEXT
+from archlint.production.programs import Value
 
 _OF_UWSGI = re.compile(r"\$\((\w{1,80})\)")
 _OPTIONS = re.compile(r"[?&;]")

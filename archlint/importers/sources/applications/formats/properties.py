@@ -7,12 +7,12 @@ import re
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
 
-from archlint.importers.drafting.programs import Value
 from archlint.importers.reading.rewritten import read_edited
 from archlint.importers.sources.applications.application import Application, Use
 from archlint.importers.sources.applications.formats.lookups import Lookup, by_key
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT, Part, SourceError
+from archlint.production.programs import Value
 
 Layer = dict[str, tuple[str, Value]]
 """By the spelling that all forms of a key share: the key as it is written, and its value."""

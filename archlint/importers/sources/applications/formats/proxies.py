@@ -7,10 +7,10 @@ import re
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 
-from archlint.importers.drafting.programs import Value
 from archlint.importers.sources.applications.application import Use
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT
+from archlint.production.programs import Value
 from archlint.records import dataclass, field
 
 Route = tuple[Value, Mapping[str, Value]]

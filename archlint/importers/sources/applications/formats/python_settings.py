@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
 
-from archlint.importers.drafting.programs import Value
 from archlint.importers.sources.applications.application import Application, Use
 from archlint.importers.sources.applications.formats.expressions import Evaluated, Name
 from archlint.importers.sources.applications.formats.lookups import (
@@ -18,6 +17,7 @@ from archlint.importers.sources.applications.formats.lookups import (
 )
 from archlint.importers.sources.applications.formats.python import Module, Modules
 from archlint.production.parts import UNKNOWN
+from archlint.production.programs import Value
 
 _CONFIGURES_CELERY = (".conf.update(", ".config_from_object(", ".config_from_envvar(")
 """Where one of these was not evaluated, it may set anything."""

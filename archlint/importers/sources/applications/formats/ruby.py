@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 
-from archlint.importers.drafting.programs import Environment, Value
 from archlint.importers.reading.placeholders import read_template
 from archlint.importers.sources.applications.application import Use
 from archlint.importers.sources.applications.formats.expressions import Evaluated, Evaluator
@@ -17,6 +16,7 @@ from archlint.importers.sources.applications.formats.lookups import (
 )
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN_TEXT, Part, SourceError
+from archlint.production.programs import Environment, Value
 
 _STATEMENT = re.compile(r"@?([A-Za-z_]\w*+)\s*+(=(?!=))?(.*)")
 _MODIFIER = re.compile(r" (if|unless) ")

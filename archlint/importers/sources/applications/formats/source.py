@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.importers.drafting.programs import Value
 from archlint.importers.sources.applications.application import Use
 from archlint.importers.sources.applications.formats.expressions import Evaluated, Evaluator, Name, Seconds
 from archlint.importers.sources.applications.formats.lookups import Lookup, agreed, by_key
 from archlint.importers.sources.applications.texts import Text
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT
+from archlint.production.programs import Value
 
 _MARK = re.compile(r"""[(\[{)\]},;\n]|"[^"\n]{0,300}"|'[^'\n]{0,300}'|//""")
 _SETS = r"""["']?[ \t]{0,40}(?:(\()|:=|=>|=(?!=)|:|,)"""

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from archlint.importers.drafting.programs import Value
 from archlint.importers.sources.applications.application import Use
 from archlint.importers.sources.applications.formats.properties import flattened
 from archlint.importers.sources.applications.formats.proxies import Route
 from archlint.production.parts import SourceError
+from archlint.production.programs import Value
 
 _SERVER = re.compile(r"http\.services\.([^.]{1,200})\.loadbalancer\.servers\[\d{1,3}\]\.url")
 _ROUTER = re.compile(r"http\.routers\.([^.]{1,200})\.middlewares")

@@ -1,8 +1,8 @@
-"""What a deployment says of the program in a workload. `applications/` reads the program's own files by it."""
+"""What a deployment says of the program in a workload."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import Literal
 
 from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
@@ -105,6 +105,10 @@ class Program:
     has_stop_hook: bool = False
     is_probed_from_start: bool = False
     awaits_probe_of_image: bool = False
+
+
+def program_name(words: Sequence[Value]) -> str:
+    return words[0].text.rpartition("/")[2] if words else ""
 
 
 def by_shell(script: Value, shell: str = "bash") -> tuple[Value, ...]:

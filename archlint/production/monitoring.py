@@ -1,0 +1,58 @@
+"""The alarms of CloudWatch that one source deploys, with their references resolved."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Generic, TypeVar
+
+from archlint.production.resources import Resource
+from archlint.production.values import Value
+from archlint.records import dataclass, field
+
+if TYPE_CHECKING:
+    from archlint.manifest.models.operations import AlarmSpec
+
+R = TypeVar("R", bound=Resource, covariant=True)
+
+
+@dataclass(frozen=True, slots=True)
+class Series:
+    """One metric of an alarm. `spec` has it in the words of a manifest, `values` the same fields in the files.
+
+    `dimensions` is None where their names are not known. `named` has the queue or database that one of them names.
+    """
+
+    spec: AlarmSpec
+    values: Mapping[str, Value]
+    dimensions: Mapping[str, Value] | None = None
+    named: Mapping[str, Resource | None] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class Alarm:
+    """`managed_keys` has for each action the key of its topic, if AWS manages that key.
+
+    `is_used`: another resource names it. `scales`: it triggers a scaling policy.
+    """
+
+    resource: Resource
+    series: tuple[Series, ...]
+    managed_keys: tuple[Value | None, ...]
+    is_used: bool
+    scales: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Monitoring(Generic[R]):
+    """`resources` are all of the source. `dead_letters` are its dead letter queues that nothing reads from.
+
+    `is_whole`: nothing that was not read may hold further alarms.
+    """
+
+    alarms: tuple[Alarm, ...]
+    resources: tuple[R, ...]
+    dead_letters: tuple[R, ...]
+    is_whole: bool
+
+    def of(self, *types: str) -> list[R]:
+        return [resource for resource in self.resources if resource.type in types]
