@@ -363,3 +363,12 @@ def test_a_baseline_holds_when_the_manifest_first_names_a_component(archlint, ch
 def test_the_json_schema_takes_a_live_manifest_alone(archlint, old, new, is_valid):
     text = HEAD.replace(old, new) + "services:\n  front: {deployed: web, misread: [replicas], calls: [orders]}\n"
     assert Draft202012Validator(json.loads(archlint("schema").out)).is_valid(yaml.safe_load(text)) == is_valid
+
+
+def test_drift_reads_the_files_of_a_live_manifest_once(archlint, monkeypatch):
+    from archlint.importers import importing
+
+    imports, original = [], importing._import
+    monkeypatch.setattr(importing, "_import", lambda *given: imports.append(1) or original(*given))
+    write({"archlint.yaml": HEAD + "services:\n  web: {replicas: 8}\n"})
+    assert (drift(archlint, "auto", "."), len(imports)) == ([("differs", "services.web.replicas")], 1)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -9,7 +10,6 @@ from pathlib import Path
 from archlint.drift.comparison import Drift, compare
 from archlint.drift.copies import no_longer_stated, of_live_manifest
 from archlint.editing.finished import Finished
-from archlint.editing.writing import body
 from archlint.engine.drafts import Draft
 from archlint.engine.errors import UsageError
 from archlint.engine.request import Request
@@ -19,9 +19,9 @@ from archlint.importers.checking.joining import Joined, fitted
 from archlint.importers.importing import Asked, Imported, import_sources, importer_of
 from archlint.importers.selection.record import Choice
 from archlint.manifest.layers import DEPLOYED, ELSEWHERE, FROM
-from archlint.manifest.loading import Loaded, load
+from archlint.manifest.loading import Loaded, load, load_document
 from archlint.manifest.matching import components_of
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
 
 
 class InvalidManifestError(Exception):
@@ -61,12 +61,13 @@ def find_drift(
     unknown = [name for name in names if name not in _components(stated)]
     if unknown:
         raise UsageError(f"--map {unknown[0]}={names[unknown[0]]}: the manifest has no component `{unknown[0]}`")
-    imported = import_sources(asked, flows=False, choice=choice) if asked else None
+    whole = own.imported if isinstance(own, Joined) and _answers(own.imported, asked, choice or Choice()) else None
+    imported = whole or (import_sources(asked, flows=False, choice=choice) if asked else None)
     drifts = [*(_from_files(written, stated, own, imported, names) if imported else ())]
-    if imported and _stale(written, imported, names):
+    if imported and (stale := _stale(written, imported, names)):
         # The manifest may be from a whole draft, which also has the stores that only applications name.
+        stale = stale if whole else _stale(written, import_sources(asked, choice=choice), names)
         told = {drift.route for drift in drifts}
-        stale = _stale(written, import_sources(asked, choice=choice), names)
         drifts = sorted(
             (*drifts, *(drift for drift in stale if drift.route not in told)), key=lambda drift: drift.place
         )
@@ -74,6 +75,13 @@ def find_drift(
     patterns = tuple(pattern.replace("[", "[[]") for pattern in ignored)  # routes have brackets: these mean themselves
     kept = (drift for drift in drifts if not any(fnmatchcase(drift.route, pattern) for pattern in patterns))
     return Found(source.name, tuple(kept), imported)
+
+
+def _answers(imported: Imported, asked: Sequence[Asked], choice: Choice) -> bool:
+    """Whether `from` of a live manifest has asked for the same files."""
+    own, own_choice = imported.question or ([], Choice())
+    paths = [[(ask.source, *map(os.path.abspath, ask.paths)) for ask in side] for side in (own, asked)]
+    return paths[0] == paths[1] and replace(own_choice, manifest_folder=None) == choice
 
 
 def _from_files(
@@ -84,11 +92,10 @@ def _from_files(
         if unread := imported.inventory.of("unread") if imported.inventory else ():
             why += f"; not read: {unread[0].form} {unread[0].path} ({unread[0].advice or unread[0].reason})"
         raise UsageError(f"nothing that was read describes a component: there is nothing to compare with{why}")
-    draft = _draft_for(written, imported)
     if isinstance(own, Joined) and _drawn_from(imported) <= {file.name for file in own.imported.files}:
         found = list(of_live_manifest(own.document, own.finished))
     else:
-        found = list(compare(stated, _sound(load(body(draft).encode(), "draft")), draft, names))
+        found = list(_compared(stated, imported, _draft_for(written, imported), names))
         elsewhere = {
             name for _, name, own in components_of(written.document.data or {}) if own.get(DEPLOYED) == ELSEWHERE
         }
@@ -106,6 +113,14 @@ def _draft_for(manifest: Loaded, imported: Imported) -> Finished:
     return fitted(manifest.document, imported) if FROM in (manifest.document.data or {}) else imported.finished
 
 
+def _compared(stated: Loaded, imported: Imported, draft: Finished, names: Mapping[str, str]) -> Sequence[Drift]:
+    """The draft is loaded already, unless it has got the names of a live manifest."""
+    loaded = imported.loaded
+    if draft is not imported.finished:
+        loaded = load_document(replace(loaded.document, data=draft.data))
+    return compare(stated, _sound(loaded), draft, names)
+
+
 def _drawn_from(imported: Imported) -> set[str]:
     return {origin.file.name for origin in imported.finished.origins.values()} - {""}
 
@@ -114,8 +129,7 @@ def contradictions(stated: Loaded, imported: Imported) -> Iterator[str]:
     """A line for each field that sources state otherwise than a manifest does."""
     if not imported.components:
         return
-    draft = _draft_for(stated, imported)
-    for drift in compare(stated, _sound(load(body(draft).encode(), "draft")), draft, {}):
+    for drift in _compared(stated, imported, _draft_for(stated, imported), {}):
         if drift.kind == "differs":
             where = f"{stated.document.name}:{drift.place.line}"
             yield f"{where}: note: {drift.message} ({drift.origin}); what stands in the manifest is kept"
