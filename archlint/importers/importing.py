@@ -29,7 +29,7 @@ from archlint.importers.drafting.notes import folded
 from archlint.importers.drafting.sources import report
 from archlint.importers.drafting.validity import made_valid
 from archlint.importers.reading.files import ParsedFile
-from archlint.importers.selection.environments import PRODUCTION, Wanted, is_for_developers, kind_of
+from archlint.importers.selection.environments import PRODUCTION, Wanted, cluster_in, is_for_developers, kind_of
 from archlint.importers.selection.files import Files
 from archlint.importers.selection.pipelines import Pipelines
 from archlint.importers.selection.record import Choice, Inventory
@@ -233,6 +233,7 @@ def _production(draft: Draft, search: Search) -> Production:
     production = draft.production
     for repository in search.repositories:
         production.add(repository.production)
+    production.other_clusters.update(map(cluster_in, search.inventory.passed_over))
     entries = search.inventory.entries
     production.unread = frozenset(entry.path for entry in entries if entry.role in ("unread", "encrypted"))
     production.aside = frozenset(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Callable, Hashable, Sequence
+from collections.abc import Callable, Collection, Hashable, Sequence
 from functools import cached_property
 from typing import Generic, TypeVar
 
@@ -56,7 +56,8 @@ class Revisions:
         def by_workload(key: Callable[[Workload], Hashable]) -> Callable[[Object], Hashable]:
             return lambda item: key(own) if (own := workloads.get(id(item))) and own.image else None
 
-        pairing = _Pairing(list(self.before.objects), list(self.after.objects))
+        pairing = _Pairing(self.before.in_all_clusters(), self.after.in_all_clusters())
+        pairing.pair(lambda item: (item.address, item.target.cluster))
         pairing.pair_in_order(lambda item: item.address)
         pairing.pair(lambda item: (item.kind, item.name), where=_may_share_namespace)
         pairing.pair(lambda item: item.kind, where=_may_be_the_same)
@@ -65,7 +66,27 @@ class Revisions:
         pairing.pair(by_workload(lambda own: (own.item.name, _image(own))), is_renamed=True)
         pairing.pair(by_workload(lambda own: (_image(own), _command(own))), is_renamed=True)
         pairing.pair(by_workload(_image), is_renamed=True)
-        return pairing.changes()
+        return [Change(None, own.after) if self._spans_clusters(own) else own for own in pairing.changes()]
+
+    def _spans_clusters(self, change: Change[Object]) -> bool:
+        """Whether one revision has the clusters or roots of both sides. Else a folder or a name has only changed."""
+        if change.before is None or change.after is None:
+            return False
+        old, new = change.before.target, change.after.target
+        if old.is_apart_from(new) and (old.cluster in self._clusters[1] or new.cluster in self._clusters[0]):
+            return True
+        left, entered = {*old.roots} - {*new.roots}, {*new.roots} - {*old.roots}
+        return _is_aside(left, self.after, self.before) or _is_aside(entered, self.before, self.after)
+
+    @cached_property
+    def _clusters_aside(self) -> set[str]:
+        read = (item.target.cluster for item in self.after.in_all_clusters())
+        return self.after.other_clusters.difference(self.before.other_clusters, read, [""])
+
+    @cached_property
+    def _clusters(self) -> list[set[str]]:
+        sides = self.before, self.after
+        return [{item.target.cluster for item in side.in_all_clusters()} | side.other_clusters for side in sides]
 
     @cached_property
     def resources(self) -> list[Change[Resource]]:
@@ -113,10 +134,10 @@ class Revisions:
 
     def is_out_of_sight(self, old: Object | Resource) -> bool:
         """Whether a thing that has vanished may still be deployed, by what is not read now."""
-        if isinstance(old, Object) and self.reads_less:
+        if isinstance(old, Object) and (self.reads_less or old.target.cluster in self._clusters_aside):
             return True
-        name = f"{(old.file if isinstance(old, Object) else old.origin.file).name}/"
-        aside = any(path == "." or name.startswith(f"{path}/") for path in self.after.aside - self.before.aside)
+        files = (old.file.name, *old.target.roots) if isinstance(old, Object) else (old.origin.file.name,)
+        aside = _is_aside(files, self.after, self.before)
         is_of_terraform = old.address.format == TERRAFORM  # its folders may be read in part, and say which
         return self.after.hides(self.moved(old.address)) or (aside and not is_of_terraform)
 
@@ -171,6 +192,12 @@ class _Pairing(Generic[T]):
 
     def changes(self) -> list[Change[T]]:
         return [*self._paired, *(Change(old, None) for old in self._old), *(Change(None, new) for new in self._new)]
+
+
+def _is_aside(files: Collection[str], side: Production, other: Production) -> bool:
+    """Whether one side sets one of the files aside, and the other does not."""
+    paths = side.aside - other.aside if files else ()
+    return any(path == "." or f"{file}/".startswith(f"{path}/") for path in paths for file in files)
 
 
 def _may_share_namespace(old: Object, new: Object) -> bool:

@@ -9,7 +9,7 @@ from archlint.production.certainty import GUESS, Guess
 from archlint.production.charts import RenderedChart
 from archlint.production.identity import Address, Move
 from archlint.production.monitoring import Monitoring
-from archlint.production.objects import Objects
+from archlint.production.objects import Object, Objects
 from archlint.production.parts import Origin
 from archlint.production.programs import Program
 from archlint.production.resources import Resource
@@ -64,6 +64,10 @@ class Production:
     """Expanders and importers fill it; checks only read it."""
 
     objects: Objects = field(default_factory=lambda: Objects(()))
+    twins: list[Object] = field(default_factory=list)
+    """Objects with the address of one in `objects`, which is drafted for all. They may go to another cluster."""
+    other_clusters: set[str] = field(default_factory=set)
+    """Those for which something is set aside."""
     workloads: list[Workload] = field(default_factory=list)
     resources: list[Resource] = field(default_factory=list)
     programs: list[Program] = field(default_factory=list)
@@ -83,18 +87,31 @@ class Production:
     charts: dict[str, RenderedChart] = field(default_factory=dict)
     impact: Callable[[Address], Impact] | None = None
     """None until the system is drafted."""
+    _in_all_clusters: list[Object] | None = None
     _services: dict[Workload, list[Selecting]] | None = None
     _workloads: dict[Address, Workload] | None = None
 
     def add(self, other: Production) -> None:
         if other.objects:
             self.objects = Objects((*self.objects, *other.objects)) if self.objects else other.objects
+        self.twins += other.twins
+        self.other_clusters |= other.other_clusters
         self.workloads += other.workloads
         self.resources += other.resources
         self.moves += other.moves
         self.hidden += other.hidden
         self.hosts += other.hosts
         self.values += other.values
+
+    def in_all_clusters(self) -> list[Object]:
+        """`objects`, and then their twins in further clusters."""
+        if self._in_all_clusters is None:
+            found = {(item.name_of_all, item.target.cluster): item for item in self.objects}
+            for twin in self.twins:
+                if (first := self.objects.find(*twin.name_of_all)) and first.target.is_apart_from(twin.target):
+                    found.setdefault((twin.name_of_all, twin.target.cluster), twin)
+            self._in_all_clusters = list(found.values())
+        return self._in_all_clusters
 
     def guesses(self) -> dict[Address, Guess]:
         """Of the objects and resources that are not sure to be as they were read."""

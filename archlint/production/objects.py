@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from archlint.production.certainty import is_certain
@@ -27,6 +27,20 @@ _OF_OPENSHIFT = {"Route": "route", "BuildConfig": "build", "ImageStream": "image
 
 
 @dataclass(frozen=True, slots=True)
+class Target:
+    """Where objects are applied. `roots` are the files that it starts from; `cluster` is empty where nothing names it.
+
+    It is no part of an address: a finding stays accepted when a folder moves, or when another cluster is read.
+    """
+
+    roots: tuple[str, ...] = ()
+    cluster: str = ""
+
+    def is_apart_from(self, other: Target) -> bool:
+        return self.cluster != other.cluster and bool(self.cluster and other.cluster)
+
+
+@dataclass(frozen=True, slots=True)
 class Object:
     """One object. `kind` is `Kind` for Kubernetes' own, `Kind.group` for the resources that others define."""
 
@@ -34,6 +48,7 @@ class Object:
     kind: str
     name: str
     namespace: str
+    target: Target = Target()
 
     @property
     def name_of_all(self) -> tuple[str, str, str]:
@@ -147,14 +162,15 @@ def is_object(document: Part) -> bool:
     )
 
 
-def objects_of(files: Iterable[SourceFile]) -> Objects:
+def objects_of(files: Iterable[SourceFile], target_of: Callable[[SourceFile], Target]) -> Objects:
     """The named objects of files. Of two with the same name the one that says more stands: the other is a patch."""
     kept: dict[tuple[str, str, str], Object] = {}
     twice: list[tuple[Object, Object]] = []
     templates: list[Object] = []
     for file in files:
+        target = target_of(file)
         for document in file.documents:
-            for item in _objects(document):
+            for item in objects_in(document, target):
                 if "{{" in item.name:
                     templates.append(item)
                     continue
@@ -169,17 +185,17 @@ def objects_of(files: Iterable[SourceFile]) -> Objects:
     return Objects(kept.values(), twice, templates)
 
 
-def _objects(document: Part) -> Iterator[Object]:
+def objects_in(document: Part, target: Target) -> Iterator[Object]:
     if not is_object(document):
         return
     if document["items"].is_list and str(document.value["kind"]).endswith("List"):
         for item in document["items"].each():
-            yield from _objects(item)
+            yield from objects_in(item, target)
         return
     name = document["metadata"]["name"].text() or document["metadata"]["generateName"].text()
     if name:
         namespace = document["metadata"]["namespace"].text() or DEFAULT
-        yield Object(document, _full_kind(document), name, namespace)
+        yield Object(document, _full_kind(document), name, namespace, target)
 
 
 def _full_kind(document: Part) -> str:

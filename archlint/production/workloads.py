@@ -154,6 +154,7 @@ def services_of(objects: Objects, workloads: Iterable[Workload]) -> dict[Workloa
     for service in objects.of("Service"):
         selector = selector_of_service(service.spec["selector"])
         selected = pods.selected(service.namespace, selector) if selector is not None else []
+        selected = [workload for workload in selected if not workload.item.target.is_apart_from(service.target)]
         for workload in selected:
             found.setdefault(workload, []).append((service, selected))
     return found

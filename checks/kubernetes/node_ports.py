@@ -24,7 +24,8 @@ def node_port_taken(service: Object, production: Production) -> Iterator[Finding
 
     How to fix: give one of them another port, or leave `nodePort` out, so that the cluster chooses one.
 
-    When it is wrong: the two go to different clusters.
+    When it is wrong: the two go to different clusters, and no file shows it. Destinations of Argo CD, `kubeConfig` of
+    Flux, `kubeContext` of helmfile and paths such as `clusters/eu` or `prod-us` do.
 
     Sources: Kubernetes documentation, Service: https://kubernetes.io/docs/concepts/services-networking/service/
 
@@ -59,7 +60,8 @@ def node_port_taken(service: Object, production: Production) -> Iterator[Finding
         spec: {type: NodePort, ports: [{port: 80, nodePort: 30081}]}
     """
     for number, port in _node_ports(service).items():
-        first = next(other for other in production.objects.of("Service") if number in _node_ports(other))
+        near = (other for other in production.in_all_clusters() if not other.target.is_apart_from(service.target))
+        first = next(other for other in near if number in _node_ports(other))
         if first is not service:
             other = f"{first} in {first.namespace}" if first.namespace != service.namespace else str(first)
             yield Finding(

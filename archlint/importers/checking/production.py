@@ -78,7 +78,7 @@ class ProductionChecks:
             case "Workload":
                 yield from ((workload.address, (workload, production)) for workload in production.workloads)
             case "Object":
-                yield from ((item.address, (item, production)) for item in production.objects)
+                yield from ((item.address, (item, production)) for item in production.in_all_clusters())
             case "Resource":
                 yield from ((resource.address, (resource, production)) for resource in production.resources)
             case "Production":

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from archlint.production.certainty import GUESS, Guess
+from archlint.production.objects import Target
 from archlint.production.parts import Fields, Items, Origin, Part, SourceFile
 
 LABEL = "archlint::label"
@@ -22,6 +23,14 @@ class ExpandedFile(SourceFile):
     @property
     def documents(self) -> tuple[Part, ...]:
         return self._documents
+
+
+class Applied(ExpandedFile):
+    """Objects of Kubernetes that one root puts into one cluster."""
+
+    def __init__(self, source: SourceFile, documents: Iterable[Part], target: Target) -> None:
+        super().__init__(source, documents)
+        self.target = target
 
 
 class Deployed(ExpandedFile):

@@ -135,6 +135,12 @@ def read_path(path: str) -> Reading:
     return Reading(_deciding(labels), tuple(rest))
 
 
+def cluster_in(path: str) -> str:
+    """`eu` for `clusters/eu` and `prod-eu`; empty where a path names no more than an environment."""
+    label = read_path(path).label
+    return "-".join(word for word in words_of(label.name) if not kind_of(word)) if label else ""
+
+
 def is_holder(folder: str) -> bool:
     """Whether the folders in one of this name are environments or clusters, whatever they are called."""
     return folder.lower() in _HOLDERS

@@ -41,7 +41,7 @@ def sync(application: Resource, cluster: Cluster) -> None:
             for own in build.resources
         ]
         _leave_replicas(spec, build)
-        cluster.add(build)
+        cluster.add(build, cluster.destination_of(application))
 
 
 def _build(application: Resource, source: Part, cluster: Cluster) -> Build:

@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
+from itertools import groupby
 
-from archlint.importers.expanders.gitops.cluster import Cluster, Identity
+from archlint.importers.expanders.gitops.cluster import IN_CLUSTER, Cluster, Identity
 from archlint.importers.expanders.gitops.following import is_deployer
 from archlint.importers.expanders.gitops.roots import MANIFEST
 from archlint.importers.expanders.gitops.substitution import with_name, without_variables
 from archlint.importers.expanders.gitops.workspace import Workspace
 from archlint.importers.expanders.helm.chart import CHART
 from archlint.importers.expanders.kustomize.resources import Resource
-from archlint.importers.reading.expanded import ExpandedFile
-from archlint.importers.selection.environments import read_path
+from archlint.importers.reading.expanded import Applied
+from archlint.importers.selection.environments import cluster_in, read_path
 from archlint.knowledge.words import word_set
+from archlint.production.objects import Target, objects_in
 from archlint.production.parts import Part, SourceFile
 from archlint.production.workloads import SERVING, WORKING
 
@@ -58,15 +60,35 @@ def assemble(clusters: Iterable[Cluster], workspace: Workspace) -> Iterator[Sour
         deployed.add(cluster.objects.values())
         for gap in cluster.gaps:
             repository.unread(gap.path, gap.form, gap.reason, gap.advice, is_refused=gap.is_refused)
-        objects = [resource for key, resource in cluster.objects.items() if is_one_file or key not in seen]
+        if (files := list(_files(cluster, () if is_one_file else seen))) and cluster.form != CHART:
+            repository.deploys(cluster.root, cluster.form)  # charts record themselves
         seen.update(cluster.objects)
-        name = _name_in(cluster.root) or posixpath.basename(repository.root)
-        known = (without_variables(resource.part) for resource in objects if not _is_machinery(resource))
-        if parts := [with_name(part, name) for part in known if not _is_task(part)]:
-            if cluster.form != CHART:  # charts record themselves
-                repository.deploys(cluster.root, cluster.form)
-            file = repository.file(workspace.builder.kustomization(cluster.root) or cluster.root)
-            yield ExpandedFile(file or parts[0].file, parts)
+        yield from files
+
+
+def _files(cluster: Cluster, seen: Container[Identity]) -> Iterator[Applied]:
+    """One for each run of objects with the same destination. Those with a name that is taken are only twins."""
+    repository = cluster.workspace.repository
+    name = _name_in(cluster.root) or posixpath.basename(repository.root)
+    source = repository.file(cluster.workspace.builder.kustomization(cluster.root) or cluster.root)
+    roots = (repository.shown(cluster.root), *cluster.values)
+    own = next(filter(None, map(cluster_in, reversed(roots))), "")
+
+    def target(destination: str) -> Target:
+        return Target(roots, own or destination if destination in ("", IN_CLUSTER) else destination)
+
+    def parts_of(resources: Iterable[Resource]) -> list[Part]:
+        known = (without_variables(resource.part) for resource in resources if not _is_machinery(resource))
+        return [with_name(part, name) for part in known if not _is_task(part)]
+
+    production, destinations = repository.production, cluster.destinations
+    repeated = ((resource, destinations[key]) for key, resource in cluster.objects.items() if key in seen)
+    for twin, destination in (*repeated, *cluster.twins):
+        production.twins += (item for part in parts_of([twin]) for item in objects_in(part, target(destination)))
+    production.other_clusters.update(target(cluster.destination_of(other)).cluster for other in cluster.passed_over)
+    for destination, keys in groupby((key for key in cluster.objects if key not in seen), destinations.__getitem__):
+        if parts := parts_of(cluster.objects[key] for key in keys):
+            yield Applied(source or parts[0].file, parts, target(destination))
 
 
 def _name_in(path: str) -> str | None:

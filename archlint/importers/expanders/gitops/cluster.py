@@ -6,10 +6,13 @@ from archlint.importers.expanders.gitops.workspace import Workspace
 from archlint.importers.expanders.helm.releases import Release
 from archlint.importers.expanders.kustomize.build import Build, Gap
 from archlint.importers.expanders.kustomize.resources import Resource, is_plain
+from archlint.production.certainty import is_certain
 from archlint.production.parts import Part
 from archlint.records import replace
 
 Identity = tuple[str, str, str, str]
+IN_CLUSTER = "in-cluster"
+"""As Argo CD calls the cluster in which it runs itself."""
 
 
 def identity(resource: Resource) -> Identity:
@@ -22,6 +25,12 @@ class Cluster:
     def __init__(self, workspace: Workspace, root: str, form: str) -> None:
         self.workspace, self.root, self.form = workspace, root, form
         self.objects: dict[Identity, Resource] = {}
+        self.destinations: dict[Identity, str] = {}
+        """For each object, the cluster that its deployer names."""
+        self.twins: list[tuple[Resource, str]] = []
+        """Objects with the name of an earlier one, each with its other destination."""
+        self.values: list[str] = []
+        """Of a chart that nothing here deploys: the names of the files that choose this release."""
         self.paths: dict[str, None] = {root: None}
         self.gaps: dict[Gap, None] = {}
         self.targets: dict[str, None] = {}
@@ -32,14 +41,26 @@ class Cluster:
         """Whether Flux applies the root itself, so that nothing else gets into the cluster."""
         self._named: dict[tuple[str, str], list[Resource]] = {}
 
-    def add(self, build: Build, *, replaces: bool = False) -> None:
+    def add(self, build: Build, destination: str = "", *, replaces: bool = False) -> None:
         """Of two objects with one name the first stays, unless the second `replaces` it."""
         self.paths |= build.paths
         self.gaps |= build.gaps
         for resource in filter(self._is_kept, build.resources):
             if replaces or identity(resource) not in self.objects:
-                self.objects[identity(resource)] = resource
+                self.objects[identity(resource)], self.destinations[identity(resource)] = resource, destination
                 self._named.setdefault((resource.kind, resource.name), []).insert(0, resource)
+            elif destination != self.destinations[identity(resource)]:
+                self.twins.append((resource, destination))
+
+    def destination_of(self, deployer: Resource) -> str:
+        """One that is not known is told from all others."""
+        spec = deployer.part["spec"]
+        remote = spec["kubeConfig"].first("secretRef", "configMapRef")["name"]
+        named = spec["destination"].first("name", "server") or remote
+        if not is_certain(named):
+            return f"of {deployer.name}"
+        is_own = (named.text() or IN_CLUSTER).removeprefix("https://").startswith((IN_CLUSTER, "kubernetes.default"))
+        return self.destinations.get(identity(deployer)) or IN_CLUSTER if is_own else named.text() or ""
 
     def _is_kept(self, resource: Resource) -> bool:
         """The configuration may set aside a file that something includes."""

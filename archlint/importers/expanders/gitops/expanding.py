@@ -135,6 +135,7 @@ class Expansion:
                 own.add(release.chart)
                 root = self._repository.path_of(release.origin.file) if release.chart is None else release.chart
                 cluster = Cluster(self._workspace, root, CHART)
+                cluster.values += (values.file.name for values in release.values)
                 cluster.add(cluster.rendered(release))
                 self._keep(cluster)
 

@@ -68,7 +68,7 @@ def apply_kustomization(kustomization: Resource, cluster: Cluster) -> None:
     is_own = applies_root(kustomization, cluster) and cluster.root in build.paths
     cluster.is_complete |= is_own
     cluster.targets[folder] = None
-    cluster.add(build, replaces=is_own)
+    cluster.add(build, cluster.destination_of(kustomization), replaces=is_own)
 
 
 def _variables(kustomization: Resource, cluster: Cluster) -> tuple[dict[str, Part], bool]:
@@ -127,7 +127,7 @@ def install(release: Resource, cluster: Cluster) -> None:
     for renderer in spec["postRenderers"].each():
         build.is_partial = False  # the objects of a chart that is elsewhere have names of our own making
         cluster.workspace.builder.apply(build, renderer["kustomize"], "", cluster.path_of(renderer))
-    cluster.add(build)
+    cluster.add(build, cluster.destination_of(release))
 
 
 def _values(release: Resource, folder: str | None, cluster: Cluster) -> Iterator[Part]:

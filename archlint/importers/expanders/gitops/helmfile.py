@@ -231,7 +231,8 @@ class _State:
         switch = release["installedTemplate"] or release["installed"]
         if not is_certain(switch) or (any(condition) and self._values.at(*condition).is_unknown):
             build.resources = [own.becomes(as_undecided(own.part)) for own in build.resources]
-        self._cluster.add(build)
+        context = release["kubeContext"] or self._state["helmDefaults"]["kubeContext"]
+        self._cluster.add(build, context.text() or "")
 
     def _rendered(self, release: Part, folder: str | None, namespace: Part) -> Build:
         entries = (entry for key in ("valuesTemplate", "values", "secrets") for entry in release[key].each())

@@ -9,8 +9,10 @@ from __future__ import annotations
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.sources import Sources
+from archlint.importers.reading.expanded import Applied
+from archlint.importers.selection.environments import cluster_in
 from archlint.importers.selection.record import Entry
-from archlint.production.objects import is_object, objects_of
+from archlint.production.objects import Target, is_object, objects_of
 from archlint.production.parts import SourceFile
 
 _OF_OTHERS = ("openslo", "pyrra.dev", "sloth.slok.dev")
@@ -27,7 +29,8 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     from archlint.importers.sources.kubernetes.kinds import runs_unread
     from archlint.importers.sources.kubernetes.loose import doubt_their_workloads
 
-    objects = objects_of(sources.files)
+    objects = objects_of(sources.files, _target_of)
+    draft.production.twins += (left for left, _ in objects.twice)
     doubt_their_workloads((part for file in sources.files for part in file.documents), objects)
     for item in runs_unread(objects) if not sources.named else ():
         reason = f"archlint does not know the kind {item.plain_kind}"
@@ -37,6 +40,10 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     for part in (part for file in sources.files for part in file.documents):
         if part["metadata"].is_mapping and part["spec"] and not (part["kind"].text() and part["apiVersion"].text()):
             draft.note("an object without `kind` or `apiVersion` is left out", part.origin)
+
+
+def _target_of(file: SourceFile) -> Target:
+    return file.target if isinstance(file, Applied) else Target((file.name,), cluster_in(file.name))
 
 
 IMPORTER = Importer(

@@ -63,7 +63,7 @@ _PART_OF = "app.kubernetes.io/part-of"
 def draft_objects(objects: Objects, draft: Draft, *, is_all_read: bool = True) -> None:
     workloads = workloads_of(objects)
     recognise_stores(workloads, objects)
-    draft.production.add(Production(objects, list(workloads)))
+    draft.production.add(Production(objects, workloads=list(workloads)))
     workloads = _without_toolboxes(workloads, draft)
     pods = Labelled((one.namespace, one.labels, one) for one in workloads if one.section != "jobs")
     merge_workloads(workloads, objects, pods)
