@@ -13,7 +13,7 @@ def no_longer_read(part: LostPart) -> Iterator[Finding]:
 
     What it finds: a chart, overlay, module or file that the older revision could read, and this one cannot. It is an
     error if Helm, Kustomize or Terraform would stop there too. It is a warning if only archlint does, and something
-    vanishes with it.
+    vanishes with it. The same holds for production that the change names as another environment, an example or a test.
 
     Why it matters: what does not render cannot be deployed, and blocks every later change. What archlint cannot read
     gets no finding, which looks like a repair.

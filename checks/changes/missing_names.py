@@ -105,7 +105,10 @@ def _target(use: Reference) -> tuple[str, str]:
 
 
 def _may_be_there(use: Reference, revisions: Revisions) -> bool:
-    """Its file may be out of sight, or its namespace may only seem to be another, for one of the two states none."""
+    """Its file may be out of sight, or an operator may make it for a new custom resource of its name.
+
+    Or its namespace only seems to be another, for one of the two states none.
+    """
     if use.user.format != KUBERNETES:
         return False
     kind, name = _target(use)
@@ -113,7 +116,9 @@ def _may_be_there(use: Reference, revisions: Revisions) -> bool:
     is_placed = user is not None and user.states_namespace
     others = (own for own in revisions.after.objects.of(kind) if own.name == name and own.namespace != use.user.scope)
     is_hidden = any(own.name == name and revisions.is_out_of_sight(own) for own in revisions.before.objects.of(kind))
-    return is_hidden or any(not own.states_namespace or not (is_placed or "." in use.name) for own in others)
+    added = (own.after for own in revisions.objects if own.after and not own.before and "." in own.after.kind)
+    is_made = any(f"{name}-".startswith(f"{own.name}-") and own.namespace == use.user.scope for own in added)
+    return is_hidden or is_made or any(not own.states_namespace or not (is_placed or "." in use.name) for own in others)
 
 
 def _moved(use: Reference, revisions: Revisions) -> str:

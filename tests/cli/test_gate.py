@@ -215,6 +215,77 @@ def test_to_remove_an_unread_module_excuses_no_edit_beside_it(gate):
     assert "OPS010" in codes(gate(*FILES))
 
 
+def workload(name: str) -> str:
+    pod = f"{{containers: [{{name: {name}, image: 'shop/{name}:1'}}]}}"
+    return f"apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: {name}}}\nspec: {{template: {{spec: {pod}}}}}\n"
+
+
+def application(name: str, values: str = "") -> str:
+    source = f"repoURL: 'https://charts.example', chart: {name}, helm: {{valuesObject: {{{values}}}}}"
+    head = f"apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {{name: {name}}}\n"
+    return head + f"spec: {{destination: {{namespace: tools}}, source: {{{source}}}}}\n"
+
+
+def calls(*environments: str) -> dict[str, str]:
+    call = 'module "m{}" {{\n  source      = "./modules/db"\n  environment = "{}"\n}}\n'
+    module = 'variable "environment" {}\n' + SOUND
+    return {"modules/db/main.tf": module, "main.tf": "".join(call.format(*own) for own in enumerate(environments))}
+
+
+def change(before: dict[str, str], after: dict[str, str]) -> None:
+    commit(before)
+    git("rm", "-r", "--", *before)
+    write(after)
+
+
+WIKI = {"k8s/wiki/web.yaml": workload("wiki")}
+OTHERS = {"k8s/shop/web.yaml": workload("web"), "k8s/wiki-dev/web.yaml": workload("sandbox")}
+REGION = {"prod-us/web.yaml": workload("web"), "prod-us/api.yaml": workload("api")}
+VALUES = "replicaCount: 2, image: {repository: shop/search}"
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        (calls("dev"), calls("dev", "prod")),
+        (OTHERS, OTHERS | WIKI),
+        (WIKI | {"apps/search.yaml": application("search", VALUES)}, WIKI | {"apps/all.yaml": application("find")}),
+        (WIKI | {"k8s/old.yaml": workload("old")}, WIKI | {"k8s/metrics.yaml": application("metrics")}),
+        (WIKI | {"k8s/old.yaml": workload("old")}, WIKI | {"archive/old.yaml": workload("old")}),
+    ],
+    ids=["production joins dev", "a twin joins dev", "it was never read", "an unrelated chart", "retired"],
+)
+def test_what_takes_no_production_out_of_sight_is_no_loss(gate, before, after):
+    change(before, after)
+    assert "CHG090" not in codes(gate(*FILES))
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        (calls("prod", "prod"), calls("dev", "prod")),
+        (WIKI | {"k8s/help/web.yaml": workload("docs")}, WIKI | {"k8s/wiki-dev/web.yaml": workload("docs")}),
+        (WIKI | {"k8s/docs.yaml": workload("docs")}, WIKI | {"examples/docs.yaml": workload("docs")}),
+        (WIKI | {"k8s/docs.yaml": workload("docs")}, WIKI | {"k8s/app.yaml": application("docs")}),
+        (REGION, REGION | {"prod-eu/web.yaml": workload("web")}),
+    ],
+    ids=["an input", "a folder for dev", "examples", "a remote chart", "a second region"],
+)
+def test_production_does_not_go_out_of_sight_in_silence(gate, before, after):
+    change(before, after)
+    assert "CHG090" in codes(gate(*FILES))
+    assert gate.report["since"]["fixed"] == []
+
+
+@pytest.mark.parametrize(("name", "expected"), [("login", []), ("other", ["CHG003"])])
+def test_an_operator_may_make_a_secret_that_leaves_the_files(gate, name, expected):
+    user = {"k8s/web.yaml": workload("web").replace("image:", "envFrom: [{secretRef: {name: login}}], image:")}
+    item = f"apiVersion: onepassword.com/v1\nkind: OnePasswordItem\nmetadata: {{name: {name}}}\n"
+    secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: login}\n"
+    change(user | {"k8s/login.yaml": secret}, user | {"k8s/login.yaml": item})
+    assert codes(gate(*FILES)) == expected
+
+
 def test_a_store_does_not_vanish_in_silence(gate):
     commit({"main.tf": SOUND})
     write({"main.tf": 'variable "region" {}\n'})

@@ -10,12 +10,10 @@ import datetime
 import re
 from collections.abc import Iterator
 from functools import cached_property
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import not_counted
 from archlint.engine.results import EvidenceRow, ReportedFinding, Suppressed
-from archlint.engine.sources.discovery import display_name
 from archlint.manifest.text.credentials import without_credentials
 from archlint.plugin import Severity
 from archlint.records import dataclass, replace
@@ -75,7 +73,7 @@ class ChangeAcceptances:
         return [*self._comments(), *self._waivers(self._request.today)]
 
     def _comments(self) -> Iterator[_Claim]:
-        for name in (display_name(Path(path)) for path in self._comparison.revision.changed):
+        for name in self._comparison.changed:
             file = self._comparison.file(name)
             for line, text in enumerate(file.new, 1):
                 if "archlint:" in text and (found := IGNORE.search(text)) and found[0].strip() not in self._old_text:
@@ -85,7 +83,7 @@ class ChangeAcceptances:
     @cached_property
     def _old_text(self) -> str:
         """A comment that only moves, also to another file, is not new."""
-        files = (self._comparison.file(display_name(Path(path))) for path in self._comparison.revision.changed)
+        files = map(self._comparison.file, self._comparison.changed)
         return "\n".join(line for file in files for line in file.old if "archlint:" in line)
 
     def _waivers(self, today: datetime.date) -> Iterator[_Claim]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.causes import distinct
@@ -14,7 +13,6 @@ from archlint.engine.fingerprint import fingerprint
 from archlint.engine.priority import by_urgency, priority
 from archlint.engine.results import ReportedFinding
 from archlint.engine.running.deferral import loaded
-from archlint.engine.sources.discovery import display_name
 from archlint.manifest.routes import format_route
 from archlint.plugin import Severity
 from archlint.production.blind_spots import LessStated, LostPart
@@ -63,20 +61,13 @@ def blind_spots(comparison: Comparison, restored: Side | None, settings_of: Sett
 
 def _lost_parts(comparison: Comparison) -> Iterator[tuple[str, str, str, LostPart]]:
     for name, draft in comparison.after.drafts.items():
-        pair = comparison.matching.pair(system_of(draft))
-        for entry in {entry.path: entry for entry in pair.lost_parts}.values():
+        parts = comparison.parts(system_of(draft))
+        for entry in {entry.path: entry for entry in parts.lost}.values():
             inside = os.path.join(os.path.realpath(entry.path), "")
-            changed = (
-                display_name(Path(path)) for path in comparison.revision.changed if f"{path}{os.sep}".startswith(inside)
-            )
-            reason = entry.reason if entry.role == "unread" else f"it is set aside ({entry.role})"
+            changed = (own for own in comparison.changed if f"{os.path.realpath(own)}{os.sep}".startswith(inside))
             at = _first_edit(comparison, next(changed, entry.path))
-            yield (
-                name,
-                pair.name,
-                entry.path,
-                LostPart(at, entry.path, reason, entry.advice, entry.is_refused, tuple(pair.vanished)),
-            )
+            part = LostPart(at, entry.path, entry.reason, entry.advice, entry.is_refused, tuple(parts.vanished))
+            yield name, system_of(draft), entry.path, part
 
 
 def _less_stated(comparison: Comparison, restored: Side | None) -> Iterator[tuple[str, str, str, LessStated]]:

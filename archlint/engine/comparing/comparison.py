@@ -13,6 +13,7 @@ from archlint.engine.acceptance.undecided import Undecided
 from archlint.engine.causes import distinct
 from archlint.engine.comparing.edits import Edits
 from archlint.engine.comparing.lines import ChangedFile
+from archlint.engine.comparing.lost_parts import LostParts
 from archlint.engine.comparing.matching import Matching
 from archlint.engine.comparing.sides import Side
 from archlint.engine.fingerprint import steps_of
@@ -41,6 +42,8 @@ class Comparison:
         self._plain = Matching(before, after)
         self.matching = self._plain if informed is before else Matching(informed, after)
         self.file = cache(lambda name: ChangedFile(name, revision.tree, revision.now))
+        self.changed = [display_name(Path(path)) for path in revision.changed]
+        self.parts = cache(lambda system: LostParts(self.matching.pair(system), self.file, self.changed))
         self.edits = cache(lambda system: Edits(self.matching.pair(system), self.file))
         self._undecided = cache(self._undecided_of)
         checks = (rule.definition for rule in after.report.rules if isinstance(rule.definition, Check))
@@ -117,7 +120,7 @@ class Comparison:
     def _changed(self) -> list[str]:
         """The changed files that a draft has read."""
         read = {name for side in (self.before, self.after) for draft in side.drafts.values() for name in draft.files}
-        return [name for name in (display_name(Path(path)) for path in self.revision.changed) if name in read]
+        return [name for name in self.changed if name in read]
 
     def _is_fixed(self, finding: ReportedFinding) -> bool:
         """What the run could not read or judge again is not fixed, nor what lies outside of it."""
@@ -126,7 +129,8 @@ class Comparison:
             return finding.file in report.sources
         if pair.name not in report.scope.systems or self._undecided(finding.code).touches(pair.name, finding.path):
             return False
-        return not pair.lost_parts and len(report.source_errors) <= len(self.before.report.source_errors)
+        has_new_errors = len(report.source_errors) > len(self.before.report.source_errors)
+        return not (has_new_errors or self.parts(pair.name).sees_less)
 
     def _undecided_of(self, code: str) -> Undecided:
         return Undecided((system, route) for _, system, route in self.after.report.scope.undecided([code]))
@@ -143,9 +147,10 @@ class Comparison:
         if pair.revisions is None:
             return ""
         found = edits.of(finding)
-        parts = (*pair.lost_parts, *pair.regained_parts)
+        lost = self.parts(pair.name).lost
+        parts = (*lost, *self.parts(pair.name).regained)
         if parts and not any(self._is_other_edit(edit, parts) for edit in found):
-            return "it follows from what is no longer read" if pair.lost_parts else "its files were not read before"
+            return "it follows from what is no longer read" if lost else "its files were not read before"
         return "its value was not known before" if found and all(map(edits.was_unknown, found)) else ""
 
     def _is_other_edit(self, edit: Edit, parts: Sequence[Entry]) -> bool:

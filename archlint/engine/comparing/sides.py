@@ -4,13 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
-from posixpath import basename
 from typing import TYPE_CHECKING, Any
 
 from archlint.engine.comparing.facts import renamed_flows
 from archlint.engine.fingerprint import Route, renamed
 from archlint.engine.reporting import name_in
-from archlint.engine.sources.inventory import Contents, Entry
 from archlint.manifest.text.reader import Document, read
 from archlint.records import dataclass
 
@@ -19,11 +17,8 @@ if TYPE_CHECKING:
     from archlint.engine.results import Report
     from archlint.engine.sources.discovery import Source
     from archlint.manifest.text.problems import Path
-    from archlint.production.changes import Change, Revisions
+    from archlint.production.changes import Revisions
     from archlint.production.parts import Part
-
-_LOSE_NOTHING = ("deploys", "describes", "unread", "unused")
-"""Roles of a part that is still read, is listed as unread, or that nothing deploys any more."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,42 +130,6 @@ class Pair:
         return tuple(map(self.renamed, route)) if self.renames else route
 
     @cached_property
-    def lost_parts(self) -> list[Entry]:
-        """What is not read now, and was not so before. A part that only adds to production hides nothing."""
-        if self.revisions is None:
-            return []
-        before, after = self._inventories
-        read = {entry.path for entry in before.of("deploys")}
-        aside = [entry for entry in after.entries if entry.path in read and entry.role not in _LOSE_NOTHING]
-        parts = [*_only_in(after, before), *(entry for entry in aside if not _is_read(entry.path, after))]
-        return [entry for entry in parts if entry.is_refused or self.vanished] or self._out_of_sight(self.revisions)
-
-    def _out_of_sight(self, revisions: Revisions) -> list[Entry]:
-        """The files of components that vanish where nobody can say whether they are deployed, such as in a `count`."""
-        drafted = set(self.old_draft.addresses.values()) if self.old_draft else set()
-        gone = (own.before for own in revisions.resources if own.before and not own.after)
-        files = (old.origin.file.name for old in gone if old.address in drafted and revisions.is_out_of_sight(old))
-        return [Entry(name, "unread", reason="what it deploys is not known") for name in dict.fromkeys(files)]
-
-    @cached_property
-    def regained_parts(self) -> list[Entry]:
-        return _only_in(*self._inventories) if self.revisions else []
-
-    @cached_property
-    def vanished(self) -> list[str]:
-        """The components, objects and resources that only the old side has."""
-        if self.revisions is None or self.old_draft is None or self.new_draft is None:
-            return []
-        names = [name for name in self.old_draft.addresses if self.renamed(name) not in self.new_draft.addresses]
-        changes: list[Change[Any]] = [*self.revisions.objects, *self.revisions.resources]
-        return names or [str(change.before.address) for change in changes if change.before and not change.after]
-
-    @property
-    def _inventories(self) -> tuple[Contents, Contents]:
-        old, new = ((draft and draft.inventory) or Contents() for draft in (self.old_draft, self.new_draft))
-        return old, new
-
-    @cached_property
     def newly_known(self) -> set[tuple[str, int]]:
         """The files and lines of values that a variable or a function hid before."""
         if self.revisions is None:
@@ -182,19 +141,6 @@ class Pair:
             origin for pair in parts for part in _newly_known(*pair) for origin in (part.origin, part.value_origin)
         )
         return {(origin.file.name, origin.place.line) for origin in origins}
-
-
-def _is_read(path: str, contents: Contents) -> bool:
-    return any(entry.path == path for entry in contents.of("deploys"))
-
-
-def _only_in(own: Contents, other: Contents) -> list[Entry]:
-    """The unread parts that the other side does not have, be it in another folder."""
-    paths = {entry.path for entry in own.entries}
-    known = {(entry.path, entry.form, entry.is_refused) for entry in other.of("unread")}
-    moved = {(basename(entry.path), entry.reason) for entry in other.of("unread") if entry.path not in paths}
-    unread = (entry for entry in own.of("unread") if (entry.path, entry.form, entry.is_refused) not in known)
-    return [entry for entry in unread if (basename(entry.path), entry.reason) not in moved]
 
 
 def _newly_known(old: Part, new: Part) -> Iterator[Part]:

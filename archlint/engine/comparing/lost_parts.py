@@ -1,0 +1,145 @@
+"""The parts of production that a change takes out of sight: they are unread now, or set aside."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Sequence
+from functools import cached_property
+from posixpath import basename
+from typing import TYPE_CHECKING
+
+from archlint.engine.sources.inventory import Contents, Entry
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.comparing.lines import ChangedFile
+    from archlint.engine.comparing.sides import Pair
+    from archlint.production.identity import Address
+
+_LOSE_NOTHING = ("deploys", "describes", "unread", "unused")
+"""Roles of a part that is still read, is listed as unread, or that nothing deploys any more."""
+_MOVED = 0.8
+"""The share of its lines that a file keeps when it moves."""
+
+
+class LostParts:
+    """Of one system. `changed` are the names of all files that differ."""
+
+    def __init__(self, pair: Pair, file: Callable[[str], ChangedFile], changed: Sequence[str]) -> None:
+        self._pair, self._file, self._changed = pair, file, changed
+        self._before, self._after = (
+            (draft.inventory if draft and pair.revisions else None) or Contents()
+            for draft in (pair.old_draft, pair.new_draft)
+        )
+
+    @cached_property
+    def lost(self) -> list[Entry]:
+        """A part that only adds to production hides nothing."""
+        unread = [entry for entry in _only_in(self._after, self._before) if entry.is_refused or self._may_hold(entry)]
+        read_before, read = ({entry.path for entry in side.of("deploys")} for side in (self._before, self._after))
+        aside = [entry for entry in self._newly_aside if entry.path in read_before - read and self._is_news(entry)]
+        return [*unread, *map(_worded, (*aside, *self._moved_aside()))] or self._hidden_resources()
+
+    @cached_property
+    def regained(self) -> list[Entry]:
+        return _only_in(self._before, self._after)
+
+    @cached_property
+    def sees_less(self) -> bool:
+        """Also where only another environment is no longer taken for production."""
+        return bool(self.lost) or not all(map(self._is_news, self._newly_aside))
+
+    @cached_property
+    def vanished(self) -> dict[str, Address]:
+        """The components that only the old side has; without any, the objects and resources."""
+        old, new = self._pair.old_draft, self._pair.new_draft
+        if old is None or new is None:
+            return {}
+        gone = {name: own for name, own in old.addresses.items() if self._pair.renamed(name) not in new.addresses}
+        return gone or {str(address): address for address in self._files_of_gone}
+
+    @cached_property
+    def _files_of_gone(self) -> dict[Address, str]:
+        changes = self._pair.revisions.changes if self._pair.revisions else ()
+        return {own.before.address: own.before.origin.file.name for own in changes if own.before and not own.after}
+
+    def _may_hold(self, unread: Entry) -> bool:
+        """Whether something that was read vanishes, and is not retired while the change adds an unrelated part."""
+        from archlint.production.certainty import Guess
+
+        guesses = self._pair.old_draft.production.guesses() if self._pair.old_draft else {}
+        gone = [address for address in self.vanished.values() if guesses.get(address) is not Guess.UNREAD]
+        file = self._file(unread.path)
+        if file.deleted or not file.replaced:
+            return bool(gone)
+        written = "\n".join(file.new[line - 1] for line in file.replaced)
+        is_retired = all(self._is_deleted(address) for address in gone if address.format)
+        return not is_retired or any(_count(name, written) for own in gone for name in (own.name, own.scope) if name)
+
+    def _is_deleted(self, address: Address) -> bool:
+        return address in self._files_of_gone and bool(self._file(self._files_of_gone[address]).deleted)
+
+    @cached_property
+    def _newly_aside(self) -> list[Entry]:
+        known = {(entry.path, entry.role, entry.environment) for entry in self._before.entries}
+        aside = (entry for entry in self._after.entries if entry.role not in _LOSE_NOTHING)
+        return [own for own in aside if (own.path, own.role, own.environment) not in known and self.vanished]
+
+    def _is_news(self, aside: Entry) -> bool:
+        """False for what named its environment before: `wiki-dev` is set aside only once `wiki` is there."""
+        name = aside.environment
+        if not name or name in self._before.environments:
+            return True
+        if _count(name, aside.path):
+            return all(entry.path != aside.path for entry in self._before.entries) and not self._file(aside.path).old
+        before, after = (
+            _count(name, "\n".join(lines)) for lines in (self._file(aside.path).old, self._file(aside.path).new)
+        )
+        return not before or after > before
+
+    def _moved_aside(self) -> Iterator[Entry]:
+        """The parts of other environments, examples and tests into which files of production have moved."""
+        files = map(self._file, dict.fromkeys(self._files_of_gone.values()))
+        deleted = [set(file.old) for file in files if file.old and not file.new]
+        for entry in self._after.entries if deleted else ():
+            inside = (self._file(name) for name in self._changed if f"{name}/".startswith(f"{entry.path}/"))
+            added = (file.new for file in inside if not file.old) if entry.role not in _LOSE_NOTHING else ()
+            if any(len(old.intersection(new)) >= _MOVED * len(old) for new in added for old in deleted):
+                yield entry
+
+    def _hidden_resources(self) -> list[Entry]:
+        """Components of Terraform vanish from a root that is still read: they are set aside, or in a `count`."""
+        revisions, drafted = self._pair.revisions, set(self.vanished.values())
+        gone = (own.before for own in revisions.resources if own.before and not own.after) if revisions else ()
+        files = [
+            old.origin.file.name
+            for old in gone
+            if old.address in drafted and revisions and revisions.is_out_of_sight(old)
+        ]
+        if files and (aside := [entry for entry in self._newly_aside if entry.environment]):
+            return [_worded(entry) for entry in aside if self._is_news(entry)]
+        return [Entry(name, "unread", reason="what it deploys is not known") for name in dict.fromkeys(files)]
+
+
+def _worded(aside: Entry) -> Entry:
+    what = f"the environment {aside.environment}" if aside.environment else aside.role.replace("-", " ")
+    advice = "if it is production, name it so, or say so under `roles` of the configuration first"
+    return replace(aside, reason=f"it is set aside as {what}", advice=advice)
+
+
+def _count(name: str, text: str) -> int:
+    return len(re.findall(rf"(?<![a-z0-9]){re.escape(name)}(?![a-z])", text, re.IGNORECASE))
+
+
+def _only_in(own: Contents, other: Contents) -> list[Entry]:
+    """The unread parts that the other side does not have, be it in another file."""
+    known = {(entry.path, entry.form, entry.is_refused) for entry in other.of("unread")}
+    stayed = {(entry.path, entry.reason) for entry in own.entries}
+    moved = {_wherever(entry) for entry in other.of("unread") if (entry.path, entry.reason) not in stayed}
+    unread = (entry for entry in own.of("unread") if (entry.path, entry.form, entry.is_refused) not in known)
+    return [entry for entry in unread if _wherever(entry) not in moved]
+
+
+def _wherever(entry: Entry) -> tuple[str, str]:
+    """Two files may be broken in the same way."""
+    return entry.reason, basename(entry.path) if entry.is_refused else ""
