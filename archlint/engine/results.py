@@ -132,6 +132,8 @@ class ReportedFinding:
     """Whether its component is named as a canary, a standby or a copy for tests."""
     alias: str = ""
     """Of a drafted finding: its other fingerprint, by names or by addresses. A baseline may have either."""
+    former_names: tuple[str, ...] = ()
+    """Of its drafted component: those under which an earlier release drafted it."""
     edits: tuple[Edit, ...] = ()
     """With `--new-since`, the nearest first."""
     address: Address | None = None

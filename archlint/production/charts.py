@@ -11,6 +11,11 @@ Path = tuple[str, ...]
 
 RELEASE = "x-archlint-release"
 """Under this key a rendered workload names its entry of `Production.charts`, so that patches and new names keep it."""
+FORMER_NAMES = "x-archlint-former-names"
+"""Under this key the workload of a packed, well-known chart lists the names that its values alone give.
+
+Version 0.1 drafted it so, and its baselines have these names.
+"""
 
 
 @dataclass(frozen=True, slots=True)

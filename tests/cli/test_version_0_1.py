@@ -117,3 +117,30 @@ def test_each_key_of_a_machine_format_is_written(archlint, monkeypatch, line, ke
     for at, names in written(json.loads(archlint(*line.split()).out)):
         found.setdefault(at, set()).update(names)
     assert {at: missing for at, names in keys.items() if (missing := names - found.get(at, set()))} == {}
+
+
+PACKED = """\
+releases:
+  - name: sql
+    chart: https://charts.example/mariadb-10.5.0.tgz
+    values: [{image: {repository: bitnami/mariadb, tag: 10.5.15}, primary: {resources: {limits: {memory: 1Gi}}}}]
+  - name: search
+    chart: https://charts.example/elasticsearch-19.10.2.tgz
+    values: [{image: {repository: bitnami/elasticsearch, tag: 7.10.2}, master: {replicaCount: 3},
+      data: {replicaCount: 2}}]
+"""
+BY_VALUES = {"search-data": "5bf9c39484e61a0f", "search-master": "2b370731cf2456d9", "sql": "0f1c66d108d3e139"}
+"""The entries that version 0.1 wrote: it did not know a chart by the address of its archive."""
+
+
+@pytest.mark.parametrize(("release", "code"), [("sql", 0), ("sql-2", 1)])
+def test_a_baseline_matches_a_release_under_its_former_names(archlint, tmp_path, monkeypatch, release, code):
+    monkeypatch.chdir(tmp_path)
+    entry = {"code": "OPS103", "system": "shop", "exposure": None, "severity": "warning", "reason": None}
+    entries = [
+        entry | {"fingerprint": f"v1:{mark}", "route": f"datastores.{name}.technology"}
+        for name, mark in BY_VALUES.items()
+    ]
+    Path(".archlint-baseline.json").write_text(json.dumps({"version": 1, "findings": entries}))
+    Path("helmfile.yaml").write_text(PACKED.replace("name: sql", f"name: {release}"))
+    assert archlint("baseline", "check", "--from", "auto", ".", "--select", "OPS103").code == code

@@ -12,7 +12,7 @@ from pathlib import Path
 from archlint.engine.acceptance.accepted import Accepted
 from archlint.engine.acceptance.raised import is_raised_by_release
 from archlint.engine.acceptance.undecided import Undecided
-from archlint.engine.fingerprint import OF_ADDRESSES, fingerprint, without_indexes
+from archlint.engine.fingerprint import OF_ADDRESSES, fingerprint, renamed, without_indexes
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.scope import Scope
@@ -80,10 +80,11 @@ class Baseline:
         for finding in (finding for finding in (*report.findings, *report.subsumed) if finding.address is None):
             marks = by_route.get((finding.system, finding.code, finding.path), [])
             marks = [finding.alias, *_in_systems(finding, folders)] if finding.alias else marks
-            mark = next((mark for mark in marks if mark in entries), None)
-            if mark is not None and finding.fingerprint not in entries:
-                entry = entries.pop(mark)
-                is_older = entry.is_older or not mark.startswith(OF_ADDRESSES)  # drafts had no addresses then
+            found = [mark for mark in marks if mark in entries][:1]
+            found = found or [mark for mark in _under_former_names(finding, folders) if mark in entries]
+            if found and finding.fingerprint not in entries:
+                entry = max(map(entries.pop, found), key=lambda entry: entry.severity)
+                is_older = entry.is_older or not found[0].startswith(OF_ADDRESSES)  # drafts had no addresses then
                 entries[finding.fingerprint] = replace(entry, fingerprint=finding.fingerprint, is_older=is_older)
         return baseline_of(entries.values(), self.file)
 
@@ -106,6 +107,15 @@ def _in_systems(finding: ReportedFinding, systems: Sequence[str]) -> Iterator[st
         if fingerprint(finding.code, finding.system, route, finding.key, ordinal) == finding.alias:
             yield from (fingerprint(finding.code, system, route, finding.key, ordinal) for system in systems)
             return
+
+
+def _under_former_names(finding: ReportedFinding, folders: Sequence[str]) -> Iterator[str]:
+    """Several components may have become this one."""
+    section, _, below = without_indexes(finding.path).partition(f".{finding.component}")
+    for name in dict.fromkeys(finding.former_names):
+        key = renamed(finding.key, {finding.component: name})
+        for system in folders or [finding.system]:
+            yield fingerprint(finding.code, system, f"{section}.{name}{below}", key)
 
 
 def baseline_of(entries: Iterable[Entry], file: str = DEFAULT_FILE) -> Baseline:

@@ -6,11 +6,15 @@ from collections.abc import Container, Mapping
 
 from archlint.engine.fingerprint import OF_ADDRESSES, fingerprints, renamed, steps_of
 from archlint.engine.results import Report, ReportedFinding
-from archlint.production.identity import Address
+from archlint.production.charts import FORMER_NAMES
+from archlint.production.identity import NOWHERE, Address
+from archlint.production.model import Production
 from archlint.records import replace
 
 
-def identified(report: Report, system: str, addresses: Mapping[str, Address], named: Container[str] | None) -> Report:
+def identified(
+    report: Report, system: str, addresses: Mapping[str, Address], named: Container[str] | None, production: Production
+) -> Report:
     """Each finding of a system gets a second fingerprint, by addresses. That is the one that reports print.
 
     What a manifest has `named` keeps its fingerprint in print. Without any manifest, the system is named after the
@@ -31,6 +35,9 @@ def identified(report: Report, system: str, addresses: Mapping[str, Address], na
             return finding
         if named is not None and (finding.component in named or finding.component not in addresses):
             return replace(finding, alias=marks[id(finding)])
-        return replace(finding, fingerprint=marks[id(finding)], alias=finding.fingerprint)
+        workload = production.workload_at(addresses.get(finding.component, NOWHERE))
+        former = (name.text() or "" for name in workload.item.part[FORMER_NAMES].each()) if workload else ()
+        gone = tuple(name for name in former if name not in addresses)
+        return replace(finding, fingerprint=marks[id(finding)], alias=finding.fingerprint, former_names=gone)
 
     return replace(report, findings=tuple(map(marked, report.findings)), subsumed=tuple(map(marked, report.subsumed)))

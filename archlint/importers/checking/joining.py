@@ -107,7 +107,8 @@ class Joined:
         relocation = Relocation(self.imported, self.document, self.finished, self.is_written, registry, settings_of)
         now, settings = Deployed(self.imported, self.document), settings_of(self.document.name)
         checks = ProductionChecks(now, self._older(), settings, self._request.check_timeout, relocation.weighed)
-        report = identified(report, now.system, self.addresses, self._named if self.is_written else None)
+        named = self._named if self.is_written else None
+        report = identified(report, now.system, self.addresses, named, self.production)
         return relocation.report(*checks.applied(report))
 
     def _older(self) -> Deployed | None:

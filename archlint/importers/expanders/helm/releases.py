@@ -22,7 +22,7 @@ from archlint.importers.reading.expanded import as_guessed, as_undecided, placed
 from archlint.importers.selection.candidates import Evidence
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.known_signs import CHARTS
-from archlint.production.charts import RELEASE, RenderedChart
+from archlint.production.charts import FORMER_NAMES, RELEASE, RenderedChart
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part
 
 if TYPE_CHECKING:
@@ -250,8 +250,11 @@ class Charts:
             yield from objects if absent.is_certain else map(as_undecided, objects)
 
     def _from_values(self, release: Release, name: str, values: Part, path: str, alias: str = "") -> list[Part]:
-        release = release.unpacked()
+        packed, release = release, release.unpacked()
         if (known := objects_of_known(release, alias or release.chart_name, values)) is not None:
+            for workload in (own for own in known if release is not packed and own["kind"].text() in _SERVING):
+                former = (own for own in objects_from(name, values, release.origin) if own["kind"].text() in _SERVING)
+                workload.value.put(FORMER_NAMES, placed([own["metadata"]["name"] for own in former], release.origin))
             return list(map(as_guessed, known))
         values = with_withdrawn_image(release, values)
         objects = [*objects_from(name, values, release.origin), *objects_of_subcharts(release, values)]
