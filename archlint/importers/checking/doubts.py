@@ -33,7 +33,7 @@ class Doubts:
 
     def _paths(self, file: SourceFile) -> Iterator[tuple[Repository, str]]:
         paths = ((repository, repository.path_of(file)) for repository in self._repositories if file.path)
-        return ((own, path) for own, path in paths if not own.folder or path.startswith(f"{own.folder}/"))
+        return ((own, path) for own, path in paths if own.holds(path))
 
 
 def as_guess(finding: ReportedFinding, guess: Guess | None, *, is_stated: bool) -> ReportedFinding:

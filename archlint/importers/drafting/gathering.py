@@ -74,17 +74,17 @@ class Search:
         """
         folders = tuple(dict.fromkeys(self.tree.real(_folder(path, self.tree)) for path in paths))
         files: dict[SourceFile, None] = {}
-        named = []
+        named, searched = [], []
         for given in paths:
             if self.tree.is_folder(given):
-                repository = self._repository(given, importer, is_auto)
-                files.update(dict.fromkeys(self._found(importer, repository, role)))
+                searched.append(self._repository(given, importer, is_auto))
+                files.update(dict.fromkeys(self._found(importer, searched[-1], role)))
             elif (file := self._named(importer, given, is_auto)) is not None and file not in files:
                 files[file] = None
                 named.append(file)
         if not files and not is_auto:
             self._tell_how_to_export(importer, paths)
-        return Sources(list(files), folders, self.opened, self.inventory, named)
+        return Sources(list(files), folders, self.opened, self.inventory, named, searched)
 
     def record_unreadable(self) -> None:
         for repository in self._whole:

@@ -3,14 +3,20 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Callable, Iterable
 from pathlib import Path
+from typing import TypeVar
 
 from archlint.engine.sources.boundary import repository_of, root_of, why_outside
 from archlint.importers.drafting.draft import Draft
+from archlint.importers.selection.evidence import Member
 from archlint.importers.selection.files import Files
 from archlint.importers.selection.record import Inventory
+from archlint.importers.selection.repository import Repository
 from archlint.production.parts import SourceError, SourceFile
 from archlint.records import dataclass, field
+
+T = TypeVar("T")
 
 
 @dataclass(slots=True)
@@ -23,6 +29,18 @@ class Sources:
     inventory: Inventory
     named: list[SourceFile] = field(default_factory=list)
     """Those of the files that were given by name, rather than found in a folder."""
+    searched: list[Repository] = field(default_factory=list)
+
+    def others_in(self, things: Iterable[tuple[SourceFile, T]], member_of: Callable[[T, str], Member]) -> list[T]:
+        """Of things, each with its file, those that are for another environment. Named files are read as they are."""
+        others: list[T] = []
+        things = [(file, thing) for file, thing in things if file.path and file not in self.named]
+        for repository in (repository for repository in self.searched if repository.chooses):
+            paths = {file: repository.path_of(file) for file in dict(things)}
+            found = {member_of(thing, paths[file]): thing for file, thing in things if repository.holds(paths[file])}
+            kept = set(repository.keep(found))
+            others += (thing for member, thing in found.items() if member not in kept)
+        return others
 
     def beside(self, path: str, file: SourceFile) -> SourceFile:
         """The file at `path`, which another file names.

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
+from typing import Any, Generic, TypeVar
 
 from archlint.importers.selection.layout import Layout
 from archlint.records import dataclass, field
+
+C = TypeVar("C")
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,24 +36,36 @@ class Evidence:
         return 2 * len(first & second) <= min(len(first), len(second))
 
 
-@dataclass(slots=True)
-class Candidates:
-    """`paths` are those that no rule has set aside so far."""
-
-    layout: Layout
-    paths: list[str]
-    evidence: Evidence = Evidence()
-    set_aside: dict[str, str] = field(default_factory=dict)
-    """The others, each with the name of its rule."""
-    environments: dict[str, str] = field(default_factory=dict)
-    """Of those whose names show the environment that is read: how they spell it."""
+NO_EVIDENCE = Evidence()
 
 
-Found = Iterable[tuple[str, str]]
-"""The paths that a rule holds for, each with a detail for its reason, such as the name of its environment."""
-Finder = Callable[[Candidates], Found]
+class Candidates(Generic[C]):
+    """`left` are those that no rule has set aside so far: paths, or records of `evidence.py`."""
+
+    def __init__(self, layout: Layout, left: Iterable[C], evidence: Evidence = NO_EVIDENCE) -> None:
+        self.layout, self.left, self.evidence = layout, list(left), evidence
+        self.set_aside: dict[C, str] = {}
+        """The others, each with the name of its rule."""
+        self.environments: dict[C, str] = {}
+        """Of those whose names show the environment that is read: how they spell it."""
 
 
-def each(detail_of: Callable[[Layout, str], str | None]) -> Finder:
-    """For a rule that looks at one path at a time."""
-    return lambda among: ((path, detail) for path in among.paths if (detail := detail_of(among.layout, path)))
+Found = Iterable[tuple[C, str]]
+"""The candidates that a rule holds for, each with a detail for its reason, such as the name of its environment."""
+Condition = dict[type, Callable[[Candidates[Any]], Found[Any]]]
+"""By the type of the candidates that it is about."""
+
+
+def among(kind: type[C], finds: Callable[[Candidates[C]], Found[C]]) -> Condition:
+    """For a rule that compares candidates."""
+    return {kind: finds}
+
+
+def each(kind: type[C], holds: Callable[[Layout, C], str | bool | None]) -> Condition:
+    """For a rule that looks at one at a time. A text is the detail."""
+
+    def finds(candidates: Candidates[C]) -> Found[C]:
+        answers = ((candidate, holds(candidates.layout, candidate)) for candidate in candidates.left)
+        return ((candidate, "" if answer is True else answer) for candidate, answer in answers if answer)
+
+    return {kind: finds}

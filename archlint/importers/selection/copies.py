@@ -14,10 +14,10 @@ _STARTS = re.compile(r"(?:- )?(?:command|path|image|dockerfile|no-route)\b")
 """Lines in which the files of two applications differ, and those of two environments do not."""
 
 
-def copied_roots(among: Candidates) -> Found:
+def copied_roots(among: Candidates[str]) -> Found[str]:
     """Next to `prod`, a folder that deploys the same is another environment, whatever its name: `training`."""
-    named = [folder for folder in among.paths if among.evidence.contents and _is_named(among.layout, folder)]
-    for folder in (folder for folder in among.paths if folder not in named):
+    named = [folder for folder in among.left if among.evidence.contents and _is_named(among.layout, folder)]
+    for folder in (folder for folder in among.left if folder not in named):
         steps = folder.split("/")
         for other in named:
             names = [(own, step) for own, step in zip(steps, other.split("/"), strict=False) if own != step]
@@ -28,15 +28,13 @@ def copied_roots(among: Candidates) -> Found:
                 break
 
 
-def declared_copies(among: Candidates) -> Found:
+def declared_copies(among: Candidates[str]) -> Found[str]:
     """Each names another environment, and calls most of the modules that a root of the wanted one calls."""
     layout, declared, calls = among.layout, among.evidence.declared, among.evidence.calls
     if declared is None or calls is None:
         return
-    wanted = [
-        path for path in among.paths if _is_named(layout, path) or any(map(layout.wanted.matches, declared(path)))
-    ]
-    for folder in among.paths:
+    wanted = [path for path in among.left if _is_named(layout, path) or any(map(layout.wanted.matches, declared(path)))]
+    for folder in among.left:
         if folder not in wanted and (names := declared(folder)):
             others = (calls(other) for other in wanted if set(names).isdisjoint(declared(other)))
             if any(2 * len(calls(folder) & called) > len(called) > 1 for called in others):
@@ -49,15 +47,15 @@ def _is_named(layout: Layout, folder: str) -> bool:
     return layout.is_stated(folder) or (label is not None and label.is_certain and layout.is_wanted(folder))
 
 
-def copied_charts(among: Candidates) -> Found:
+def copied_charts(among: Candidates[str]) -> Found[str]:
     """Copies of one chart side by side are its environments, whatever their folders are called."""
     wanted, names = among.layout.wanted, among.evidence.charts
-    charts = {path: (posixpath.dirname(path), names[path]) for path in among.paths if path in names}
+    charts = {path: (posixpath.dirname(path), names[path]) for path in among.left if path in names}
     taken = {chart for path, chart in charts.items() if wanted.matches(path)}
     return ((path, "") for path, chart in charts.items() if chart in taken and not wanted.matches(path))
 
 
-def renamed_copies(among: Candidates) -> Found:
+def renamed_copies(among: Candidates[str]) -> Found[str]:
     """`manifest-alice.yml` next to `manifest-staging.yml`.
 
     Where no other file is for production, that is the copy with a name such as `stable`, or that says so most often.
@@ -65,7 +63,7 @@ def renamed_copies(among: Candidates) -> Found:
     layout, wanted, paths = among.layout, among.layout.wanted, among.evidence.applications
     named = [path for path in paths if (label := read_path(posixpath.basename(path)).label) and label.is_certain]
     families: dict[object, dict[str, str]] = {}
-    for path in sorted((path for path in among.paths if named and path not in named), key=wanted.rank):
+    for path in sorted((path for path in among.left if named and path not in named), key=wanted.rank):
         for model in named:
             if name := _name_as_copy(layout, path, model):
                 families.setdefault(read_path(model).rest, {})[path] = name
@@ -77,7 +75,7 @@ def renamed_copies(among: Candidates) -> Found:
 
     for rest, names in families.items():
         best, _ = max(names.items(), key=rank)
-        has_own = any(read_path(path).rest == rest for path in among.paths)
+        has_own = any(read_path(path).rest == rest for path in among.left)
         if wanted.matches(best) or (wanted.kind == PRODUCTION and not has_own):
             among.environments[best] = names.pop(best)
         yield from names.items()
@@ -101,10 +99,10 @@ def _lines(layout: Layout, path: str, name: str) -> set[str]:
     return {line.strip() for line in text.splitlines() if line.strip() and not line.lstrip().startswith("#")}
 
 
-def same_applications(among: Candidates) -> Found:
+def same_applications(among: Candidates[str]) -> Found[str]:
     """Beside `fly.production.toml`, `fly.toml` is for another environment, whatever it calls its application."""
     wanted, applications = among.layout.wanted, among.evidence.applications
-    paths = sorted((path for path in among.paths if path in applications), key=wanted.rank)
+    paths = sorted((path for path in among.left if path in applications), key=wanted.rank)
     replaced = {read_path(path).rest for path in paths if wanted.matches(path)}
     taken: set[object] = set()
     for path in paths:

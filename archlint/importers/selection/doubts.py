@@ -6,7 +6,7 @@ import posixpath
 import re
 
 from archlint.importers.selection.candidates import Candidates, Found
-from archlint.importers.selection.environments import PRODUCTION, stage_in
+from archlint.importers.selection.environments import PRODUCTION, stage_in, stage_of_file
 from archlint.importers.selection.layout import Layout
 from archlint.knowledge.words import word_list
 
@@ -28,10 +28,10 @@ def ytt_template(layout: Layout, path: str) -> str | None:
     return "ytt" if has_marks or "_ytt_lib/" in path else None
 
 
-def stage_folders(among: Candidates) -> Found:
+def stage_folders(among: Candidates[str]) -> Found[str]:
     """Where all components have such a name, it is that of the product."""
     layout = among.layout
-    for path in among.paths:
+    for path in among.left:
         if (stage := _stage_of(layout, path)) and not all(_stage_of(layout, own) for own in among.evidence.components):
             yield path, stage
 
@@ -39,15 +39,14 @@ def stage_folders(among: Candidates) -> Found:
 def _stage_of(layout: Layout, path: str) -> str | None:
     """The folder or file of a path that is named for a stage before production.
 
-    A folder such as `smoke-tests` is set aside by its name: if it was read, production uses it. A file that ends in
-    `stage` is as likely to hold the stage of an API gateway.
+    A folder such as `smoke-tests` is set aside by its name: if it was read, production uses it.
     """
     if layout.wanted.kind != PRODUCTION or layout.is_wanted(path) or layout.purpose_of(path):
         return None
     steps = layout.name_of(path).split("/")
     if not layout.is_folder(path):
-        stem = posixpath.splitext(steps.pop())[0]
-        steps += [] if stem.endswith("stage") else [stem]
+        name = steps.pop()
+        steps += [posixpath.splitext(name)[0]] if stage_of_file(name) else []
     return next(filter(stage_in, steps), None)
 
 

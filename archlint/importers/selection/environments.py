@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import posixpath
 import re
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache
@@ -24,6 +25,9 @@ _PLACE = re.compile(
 _NEUTRAL = word_set("no component")
 _STANDBY = word_set("standby")
 _STAGES = word_set("stage")
+_NO_STAGES = _ALSO_COMPONENTS | word_set("no stage")
+_OF_VARIABLE = word_set("variable of an environment")
+_AROUND_VARIABLE = word_set("around a variable of an environment")
 _INNER_STAGES = word_set("inner stage")
 _MAIN = word_set("main stage").union(_SPELLINGS[PRODUCTION])
 _NEGATED = re.compile(r"(?<![a-z])(pre|non)[-_](?=prod|prd|live)")
@@ -61,8 +65,20 @@ def is_standby(words: Sequence[str]) -> bool:
 def stage_in(name: str) -> str | None:
     """`dev` for `kafka-dev`. Only the last word counts: `dev-portal` is a product."""
     word = "".join(_WORD.findall(name.lower())[-1:])
-    is_stage = kind_of(word) not in (None, PRODUCTION) and word not in (*_ALSO_COMPONENTS, "ci", "integration", "local")
+    is_stage = kind_of(word) not in (None, PRODUCTION) and word not in _NO_STAGES
     return word if is_stage or word in _STAGES else None
+
+
+def stage_of_file(name: str) -> str | None:
+    """The same for the name of a file. One that ends in `stage` is as likely to hold that of an API gateway."""
+    stem = posixpath.splitext(name)[0]
+    return None if stem.endswith(word_list("no stage in a file")) else stage_in(stem)
+
+
+def names_environment(variable: str) -> bool:
+    """`env`, `environment_name`, `TF_VAR_stage`, `example.org/env`."""
+    words = set(words_of(variable.rpartition("/")[2])) - _AROUND_VARIABLE
+    return len(words) == 1 and words <= _OF_VARIABLE
 
 
 def stage_beside(name: str, neighbours: Iterable[str]) -> str | None:

@@ -79,6 +79,10 @@ class Folder:
             return None
         return "" if joined == "." else joined
 
+    def holds(self, path: str) -> bool:
+        """Whether a path lies below the searched folder."""
+        return path.startswith(f"{self.folder}/") if self.folder else not path.startswith("../")
+
     def is_file(self, path: str) -> bool:
         return path in self.files_in(posixpath.dirname(path))
 

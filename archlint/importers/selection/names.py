@@ -5,7 +5,7 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Sequence
 
-from archlint.importers.selection.candidates import Candidates, Finder, Found, each
+from archlint.importers.selection.candidates import Candidates, Condition, Found, each
 from archlint.importers.selection.environments import is_holder, kind_of, read_path
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.record import Role
@@ -13,8 +13,8 @@ from archlint.importers.selection.record import Role
 BY_ENVIRONMENT = "environment-name"
 
 
-def named_for(role: Role) -> Finder:
-    return each(lambda layout, path: role if layout.purpose_of(path) == role else None)
+def named_for(role: Role) -> Condition:
+    return each(str, lambda layout, path: role if layout.purpose_of(path) == role else None)
 
 
 def other_cluster(layout: Layout, path: str) -> str | None:
@@ -59,15 +59,15 @@ def among_environments(layout: Layout, path: str) -> str | None:
     return None
 
 
-def other_environments(among: Candidates) -> Found:
+def other_environments(among: Candidates[str]) -> Found[str]:
     """Paths that differ only in their environment and region are twins, as `prod-eu/db` and `staging/db` are."""
     twins: dict[object, list[str]] = {}
-    for path in among.paths:
+    for path in among.left:
         twins.setdefault(read_path(among.layout.name_of(path)).rest, []).append(path)
     return (found for paths in twins.values() for found in _other_twins(paths, among))
 
 
-def _other_twins(paths: Sequence[str], among: Candidates) -> Found:
+def _other_twins(paths: Sequence[str], among: Candidates[str]) -> Found[str]:
     layout, wanted = among.layout, among.layout.wanted
     labels = {path: read_path(layout.name_of(path)).label for path in paths}
     best = min(paths, key=lambda path: wanted.rank(layout.name_of(path)))
@@ -85,11 +85,11 @@ def _other_twins(paths: Sequence[str], among: Candidates) -> Found:
             yield path, label.name
 
 
-def rest_of_clusters(among: Candidates) -> Found:
+def rest_of_clusters(among: Candidates[str]) -> Found[str]:
     """What only a second cluster has must not get into the first. It is one where half of it has twins."""
     clusters: dict[str, list[str]] = {}
     twins = [path for path, rule in among.set_aside.items() if rule == BY_ENVIRONMENT]
-    for path in (*among.paths, *twins) if among.evidence.contents is None else ():
+    for path in (*among.left, *twins) if among.evidence.contents is None else ():
         label = read_path(among.layout.name_of(path)).label
         if label is not None and label.is_certain and not kind_of(label.name):
             clusters.setdefault(label.name, []).append(path)

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Callable, Iterable, Sequence
+from typing import TypeVar
 
 from archlint.engine.sources.discovery import Source, is_discovered
 from archlint.engine.sources.gitignore import Rules
 from archlint.engine.texts import is_live
-from archlint.importers.selection.candidates import Candidates, Evidence
+from archlint.importers.selection.candidates import NO_EVIDENCE, C, Candidates, Evidence
 from archlint.importers.selection.environments import read_path
+from archlint.importers.selection.evidence import Candidate
 from archlint.importers.selection.files import EncryptedError, Files, NoTextError
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.record import Entry, Inventory, Role
@@ -18,7 +20,7 @@ from archlint.production.model import Production
 from archlint.production.parts import Origin, SourceFile
 from archlint.records import replace
 
-_NO_EVIDENCE = Evidence()
+K = TypeVar("K", bound=Candidate)
 
 
 class Repository(Layout):
@@ -103,23 +105,37 @@ class Repository(Layout):
         self.notes[message, origin] = None
 
     def select(
-        self, paths: Iterable[str], form: str, evidence: Evidence = _NO_EVIDENCE, *, are_read: bool = True
+        self, paths: Iterable[str], form: str, evidence: Evidence = NO_EVIDENCE, *, are_read: bool = True
     ) -> list[str]:
         """Of files or folders that each deploy on their own, those that no rule sets aside. The rest is recorded.
 
         Only what is read shows an environment: `are_read` is False where the caller goes on to choose among them.
         """
-        among = Candidates(self, [path for path in paths if not self.sets_aside(path, form)], evidence)
+        among = Candidates(self, (path for path in paths if not self.sets_aside(path, form)), evidence)
+        self._sift(among, lambda path: Candidate(path, form), are_read=are_read)
+        self._selected.update(among.left)
+        return among.left
+
+    def keep(self, candidates: Iterable[K]) -> list[K]:
+        """The same for what a reader reports with more than its path. All are of one type."""
+        among = Candidates(self, (own for own in candidates if not self.sets_aside(own.path, own.form)))
+        self._sift(among, lambda candidate: candidate)
+        return among.left
+
+    def allows(self, path: str) -> bool:
+        """Whether the configuration lets a path be read that something includes."""
+        return not self.sets_aside(path, "")
+
+    def _sift(self, among: Candidates[C], place_of: Callable[[C], Candidate], *, are_read: bool = True) -> None:
         for rule in RULES if self.chooses else ():
-            if among.paths and rule.finds is not None and rule.kind != "doubt":
-                for path, detail in list(rule.finds(among)):
-                    if self.sets_aside(path, form, rule.name, detail=detail):
-                        among.set_aside[path] = rule.name
-                among.paths = [path for path in among.paths if path not in among.set_aside]
-        self._selected.update(among.paths)
-        taken = (among.environments[path] for path in among.paths if are_read and path in among.environments)
+            if among.left and rule.kind != "doubt" and (finds := rule.finds.get(type(among.left[0]))):
+                for candidate, detail in list(finds(among)):
+                    place = place_of(candidate)
+                    if self.sets_aside(place.path, place.form, rule.name, detail=detail):
+                        among.set_aside[candidate] = rule.name
+                among.left = [candidate for candidate in among.left if candidate not in among.set_aside]
+        taken = (among.environments[own] for own in among.left if are_read and own in among.environments)
         self.inventory.taken.update(dict.fromkeys(taken))
-        return among.paths
 
     def sets_aside(self, path: str, form: str, *rules: str, detail: str = "") -> bool:
         """Whether a path is left out, given the `rules` that its reader saw to hold. If so, that is recorded."""
@@ -161,7 +177,7 @@ class Repository(Layout):
         places = ["/".join(steps[:at]) for at in range(len(steps), 0, -1)]
         for rule in (rule for rule in RULES if self.chooses and rule.kind == "doubt" and self.counts(rule.name, path)):
             reported = (self._doubted[place, rule.name] for place in places if (place, rule.name) in self._doubted)
-            for detail in (detail for _, detail in rule.finds(among)) if rule.finds else reported:
+            for detail in (detail for _, detail in rule.finds[str](among)) if rule.finds else reported:
                 return rule, rule.reason.format(detail)
         return None
 

@@ -8,11 +8,12 @@ from __future__ import annotations
 
 from typing import Literal
 
-from archlint.importers.selection import copies, doubts, names
-from archlint.importers.selection.candidates import Finder, each
+from archlint.importers.selection import copies, doubts, members, names
+from archlint.importers.selection.candidates import Condition, among, each
+from archlint.importers.selection.evidence import Member
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.record import Role
-from archlint.records import dataclass
+from archlint.records import dataclass, field
 
 Kind = Literal["read", "name", "alternative", "use", "doubt"]
 """What a rule goes by. In a folder that the configuration says deploys, only names and alternatives still count."""
@@ -30,7 +31,7 @@ class Rule:
     role: Role
     when: str
     reason: str = ""
-    finds: Finder | None = None
+    finds: Condition = field(default_factory=dict, compare=False)
 
 
 RULES = (
@@ -55,30 +56,37 @@ RULES = (
          finds=names.named_for("unused")),
     Rule("other-cluster", "name", _OTHER,
          "A folder in `clusters`, `envs` or `overlays`, next to the one that is read. Where none has a usual name, "
-         "the one with a copy for tests is read, else the largest", finds=each(names.other_cluster)),
+         "the one with a copy for tests is read, else the largest", finds=each(str, names.other_cluster)),
     Rule("among-environments", "name", _OTHER, "`dev-payments` next to `production` and `staging`",
-         finds=each(names.among_environments)),
+         finds=each(str, names.among_environments)),
     Rule("stage-twin", "name", _OTHER, "`wiki-dev` next to `wiki`, or `game-beta` next to `game-prod`",
-         finds=each(Layout.stage_of)),
+         finds=each(str, Layout.stage_of)),
     Rule(names.BY_ENVIRONMENT, "name", _OTHER,
          "It names another environment, or a second region or cluster of the same: `staging/`, `prod-us` next to "
-         "`prod-eu`. So do modules in one root, and the targets of Argo CD",
-         finds=names.other_environments),
+         "`prod-eu`. So do the targets of Argo CD",
+         finds=among(str, names.other_environments)),
+    Rule("beside-production", "alternative", _OTHER,
+         "A module, resource or workload with one sign of another environment, where production runs next to it: "
+         "`environment = \"dev\"`, or a name such as `staging_db` next to `prod_db`",
+         finds=among(Member, members.beside_production)),
+    Rule("own-environment", "alternative", _OTHER,
+         "The same with two signs, whatever runs next to it: `web_dev` with the tag `env: dev`, in `dev.tf`, or next "
+         "to `web`", finds=among(Member, members.own_environments)),
     Rule("rest-of-cluster", "name", _OTHER, "The rest of a second cluster, half of which repeats the first",
-         finds=names.rest_of_clusters),
+         finds=among(str, names.rest_of_clusters)),
     Rule("copied-root", "alternative", _OTHER, "A root module next to that of production, with the same resources",
-         finds=copies.copied_roots),
+         finds=among(str, copies.copied_roots)),
     Rule("declared-environment", "alternative", _OTHER,
          "A root module whose locals name another environment, and that calls the modules of production",
-         finds=copies.declared_copies),
+         finds=among(str, copies.declared_copies)),
     Rule("copied-chart", "name", _OTHER, "A chart of the same name next to that of production",
-         finds=copies.copied_charts),
+         finds=among(str, copies.copied_charts)),
     Rule("renamed-copy", "alternative", _OTHER,
          "`manifest-alice.yml`, with most lines of `manifest-staging.yml` next to it. If none is named for production, "
-         "the one called `stable` or `main` is read", finds=copies.renamed_copies),
+         "the one called `stable` or `main` is read", finds=among(str, copies.renamed_copies)),
     Rule("same-application", "alternative", "unused",
          "A second file of Kamal, Fly.io or Cloud Foundry for one application",
-         "another file deploys this application to production", copies.same_applications),
+         "another file deploys this application to production", among(str, copies.same_applications)),
     Rule("plan-is-read", "alternative", "unused", "A root module whose plan or state is there",
          "its plan or state is read instead"),
     Rule("runs-nothing", "alternative", "unused", "A module from elsewhere that is named for roles, DNS or the like",
@@ -117,9 +125,9 @@ RULES = (
          "no layer of the project that was read"),
     Rule("encrypted", "read", "encrypted", "git-crypt, SOPS or Ansible Vault has encrypted it"),
     Rule("ytt-template", "doubt", "deploys", "A template of ytt",
-         "it is a template of ytt, whose conditions and overlays are not read", each(doubts.ytt_template)),
+         "it is a template of ytt, whose conditions and overlays are not read", each(str, doubts.ytt_template)),
     Rule("stage-folder", "doubt", "deploys", "A name such as `kafka-dev` or `staging.tf`, where not all are named so",
-         "it is named `{}`", doubts.stage_folders),
+         "it is named `{}`", among(str, doubts.stage_folders)),
     Rule("stage-namespace", "doubt", "deploys", "The same for the namespace of a plain file",
          "it is for the namespace `{}`"),
     Rule("chart-left-over", "doubt", "deploys",
@@ -133,7 +141,7 @@ RULES = (
          "A Compose file for production that no script runs, where other files deploy the application",
          "other files deploy the application, and no pipeline or script runs this one"),
     Rule("deprecated", "doubt", "deploys", "Its README opens by saying that it is deprecated or destroyed", "{}",
-         each(doubts.farewell)),
+         each(str, doubts.farewell)),
     Rule(WANTED, "read", "deploys", "It is named `production`, `prod`, `prd` or `live`, or as `--env` says"),
     Rule(UNNAMED, "read", "deploys", "It names no environment"),
 )  # fmt: skip

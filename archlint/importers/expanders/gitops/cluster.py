@@ -65,9 +65,7 @@ class Cluster:
     def _is_kept(self, resource: Resource) -> bool:
         """The configuration may set aside a file that something includes."""
         repository = self.workspace.repository
-        return not (
-            repository.inventory.choice.roles and repository.sets_aside(self.path_of(resource.part["kind"]), "")
-        )
+        return not repository.inventory.choice.roles or repository.allows(self.path_of(resource.part["kind"]))
 
     def rendered(self, release: Release) -> Build:
         if not is_plain(release.chart_name):  # a piece of an address, which messages must not repeat

@@ -7,19 +7,11 @@ from collections.abc import Callable, Iterable
 from functools import cached_property
 
 from archlint.importers.expanders.hcl.language.values import NOT_KNOWN, Value
-from archlint.importers.selection.environments import kind_of, read_path, words_of
+from archlint.importers.selection.environments import kind_of, names_environment, read_path, words_of
 from archlint.importers.selection.repository import Repository
 
-_WORDS = frozenset({"env", "environment", "stage", "workspace"})
-_FILLERS = frozenset({"name", "tf", "tg", "var", "app", "deploy", "deployment", "target", "short", "aws", "terraform"})
 _DEFAULT_WORKSPACE = re.compile(r'\.workspace [!=]= "default"')
 _VARIABLE = re.compile(r'variable "([\w-]++)"')
-
-
-def names_environment(variable: str) -> bool:
-    """`env`, `environment_name`, `TF_VAR_stage`."""
-    words = set(words_of(variable)) - _FILLERS
-    return len(words) == 1 and words <= _WORDS
 
 
 class Environment:

@@ -10,7 +10,7 @@ from itertools import count
 from archlint.importers.drafting.names import as_name
 from archlint.importers.expanders.hcl import MODULE_FILES, UNIT_FILES
 from archlint.importers.expanders.hcl.deployment import Deployment
-from archlint.importers.expanders.hcl.environment import Environment, names_environment, spelling_in
+from archlint.importers.expanders.hcl.environment import Environment, spelling_in
 from archlint.importers.expanders.hcl.language.limits import Budget
 from archlint.importers.expanders.hcl.language.values import NOT_KNOWN, OpenMap, Value, as_text, plain, within
 from archlint.importers.expanders.hcl.modules import Module, Modules
@@ -19,7 +19,7 @@ from archlint.importers.expanders.hcl.sources import ModuleSources
 from archlint.importers.expanders.hcl.terragrunt import Configuration, Unit
 from archlint.importers.expanders.hcl.variable_files import VariableFiles, layered
 from archlint.importers.selection.candidates import Evidence
-from archlint.importers.selection.environments import is_shared
+from archlint.importers.selection.environments import is_shared, names_environment
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.words import word_set
 from archlint.production.parts import Origin, SourceError

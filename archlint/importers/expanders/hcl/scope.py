@@ -9,7 +9,6 @@ from functools import cache, partial
 
 from archlint.importers.expanders.hcl.deployment import Deployment
 from archlint.importers.expanders.hcl.disk import absolute
-from archlint.importers.expanders.hcl.environment import names_environment
 from archlint.importers.expanders.hcl.instances import Body, Copy, Instance, ModuleEvaluator, collection, copies_of
 from archlint.importers.expanders.hcl.language.expressions import NO_NAMES
 from archlint.importers.expanders.hcl.language.limits import MAX_MODULE_DEPTH, LimitError
@@ -18,6 +17,7 @@ from archlint.importers.expanders.hcl.language.types import concealed, converted
 from archlint.importers.expanders.hcl.language.values import NOT_KNOWN, NULL, EvaluationError, Lazy, Value, wrapped
 from archlint.importers.expanders.hcl.modules import Module, is_refused
 from archlint.importers.expanders.hcl.sources import likely_module, our_modules
+from archlint.importers.selection.environments import names_environment
 from archlint.production.parts import Origin
 from archlint.records import dataclass
 

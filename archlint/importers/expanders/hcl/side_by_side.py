@@ -1,132 +1,44 @@
-"""One root module may deploy several environments side by side. This finds what belongs to the wanted one."""
+"""One root module may deploy several environments side by side. This reports its resources and calls to selection."""
 
 from __future__ import annotations
 
-import posixpath
-from collections.abc import Callable, Hashable, Iterator, Sequence
+from collections.abc import Iterator
 
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
-from archlint.importers.expanders.hcl.environment import names_environment
-from archlint.importers.expanders.hcl.instances import Instance
+from archlint.importers.expanders.hcl.instances import Body, Instance
 from archlint.importers.expanders.hcl.scope import Call, Scope
 from archlint.importers.expanders.hcl.sources import runs_nothing
-from archlint.importers.selection.environments import PRODUCTION, Label, Wanted, is_holder, read_path, words_of
-from archlint.importers.selection.names import BY_ENVIRONMENT
-from archlint.records import dataclass
-
-Member = Instance | Call
+from archlint.importers.selection.environments import names_environment
+from archlint.importers.selection.evidence import Member
 
 
-@dataclass(frozen=True, slots=True)
-class _Labelled:
-    """`label` is its own environment or that of a call around it. One that is not wanted holds for all inside."""
-
-    member: Member
-    label: Label | None
-    is_inherited: bool
+def wanted_members(root: Scope) -> list[Instance | Call]:
+    """Resources, data sources and calls at any depth."""
+    found = dict(_members(root, None))
+    kept = set(root.repository.keep(member for member, own in found.items() if own.block.type != "data"))
+    return [own for member, own in found.items() if own.block.type == "data" or kept.issuperset(member.line)]
 
 
-def wanted_members(root: Scope) -> list[Member]:
-    """Resources and calls at any depth. If production or the wanted environment is here, others are passed over."""
-    repository, wanted = root.repository, root.repository.wanted
-    found = list(_labelled(root, None))
-    running = {item.label.kind: item.label for item in found if item.label and _runs(item.member)}
-    if not repository.chooses or running.keys().isdisjoint((PRODUCTION, wanted.kind)):
-        return [item.member for item in found]
-    if wanted.kind in running:
-        repository.inventory.taken[running[wanted.kind].name] = None
-    kept = []
-    for item in found:
-        member = item.member
-        if item.label is None or item.label.kind == wanted.kind or member.block.type == "data":
-            kept.append(member)
-        elif not item.is_inherited:
-            path = repository.path_of(member.origin.file)
-            repository.sets_aside(path, f"Terraform {member.block.type}", BY_ENVIRONMENT, detail=item.label.name)
-    return kept
+def _members(scope: Scope, outer: Member | None) -> Iterator[tuple[Member, Instance | Call]]:
+    for own in scope.members():
+        path = scope.repository.path_of(own.origin.file)
+        if scope.repository.allows(path):
+            yield (member := _member(own, path, outer)), own
+            if isinstance(own, Call) and own.child is not None:
+                yield from _members(own.child, member)
 
 
-def _runs(member: Member) -> bool:
-    """A role or a peering for production does not make a root module that of production."""
-    if isinstance(member, Call):
-        return member.child is None and not runs_nothing(member.source)
-    return member.block.type == "resource" and canonical(member.type) in KINDS
+def _member(own: Instance | Call, path: str, outer: Member | None) -> Member:
+    if isinstance(own, Call):
+        sort, runs = (own.source.text or "").partition("?")[0], own.child is None and not runs_nothing(own.source)
+        names = list(filter(names_environment, own.block.attributes))
+    else:
+        sort, runs, names = own.type, canonical(own.type) in KINDS, []
+    inputs = tuple((name, own.body.get(name).text or "") for name in names)
+    form, key = f"Terraform {own.block.type}", str(own.copy.key)
+    return Member(path, form, own.copy.label, sort, runs, lambda: _tags(own.body), key, inputs, outer)
 
 
-def _labelled(scope: Scope, outer: Label | None) -> Iterator[_Labelled]:
-    members, wanted = [member for member in scope.members() if _is_kept(member, scope)], scope.repository.wanted
-    is_settled = outer is not None and outer.kind != wanted.kind
-    labels = [None] * len(members) if is_settled else _labels(members, wanted)
-    for member, label in zip(members, labels, strict=True):
-        label = None if label and scope.repository.is_stated(scope.repository.path_of(member.origin.file)) else label
-        yield _Labelled(member, label or outer, label is None)
-        if isinstance(member, Call) and member.child is not None:
-            yield from _labelled(member.child, label or outer)
-
-
-def _is_kept(member: Member, scope: Scope) -> bool:
-    """The configuration may set aside a file of a root module, or a module that it calls."""
-    repository = scope.repository
-    return not (repository.inventory.choice.roles and repository.sets_aside(repository.path_of(member.origin.file), ""))
-
-
-def _labels(members: Sequence[Member], wanted: Wanted) -> list[Label | None]:
-    """The strongest sign decides. Tags are none: they are often copied from an example."""
-    files = [_file_of(member) for member in members]
-    by_file = _of_twins(members, _file_of, _sort_of, wanted)
-    of_files = {file: label for file, label in zip(files, by_file, strict=True) if label}
-    signs = (
-        [_of_inputs(member, wanted) if isinstance(member, Call) else None for member in members],
-        _of_twins(members, lambda member: str(member.copy.key), lambda member: member.block.labels, wanted),
-        _of_twins(members, lambda member: member.copy.label, _sort_of, wanted),
-        [of_files.get(file) or _of_file(file) for file in files],
-    )
-    return [next(filter(None, labels), None) for labels in zip(*signs, strict=True)]
-
-
-def _of_inputs(call: Call, wanted: Wanted) -> Label | None:
-    """`environment = "dev"`. A `stage` or a `workspace` may be that of a gateway or a tool: the call must repeat it."""
-    for name in filter(names_environment, call.block.attributes):
-        text = call.body.get(name).text or ""
-        reading = read_path(text)
-        label = reading.label
-        if label is None and wanted.matches(text):
-            label = Label(wanted.kind, wanted.name, is_certain=True)
-        elif label is None or not label.is_usual or (reading.rest and not label.is_certain):
-            continue
-        own = read_path(f"{call.copy.label}-{call.copy.key}").label
-        if any(map(is_holder, words_of(name))) or (own is not None and own.kind == label.kind):
-            return label
-    return None
-
-
-def _of_twins(
-    members: Sequence[Member], name_of: Callable[[Member], str], sort_of: Callable[[Member], Hashable], wanted: Wanted
-) -> list[Label | None]:
-    """`staging_files` is an environment only next to `prod_files` of the same sort."""
-    readings = [read_path(name_of(member)) for member in members]
-    named = {at: (reading.label, reading.rest) for at, reading in enumerate(readings) if reading.label}
-    kinds: dict[Hashable, set[str]] = {}
-    for at, (label, rest) in named.items():
-        kinds.setdefault((sort_of(members[at]), rest), set()).add(label.kind)
-    labels: list[Label | None] = [None] * len(members)
-    for at, (label, rest) in named.items():
-        twins = kinds[sort_of(members[at]), rest]
-        if len(twins) > 1 and not twins.isdisjoint((PRODUCTION, wanted.kind)):
-            labels[at] = label
-    return labels
-
-
-def _of_file(name: str) -> Label | None:
-    """`environment-dev.tf` needs no twin; `ci.tf` and `local.tf` do."""
-    reading = read_path(name)
-    others = [word for words in reading.rest for word in words]
-    return reading.label if others and all(word.startswith("env") and is_holder(word) for word in others) else None
-
-
-def _file_of(member: Member) -> str:
-    return posixpath.basename(member.block.origin.file.name) if member.block.origin else ""
-
-
-def _sort_of(member: Member) -> str:
-    return (member.source.text or "").partition("?")[0] if isinstance(member, Call) else member.type
+def _tags(body: Body) -> Iterator[tuple[str, str]]:
+    for tags in (body.get(name).data for name in ("tags", "labels")):
+        yield from ((key, value.text or "") for key, value in tags.items()) if isinstance(tags, dict) else ()

@@ -8,7 +8,7 @@ from functools import cached_property
 
 from archlint.importers.expanders.hcl import UNIT_FILES
 from archlint.importers.expanders.hcl.disk import TOP, FileReader, absolute, path_from
-from archlint.importers.expanders.hcl.environment import Environment, names_environment
+from archlint.importers.expanders.hcl.environment import Environment
 from archlint.importers.expanders.hcl.language.limits import MAX_MODULE_DEPTH, Budget, LimitError
 from archlint.importers.expanders.hcl.language.parsing import parse
 from archlint.importers.expanders.hcl.language.syntax import Block
@@ -27,6 +27,7 @@ from archlint.importers.expanders.hcl.language.values import (
 from archlint.importers.expanders.hcl.modules import Module, Modules
 from archlint.importers.expanders.hcl.scope import Namespace
 from archlint.importers.expanders.hcl.variable_files import VariableFiles, layered
+from archlint.importers.selection.environments import names_environment
 from archlint.records import dataclass
 
 

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import PurePath
 
+from archlint.importers.drafting.addresses import words_of_name
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.importer import DATA_FILES, Importer
-from archlint.importers.drafting.resource_kinds import canonical
+from archlint.importers.drafting.resource_kinds import KINDS, canonical
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.expanded import LABEL
+from archlint.importers.selection.evidence import Member
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.cloud.aws_alarms import ALARMS
 from archlint.importers.sources.cloud.drafting import draft_resources
@@ -50,13 +52,34 @@ def draft_from(sources: Sources, draft: Draft) -> None:
     serverless = sam.Serverless(sources)
     for template in templates:
         path = sources.path_of(template.file)
+        others = _of_other_environments(template, sources)
         for name, part in template.resources():
-            resource = _add(template, name, part, cloud, serverless, is_only=len(templates) == 1)
-            resource.address = Address(CLOUDFORMATION, path, part["Type"].text() or "", name, modules=template.stacks)
+            address = Address(CLOUDFORMATION, path, part["Type"].text() or "", name, modules=template.stacks)
+            if name in others:
+                draft.production.hidden.append(address)
+            else:
+                _add(template, name, part, cloud, serverless, is_only=len(templates) == 1).address = address
         _tell_unexpanded(template, cloud, draft)
         tell_other_stacks(template, draft)
     _leave_out_helpers(cloud, draft)
     draft_resources(cloud, draft, serverless.relate)
+
+
+def _of_other_environments(template: Template, sources: Sources) -> list[str]:
+    resources = dict(template.resources())
+
+    def tags(name: str) -> Iterator[tuple[str, str]]:
+        stated = template.resolved(resources[name]["Properties"]["Tags"])
+        yield from ((key, value.text() or "") for key, value in stated.items())
+        yield from ((tag["Key"].text() or "", tag["Value"].text() or "") for tag in stated.each())
+
+    def member(name: str, path: str) -> Member:
+        type = resources[name]["Type"].text() or ""
+        words, runs = "-".join(words_of_name(name)), canonical(sam.TYPES.get(type, type)) in KINDS
+        return Member(path, "CloudFormation resource", words, type, runs, lambda: tags(name))
+
+    unconditional = ((template.file, name) for name, part in resources.items() if not part["Condition"])
+    return sources.others_in(unconditional, member)
 
 
 def _tell_unexpanded(template: Template, cloud: Cloud, draft: Draft) -> None:
