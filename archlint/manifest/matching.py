@@ -9,7 +9,7 @@ from typing import Any
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.layers import DEPLOYED, ELSEWHERE, MISREAD, Orphan
 from archlint.manifest.models import SECTIONS
-from archlint.manifest.names import normal
+from archlint.manifest.names import drafted_flow, normal
 from archlint.manifest.origins import ORIGINS
 from archlint.manifest.routes import RouteError, parse_route, resolve_all
 from archlint.manifest.text.problems import Path, Problem
@@ -163,7 +163,7 @@ class Matching:
     def _rename_flows(self) -> None:
         """A drafted flow is named after its entry."""
         if flows := self.tree.value.get("flows"):
-            names = {f"use-{name}": f"use-{own}" for name, own in self.names.items()}
+            names = {drafted_flow(name): drafted_flow(own) for name, own in self.names.items()}
             flows.value = {names.get(name, name): flow for name, flow in flows.value.items()}
 
     def _drop_misread(self) -> None:

@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
+from archlint.plugin import ERROR, INFO, WARNING
 from archlint.report.style import paint, visible, wrapped
 
 if TYPE_CHECKING:
@@ -34,10 +35,11 @@ def _counted(report: Report, options: RenderOptions) -> list[str]:
     found = counts(report.summary, options.color)
     if report.since is None:
         return [found]
-    from archlint.report.findings.changes import change_lines
+    from archlint.report.findings.changes import change_lines, headline
 
     is_said = report.since.is_same and not report.unsuppressed and not report.summary.no_verdict
-    return [*map(visible, change_lines(report, report.since)), *([] if is_said else [found])]
+    lines = (*change_lines(report, report.since), headline(report, report.since))
+    return [*map(visible, lines), *([] if is_said else [found])]
 
 
 def inventory_lines(report: Report) -> list[str]:
@@ -67,13 +69,14 @@ def severity_count(severity: Severity, count: int) -> str:
     return f"{count:,} info" if severity.label == "info" else counted(count, severity.label)
 
 
+def severity_counts(summary: Summary, color: bool = False) -> str:
+    """`1 error, 2 warnings`; empty without findings."""
+    stated = (ERROR, summary.error), (WARNING, summary.warning), (INFO, summary.info)
+    return ", ".join(paint(severity_count(own, count), own.label, color) for own, count in stated if count)
+
+
 def counts(summary: Summary, color: bool = False) -> str:
-    stated = (
-        ("error", summary.error, counted(summary.error, "error")),
-        ("warning", summary.warning, counted(summary.warning, "warning")),
-        ("info", summary.info, f"{summary.info:,} info"),
-    )
-    found = ", ".join(paint(text, name, color) for name, count, text in stated if count)
+    found = severity_counts(summary, color)
     if summary.no_verdict:
         return f"{found}{'; ' if found else ''}no verdict: {summary.no_verdict}"
     files = counted(summary.files, "file")

@@ -414,6 +414,20 @@ def test_fix_removes_the_ignore_of_a_change_once_the_default_branch_has_it(archl
     assert Path("archlint.yaml").read_text(encoding="utf-8") == LIVE + fresh
 
 
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+def test_fix_removes_such_an_ignore_from_deployment_files_and_from_no_others(archlint, encoding):
+    spent, values = "# archlint: ignore[CHG001] aws_db_instance.carts: moved", "image: shop/web:1\r\nreplicaCount: 6"
+    write(CHART | {"archlint.yaml": LIVE, "main.tf": f"{spent}\n{SOUND}", "README.md": spent})
+    Path("latin.tf").write_bytes(latin := f"{spent}\n# caf\xe9\n{SOUND.replace('orders', 'old')}".encode("latin-1"))
+    Path("chart/values.yaml").write_bytes(f"{values}  {spent}\r\n".encode(encoding))
+    commit({})
+    assert archlint("check", "--diff").out.count("\n+++ ") == 2
+    archlint("check", "--fix")
+    assert Path("chart/values.yaml").read_bytes() == f"{values}\r\n".encode(encoding)
+    assert [Path(name).read_text(encoding="utf-8") for name in ("main.tf", "README.md")] == [SOUND, spent]
+    assert Path("latin.tf").read_bytes() == latin
+
+
 @pytest.mark.parametrize(("named", "counts"), [("orders", True), ("orders2", False), ("*", False)])
 def test_a_removed_store_is_accepted_by_name(gate, named, counts):
     commit({"main.tf": SOUND})

@@ -297,6 +297,18 @@ def test_the_hook_for_drift_stops_a_commit_that_only_changes_what_is_deployed(us
     assert unrelated.returncode == 0, unrelated.stdout
 
 
+def test_the_hook_for_changes_stops_only_the_commit_that_adds_a_risk(user: User) -> None:
+    shop = user.with_hook({"id": "archlint-changes"})
+    manifest = "archlint: 1\nfrom: auto\nsystem: {name: shop, slo: 99.9%}\n"
+    compose = "services: {web: {image: 'shop/web:1', ports: ['80:80'], deploy: {replicas: 4}}}\n"
+    assert shop.commit({"compose.yaml": compose}, "--no-verify").returncode == 0
+    adopted = shop.commit({"archlint.yaml": manifest})
+    assert (adopted.returncode, outcome(adopted.stdout)) == (0, "Passed"), adopted.stdout
+    stopped = shop.commit({"compose.yaml": compose.replace("4", "1")})
+    assert (stopped.returncode, outcome(stopped.stdout)) == (1, "Failed"), stopped.stdout
+    assert "replicas was 4" in " ".join(stopped.stdout.split())
+
+
 def test_a_deletion_alone_runs_no_hook(user: User) -> None:
     shop = user.with_hook({"id": "archlint"})
     assert shop.commit({"archlint.yaml": RISKY, "depot/archlint.yaml": UNRELATED}, "--no-verify").returncode == 0

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import os
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from difflib import unified_diff
+from pathlib import Path
 
 import click
 
@@ -13,12 +15,14 @@ from archlint.editing.fixes import fixed
 from archlint.engine import exit_codes
 from archlint.engine.comparing.spent_ignores import without_spent_ignores
 from archlint.engine.errors import UsageError
-from archlint.engine.linting import check_sources, settings_finder
+from archlint.engine.linting import check_sources, linked_from, settings_finder
 from archlint.engine.registration import load_registry
+from archlint.engine.registry import Registry
 from archlint.engine.request import Request
 from archlint.engine.running.subjects import OF_CHANGES
-from archlint.engine.sources.discovery import Source
-from archlint.engine.texts import sources_of
+from archlint.engine.sources.discovery import Source, display_name
+from archlint.engine.sources.tree import DISK
+from archlint.engine.texts import is_live, sources_of
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.decoding import decode
 from archlint.report.style import visible
@@ -48,8 +52,18 @@ def _changes(request: Request) -> list[tuple[Source, Source]]:
     before = sources_of(request)
     after = fixed(before, request, lambda sources: check_sources(sources, request, settings_of, registry))
     of_changes = {name for own in registry.checks if own.subject in OF_CHANGES for name in (own.code, own.name)}
-    after = [without_spent_ignores(source, of_changes) for source in after]
-    return [pair for pair in zip(before, after, strict=True) if pair[0] != pair[1]]
+    deployed = list(_commented_files(after, request, registry))
+    after = [without_spent_ignores(source, of_changes) for source in (*after, *deployed)]
+    return [pair for pair in zip((*before, *deployed), after, strict=True) if pair[0] != pair[1]]
+
+
+def _commented_files(manifests: Sequence[Source], request: Request, registry: Registry) -> Iterator[Source]:
+    """Those that live manifests are drafted from. In another file, such as a README, an ignore may be an example."""
+    drafts = linked_from(manifests, request, registry).drafts.of.values() if any(map(is_live, manifests)) else ()
+    names = {os.path.realpath(path): display_name(Path(path)) for draft in drafts for path in draft.drawn_from}
+    for name in (name for name in names.values() if DISK.is_file(name) and not DISK.is_link(name)):
+        if b"archlint:" in (content := DISK.content(name)).replace(b"\0", b""):  # UTF-16 has zeros in between
+            yield Source(name, content)
 
 
 def _difference(before: Source, after: Source) -> Iterator[str]:

@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING, Any
 from archlint.engine.comparing.facts import renamed_flows
 from archlint.engine.fingerprint import Route, renamed
 from archlint.engine.reporting import name_in
+from archlint.manifest.names import drafted_flow
 from archlint.manifest.text.reader import Document, read
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.engine.drafts import Draft
@@ -50,13 +51,13 @@ class Side:
     @cached_property
     def versions(self) -> dict[str, Version]:
         """By system. The results of a manifest may come from the cache, so it is read only if somebody asks."""
-        written = {source.name: read(source.content, source.name) for source in self.written}
+        written = {source.name: source for source in self.written}
         versions: dict[str, Version] = {}
         for source in self.sources:
             draft, own = self.drafts.get(source.name), written.get(source.name)
-            document = draft.document if draft else own or read(source.content, source.name)
-            if own is not None:
-                document = Document(own.name, own.text, document.data, own.spans, layers=document.layers)
+            document = draft.document if draft else read(source.content, source.name)
+            if own is not None and own != source:
+                document = replace(read(own.content, own.name), data=document.data, layers=document.layers)
             is_written = own is not None and not self.report.drafted
             versions.setdefault(name_in(document.data) or "", Version(document, draft, is_written))
         return versions
@@ -120,7 +121,7 @@ class Pair:
         names |= {name: f"former-{name}" for name in names.values() if name in old.addresses and name not in names}
         names = {name: own for name, own in names.items() if name != own}
         flows = ((draft.document.data or {}).get("flows", {}) for draft in (old, new))
-        return renamed_flows(*flows) | {f"use-{name}": f"use-{own}" for name, own in names.items()} | names
+        return renamed_flows(*flows) | {drafted_flow(name): drafted_flow(own) for name, own in names.items()} | names
 
     def renamed(self, text: str) -> str:
         """A text of the old side, with the names of the new one."""

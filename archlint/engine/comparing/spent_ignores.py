@@ -15,7 +15,8 @@ from archlint.manifest.text.decoding import decode_text, encoded_like
 
 def without_spent_ignores(source: Source, names: Container[str]) -> Source:
     """`names` are the codes and names of the rules for changes."""
-    lines = decode_text(source.content)[0].splitlines(keepends=True)
+    text, problem = decode_text(source.content)
+    lines = [] if problem else text.splitlines(keepends=True)  # bytes that are no text would be lost
     found = {at: own for at, line in enumerate(lines) if (own := IGNORE.search(line.rstrip())) and own[1] in names}
     merged = _in_default_branch(source.name) if found else ""
     spent = {at: ignore for at, ignore in found.items() if ignore[0].strip() in merged}

@@ -6,6 +6,7 @@ from collections.abc import Container, Mapping
 
 from archlint.engine.fingerprint import OF_ADDRESSES, fingerprints, renamed, steps_of
 from archlint.engine.results import Report, ReportedFinding
+from archlint.manifest.names import drafted_flow
 from archlint.production.charts import FORMER_NAMES
 from archlint.production.identity import NOWHERE, Address
 from archlint.production.model import Production
@@ -21,7 +22,7 @@ def identified(
     folder of the checkout, which is no identity.
     """
     names = {name: address.identity for name, address in addresses.items()}
-    names |= {f"use-{name}": identity for name, identity in names.items()}
+    names |= {drafted_flow(name): identity for name, identity in names.items()}
     own = [finding for finding in (*report.findings, *report.subsumed) if finding.system == system]
     routes = (" ".join(renamed(step, names) for step in steps_of(finding.path)) for finding in own)
     identities = (

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from archlint.importers.drafting.draft import Component, Draft, Statement
 from archlint.importers.drafting.technologies import is_for_operators
 from archlint.knowledge.catalogue import Catalogue
+from archlint.manifest.names import drafted_flow
 from archlint.production.parts import Origin
 from archlint.records import dataclass
 
@@ -46,7 +47,7 @@ def state_flows(draft: Draft, objective: str | None, is_live: bool = False) -> N
         draft.top.state("system.slo.availability", objective, first.origin.noted("given by --objective"))
         draft.note("no file shows what users reach, so --objective holds for all: state `flows` in a manifest")
     for name, entry in public.items():
-        flow = draft.top.mapping("flows", f"use-{name}", entry.origin)
+        flow = draft.top.mapping("flows", drafted_flow(name), entry.origin)
         flow.state("entry", name, entry.origin)
         flow.state("through", list(entry.through) or None, entry.origin)
         if objective not in (None, OF_THE_SYSTEM):

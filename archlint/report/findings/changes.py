@@ -10,6 +10,7 @@ from archlint.engine.priority import by_urgency
 from archlint.plugin import Severity
 from archlint.records import replace
 from archlint.report.answers.slo_text import expected, kept
+from archlint.report.findings.folding import place_of
 
 if TYPE_CHECKING:
     from archlint.engine.results import Report, ReportedFinding, Since
@@ -46,13 +47,15 @@ def revealed(since: Since) -> list[tuple[ReportedFinding, str]]:
     return [(finding, reasons[finding.fingerprint]) for finding in sorted(findings, key=by_urgency)]
 
 
-def change_lines(report: Report, since: Since) -> Iterator[str]:
-    """For formats of text: what the change accepts and reveals, and the counts."""
+def change_lines(report: Report, since: Since, most_revealed: int | None = None) -> Iterator[str]:
+    """What a change accepts itself, in full for its reviewer; and the worst older risks that it reveals."""
     for finding, reason in accepted(report):
-        yield f"accepted: {finding.file}:{finding.place.line} {finding.selector} {finding.message}. Reason: {reason}"
-    for finding, reason in revealed(since):
-        yield f"not new: {finding.file}:{finding.place.line} {finding.selector} {finding.message} ({reason})"
-    yield headline(report, since)
+        yield f"Accepted: {place_of(finding)} {finding.selector}: {finding.message}. Reason: {reason}"
+    older = revealed(since)
+    for finding, reason in older[:most_revealed]:
+        yield f"Not new: {place_of(finding)} {finding.selector}: {finding.message} ({reason})."
+    if most_revealed is not None and len(older) > most_revealed:
+        yield f"Not new: {len(older) - most_revealed:,} more (--format concise lists all)."
 
 
 def flow_rows(changes: Iterable[FlowChange]) -> list[tuple[str, ...]]:

@@ -8,9 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
 from archlint.knowledge.subjects import subject_of
-from archlint.plugin import ERROR, INFO, WARNING
-from archlint.report.closing import counted, fault_line, severity_count, wanted_fields
-from archlint.report.findings.folding import place_of
+from archlint.report.closing import counted, counts, fault_line, severity_counts, wanted_fields
 from archlint.report.style import paint, wrapped
 
 if TYPE_CHECKING:
@@ -35,8 +33,11 @@ def last_lines(report: Report, options: RenderOptions, worst_code: str) -> Itera
     def lines(text: str, role: str = "") -> Iterator[str]:
         return (paint(line, role, options.color and bool(role)) for line in wrapped(text, options.columns, "", "  "))
 
-    for text in _not_stopped(report):
-        yield from lines(text)
+    if report.since is not None:
+        from archlint.report.findings.changes import change_lines
+
+        for text in change_lines(report, report.since, _REVEALED):
+            yield from lines(text)
     for assumption in report.assumptions:
         yield from lines(f"assumed: {assumption}")
     for fault in report.faults:
@@ -55,38 +56,22 @@ def last_lines(report: Report, options: RenderOptions, worst_code: str) -> Itera
     yield from [f"{more} {date}".lstrip()] if len(more + date) < options.columns else [*lines(more), date]
 
 
-def _not_stopped(report: Report) -> Iterator[str]:
-    """What a change accepts itself, in full for its reviewer; and the worst older risks that it reveals."""
-    if report.since is None:
-        return
-    from archlint.report.findings.changes import accepted, revealed
-
-    for finding, reason in accepted(report):
-        yield f"Accepted: {place_of(finding)} {finding.selector}: {finding.message}. Reason: {reason}"
-    older = revealed(report.since)
-    for finding, reason in older[:_REVEALED]:
-        yield f"Not new: {place_of(finding)} {finding.selector}: {finding.message} ({reason})."
-    if rest := older[_REVEALED:]:
-        yield f"Not new: {len(rest):,} more (--format concise lists all)."
-
-
 def _size(summary: Summary) -> str:
     return f"{counted(summary.files, 'file')}, {counted(summary.components, 'component')}"
 
 
 def _verdict(report: Report, options: RenderOptions) -> str:
     summary = report.summary
-    counts = (ERROR, summary.error), (WARNING, summary.warning), (INFO, summary.info)
-    found = [severity_count(severity, count) for severity, count in counts if count]
     if summary.no_verdict:
-        return f"{', '.join(found)}{'; ' if found else ''}no verdict: {summary.no_verdict}."
+        return f"{counts(summary)}."
+    found = severity_counts(summary)
     if report.since is not None:
         from archlint.report.findings.changes import headline
 
         older = f"; {counted(summary.suppressed, 'older or accepted finding')} not shown" if summary.suppressed else ""
-        counts_by_severity = f" ({', '.join(found)})" if found else ""
+        counts_by_severity = f" ({found})" if found else ""
         return f"{headline(report, report.since)}{counts_by_severity}{older}. {_outcome(report, options)}"
-    said = ", ".join(found) or f"no findings in {'what was read' if summary.read_share < 1 else _size(summary)}"
+    said = found or f"no findings in {'what was read' if summary.read_share < 1 else _size(summary)}"
     suppressed = f"; {summary.suppressed:,} suppressed" if summary.suppressed else ""
     return f"{said}{suppressed}. {_outcome(report, options)}"
 

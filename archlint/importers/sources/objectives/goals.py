@@ -8,6 +8,7 @@ from archlint.importers.drafting import quantities
 from archlint.importers.drafting.draft import Draft, Statement
 from archlint.importers.drafting.names import slug
 from archlint.importers.sources.objectives.indicators import Availability, Indicator, Unclassified, names_availability
+from archlint.manifest.names import drafted_flow
 from archlint.production.parts import Origin, Part
 
 QUANTILES = {"0.5": "p50", "0.9": "p90", "0.95": "p95", "0.99": "p99", "0.999": "p999"}
@@ -34,7 +35,7 @@ def flow_of(draft: Draft, service: str, name: str, origin: Origin) -> Statement 
     known = {*entry.split("-"), *_SAYS_NOTHING}
     rest = "-".join(word for word in slug(name).split("-") if word not in known)
     draft.component("services", entry, origin)
-    flow = draft.top.mapping("flows", f"{entry}-{rest}" if rest else f"use-{entry}", origin)
+    flow = draft.top.mapping("flows", f"{entry}-{rest}" if rest else drafted_flow(entry), origin)
     flow.state("entry", entry, origin)
     return flow
 
