@@ -240,6 +240,7 @@ def change(before: dict[str, str], after: dict[str, str]) -> None:
 
 WIKI = {"k8s/wiki/web.yaml": workload("wiki")}
 OTHERS = {"k8s/shop/web.yaml": workload("web"), "k8s/wiki-dev/web.yaml": workload("sandbox")}
+TWO = 'resource "aws_ecs_service" "web_prod" {{}}\nresource "aws_ecs_service" "{0}" {{ name = "{0}" }}\n'
 REGION = {"prod-us/web.yaml": workload("web"), "prod-us/api.yaml": workload("api")}
 VALUES = "replicaCount: 2, image: {repository: shop/search}"
 
@@ -267,9 +268,10 @@ def test_what_takes_no_production_out_of_sight_is_no_loss(gate, before, after):
         (WIKI | {"k8s/help/web.yaml": workload("docs")}, WIKI | {"k8s/wiki-dev/web.yaml": workload("docs")}),
         (WIKI | {"k8s/docs.yaml": workload("docs")}, WIKI | {"examples/docs.yaml": workload("docs")}),
         (WIKI | {"k8s/docs.yaml": workload("docs")}, WIKI | {"k8s/app.yaml": application("docs")}),
+        ({"main.tf": TWO.format("carts")}, {"main.tf": TWO.format("web_dev")}),
         (REGION, REGION | {"prod-eu/web.yaml": workload("web")}),
     ],
-    ids=["an input", "a folder for dev", "examples", "a remote chart", "a second region"],
+    ids=["an input", "a folder for dev", "examples", "a remote chart", "a label", "a second region"],
 )
 def test_production_does_not_go_out_of_sight_in_silence(gate, before, after):
     change(before, after)

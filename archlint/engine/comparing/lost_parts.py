@@ -38,7 +38,7 @@ class LostParts:
         unread = [entry for entry in _only_in(self._after, self._before) if entry.is_refused or self._may_hold(entry)]
         read_before, read = ({entry.path for entry in side.of("deploys")} for side in (self._before, self._after))
         aside = [entry for entry in self._newly_aside if entry.path in read_before - read and self._is_news(entry)]
-        return [*unread, *map(_worded, (*aside, *self._moved_aside()))] or self._hidden_resources()
+        return [*unread, *map(_worded, (*aside, *self._moved_aside()))] or self._aside_in_place()
 
     @cached_property
     def regained(self) -> list[Entry]:
@@ -107,18 +107,18 @@ class LostParts:
             if any(len(old.intersection(new)) >= _MOVED * len(old) for new in added for old in deleted):
                 yield entry
 
-    def _hidden_resources(self) -> list[Entry]:
-        """Components of Terraform vanish from a root that is still read: they are set aside, or in a `count`."""
-        revisions, drafted = self._pair.revisions, set(self.vanished.values())
-        gone = (own.before for own in revisions.resources if own.before and not own.after) if revisions else ()
-        files = [
-            old.origin.file.name
-            for old in gone
-            if old.address in drafted and revisions and revisions.is_out_of_sight(old)
-        ]
-        if files and (aside := [entry for entry in self._newly_aside if entry.environment]):
-            return [_worded(entry) for entry in aside if self._is_news(entry)]
-        return [Entry(name, "unread", reason="what it deploys is not known") for name in dict.fromkeys(files)]
+    def _aside_in_place(self) -> list[Entry]:
+        """Components vanish from a file or root that is still read: they are set aside, or in a `count`."""
+        revisions = self._pair.revisions
+        gone = {own: self._files_of_gone[own] for own in self.vanished.values() if own in self._files_of_gone}
+        hidden = [file for own, file in gone.items() if revisions and revisions.after.hides(revisions.moved(own))]
+        named = (entry for entry in self._after.entries if entry.environment)
+        aside = [own for own in named if own.path in gone.values() or (hidden and own in self._newly_aside)]
+        if news := [_worded(entry) for entry in aside if self._is_news(entry)]:
+            return news
+        is_explained = any(entry in self._newly_aside for entry in aside)
+        unknown = () if is_explained else dict.fromkeys(hidden)
+        return [Entry(name, "unread", reason="what it deploys is not known") for name in unknown]
 
 
 def _worded(aside: Entry) -> Entry:
@@ -128,7 +128,8 @@ def _worded(aside: Entry) -> Entry:
 
 
 def _count(name: str, text: str) -> int:
-    return len(re.findall(rf"(?<![a-z0-9]){re.escape(name)}(?![a-z])", text, re.IGNORECASE))
+    """As a word, also in `OrdersDevDb`."""
+    return len(re.findall(rf"(?:(?<![A-Za-z0-9])|(?=[A-Z]))(?i:{re.escape(name)})(?![a-z])", text))
 
 
 def _only_in(own: Contents, other: Contents) -> list[Entry]:
