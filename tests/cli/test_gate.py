@@ -241,6 +241,7 @@ def change(before: dict[str, str], after: dict[str, str]) -> None:
 WIKI = {"k8s/wiki/web.yaml": workload("wiki")}
 OTHERS = {"k8s/shop/web.yaml": workload("web"), "k8s/wiki-dev/web.yaml": workload("sandbox")}
 TWO = 'resource "aws_ecs_service" "web_prod" {{}}\nresource "aws_ecs_service" "{0}" {{ name = "{0}" }}\n'
+ROLE = {"api_dev.tf": 'resource "aws_api_gateway_stage" "a" {}\n'}
 REGION = {"prod-us/web.yaml": workload("web"), "prod-us/api.yaml": workload("api")}
 VALUES = "replicaCount: 2, image: {repository: shop/search}"
 
@@ -250,11 +251,19 @@ VALUES = "replicaCount: 2, image: {repository: shop/search}"
     [
         (calls("dev"), calls("dev", "prod")),
         (OTHERS, OTHERS | WIKI),
+        (ROLE | calls("prod"), ROLE | calls("prod") | {"api_prod.tf": ROLE["api_dev.tf"].replace('"a"', '"b"')}),
         (WIKI | {"apps/search.yaml": application("search", VALUES)}, WIKI | {"apps/all.yaml": application("find")}),
         (WIKI | {"k8s/old.yaml": workload("old")}, WIKI | {"k8s/metrics.yaml": application("metrics")}),
         (WIKI | {"k8s/old.yaml": workload("old")}, WIKI | {"archive/old.yaml": workload("old")}),
     ],
-    ids=["production joins dev", "a twin joins dev", "it was never read", "an unrelated chart", "retired"],
+    ids=[
+        "production joins dev",
+        "a twin joins dev",
+        "no component",
+        "it was never read",
+        "an unrelated chart",
+        "retired",
+    ],
 )
 def test_what_takes_no_production_out_of_sight_is_no_loss(gate, before, after):
     change(before, after)

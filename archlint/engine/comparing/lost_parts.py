@@ -52,11 +52,14 @@ class LostParts:
     @cached_property
     def vanished(self) -> dict[str, Address]:
         """The components that only the old side has; without any, the objects and resources."""
+        return self._components or {str(address): address for address in self._files_of_gone}
+
+    @cached_property
+    def _components(self) -> dict[str, Address]:
         old, new = self._pair.old_draft, self._pair.new_draft
         if old is None or new is None:
             return {}
-        gone = {name: own for name, own in old.addresses.items() if self._pair.renamed(name) not in new.addresses}
-        return gone or {str(address): address for address in self._files_of_gone}
+        return {name: own for name, own in old.addresses.items() if self._pair.renamed(name) not in new.addresses}
 
     @cached_property
     def _files_of_gone(self) -> dict[Address, str]:
@@ -110,7 +113,7 @@ class LostParts:
     def _aside_in_place(self) -> list[Entry]:
         """Components vanish from a file or root that is still read: they are set aside, or in a `count`."""
         revisions = self._pair.revisions
-        gone = {own: self._files_of_gone[own] for own in self.vanished.values() if own in self._files_of_gone}
+        gone = {own: self._files_of_gone[own] for own in self._components.values() if own in self._files_of_gone}
         hidden = [file for own, file in gone.items() if revisions and revisions.after.hides(revisions.moved(own))]
         named = (entry for entry in self._after.entries if entry.environment)
         aside = [own for own in named if own.path in gone.values() or (hidden and own in self._newly_aside)]
