@@ -95,8 +95,6 @@ def drafted(check, files, roles, *options, source=("auto", ".")):
         {"apps/docs/a.yaml": "no-environment", "apps/dev-portal/b.yaml": "no-environment"},
         {"clusters/ash/a.yaml": "no-environment", "clusters/ash/b.yaml": "no-environment",
          "clusters/elm/c.yaml": "other-cluster"},
-        {"production/a.yaml": "wanted-environment", "staging/a.yaml": "environment-name",
-         "dev-pay/b.yaml": "among-environments"},
         {"wiki/a.yaml": "no-environment", "wiki-dev/b.yaml": "stage-twin"},
         {"web/a.yaml": "no-environment", "kafka-dev/b.yaml": "stage-folder"},
         {"ash/a.yaml": "no-environment", "elm/a.yaml": "same-workloads"},

@@ -45,20 +45,6 @@ def _likeliest_in(layout: Layout, holder: str) -> str | None:
     return max((folder for folder in clusters if not layout.statement(folder)), key=rank, default=None)
 
 
-def among_environments(layout: Layout, path: str) -> str | None:
-    """The name of a folder such as `dev-payments`, where folders next to it are `production` and `staging`."""
-    for folder, name in layout.named_steps(path):
-        label = read_path(name).label
-        if label is None or label.is_certain or layout.wanted.matches(name):
-            continue
-        others = (read_path(posixpath.basename(other)) for other in layout.folders_in(folder))
-        # Only folders with no other word: `backup-prod` and `backup-staging` are components with a copy.
-        kinds = {other.label.kind for other in others if other.label and other.label.is_certain and not other.rest}
-        if len(kinds) > 1 and layout.wanted.kind in kinds and layout.is_folder(posixpath.join(folder, name)):
-            return name
-    return None
-
-
 def other_environments(among: Candidates[str]) -> Found[str]:
     """Paths that differ only in their environment and region are twins, as `prod-eu/db` and `staging/db` are."""
     twins: dict[object, list[str]] = {}

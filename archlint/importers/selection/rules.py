@@ -57,8 +57,6 @@ RULES = (
     Rule("other-cluster", "name", _OTHER,
          "A folder in `clusters`, `envs` or `overlays`, next to the one that is read. Where none has a usual name, "
          "the one with a copy for tests is read, else the largest", finds=each(str, names.other_cluster)),
-    Rule("among-environments", "name", _OTHER, "`dev-payments` next to `production` and `staging`",
-         finds=each(str, names.among_environments)),
     Rule("stage-twin", "name", _OTHER, "`wiki-dev` next to `wiki`, or `game-beta` next to `game-prod`",
          finds=each(str, Layout.stage_of)),
     Rule(names.BY_ENVIRONMENT, "name", _OTHER,
