@@ -87,8 +87,7 @@ def drafted(check, files, roles, *options, source=("auto", ".")):
     "tree",
     [
         {"k8s/prod/a.yaml": "wanted-environment", "k8s/staging/a.yaml": "environment-name", "b.yaml": "no-environment"},
-        {"prod-eu/a.yaml": "wanted-environment", "prod-us/a.yaml": "environment-name",
-         "prod-us/b.yaml": "rest-of-cluster"},
+        {"prod-eu/a.yaml": "wanted-environment", "prod-us/a.yaml": "environment-name"},
         {"a.yaml": "no-environment", "tests/b.yaml": "tests-name", "docs/c.yaml": "examples-name"},
         {"a.yaml": "no-environment", "hack/b.yaml": "tools-name", "vendor/c.yaml": "vendored-name"},
         {"a.yaml": "no-environment", "old/b.yaml": "retired-name", "gotk-components.yaml": "generated-name"},

@@ -6,7 +6,7 @@ import posixpath
 from collections.abc import Sequence
 
 from archlint.importers.selection.candidates import Candidates, Condition, Found, each
-from archlint.importers.selection.environments import is_holder, kind_of, read_path
+from archlint.importers.selection.environments import is_holder, read_path
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.record import Role
 
@@ -69,17 +69,3 @@ def _other_twins(paths: Sequence[str], among: Candidates[str]) -> Found[str]:
             among.environments[path] = label.name
         elif not (layout.is_wanted(path) and among.evidence.differ(best, path)):
             yield path, label.name
-
-
-def rest_of_clusters(among: Candidates[str]) -> Found[str]:
-    """What only a second cluster has must not get into the first. It is one where half of it has twins."""
-    clusters: dict[str, list[str]] = {}
-    twins = [path for path, rule in among.set_aside.items() if rule == BY_ENVIRONMENT]
-    for path in (*among.left, *twins) if among.evidence.contents is None else ():
-        label = read_path(among.layout.name_of(path)).label
-        if label is not None and label.is_certain and not kind_of(label.name):
-            clusters.setdefault(label.name, []).append(path)
-    for name, own in clusters.items():
-        rest = [path for path in own if path not in among.set_aside]
-        if len(clusters) > 1 and len(rest) <= len(own) / 2:
-            yield from ((path, name) for path in rest)

@@ -70,8 +70,6 @@ RULES = (
     Rule("own-environment", "alternative", _OTHER,
          "The same with two signs, whatever runs next to it: `web_dev` with the tag `env: dev`, in `dev.tf`, or next "
          "to `web`", finds=among(Member, members.own_environments)),
-    Rule("rest-of-cluster", "name", _OTHER, "The rest of a second cluster, half of which repeats the first",
-         finds=among(str, names.rest_of_clusters)),
     Rule("copied-root", "alternative", _OTHER, "A root module next to that of production, with the same resources",
          finds=among(str, copies.copied_roots)),
     Rule("declared-environment", "alternative", _OTHER,
