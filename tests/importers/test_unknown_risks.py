@@ -586,21 +586,6 @@ def test_a_managed_service_has_the_dates_of_its_provider(found, type, attributes
     assert found({"main.tf": f'resource "{type}" "orders" {{\n{attributes}\n}}\n'}, "OPS103") == expected
 
 
-@pytest.mark.parametrize(("name", "count"), [("llama", 0), ("production", 1), ("shared", 1)])
-def test_a_root_module_that_names_its_own_environment(found, name, count):
-    def root(environment, version):
-        calls = f'module "{environment}_db" {{\nsource = "../../db"\nv = "{version}"\n}}\n'
-        return f'locals {{ env = "{environment}" }}\n{calls}module "net" {{ source = "../../net" }}\n'
-
-    files = {
-        "db/main.tf": database("engine_version = var.v") + 'variable "v" {}\n',
-        "net/main.tf": 'resource "aws_vpc" "net" {}\n',
-        "roots/shop/main.tf": root("production", "17"),
-        "roots/other/main.tf": root(name, "11"),
-    }
-    assert len(found(files, "OPS103")) == count
-
-
 @pytest.mark.parametrize(("share", "expected"), [("50%", []), ("25%", ["info"]), ("1", ["info"])])
 def test_pods_that_are_rolled_in_shares_are_counted_elsewhere(found, share, expected):
     text = pods(spec=f"strategy: {{rollingUpdate: {{maxUnavailable: {share}}}}}") + service()

@@ -17,10 +17,6 @@ class Evidence:
 
     contents: Callable[[str], Set[str]] | None = None
     """The resources that a root module declares."""
-    calls: Callable[[str], Set[str]] | None = None
-    """The folders of the modules that it calls."""
-    declared: Callable[[str], Sequence[str]] | None = None
-    """What it calls its own environment."""
     charts: Mapping[str, str] = field(default_factory=dict)
     """The name of each chart."""
     applications: Mapping[str, object] = field(default_factory=dict)

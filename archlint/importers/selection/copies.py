@@ -28,19 +28,6 @@ def copied_roots(among: Candidates[str]) -> Found[str]:
                 break
 
 
-def declared_copies(among: Candidates[str]) -> Found[str]:
-    """Each names another environment, and calls most of the modules that a root of the wanted one calls."""
-    layout, declared, calls = among.layout, among.evidence.declared, among.evidence.calls
-    if declared is None or calls is None:
-        return
-    wanted = [path for path in among.left if _is_named(layout, path) or any(map(layout.wanted.matches, declared(path)))]
-    for folder in among.left:
-        if folder not in wanted and (names := declared(folder)):
-            others = (calls(other) for other in wanted if set(names).isdisjoint(declared(other)))
-            if any(2 * len(calls(folder) & called) > len(called) > 1 for called in others):
-                yield folder, names[0]
-
-
 def _is_named(layout: Layout, folder: str) -> bool:
     """Whether its path names the wanted environment beyond doubt, as `prod` does and `live` does not."""
     label = read_path(layout.name_of(folder)).label

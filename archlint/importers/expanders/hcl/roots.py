@@ -19,7 +19,7 @@ from archlint.importers.expanders.hcl.sources import ModuleSources
 from archlint.importers.expanders.hcl.terragrunt import Configuration, Unit
 from archlint.importers.expanders.hcl.variable_files import VariableFiles, layered
 from archlint.importers.selection.candidates import Evidence
-from archlint.importers.selection.environments import is_shared, names_environment
+from archlint.importers.selection.environments import names_environment
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.words import word_set
 from archlint.production.parts import Origin, SourceError
@@ -71,7 +71,7 @@ class Roots:
             if not (is_spare and self.repository.sets_aside(folder, "Terraform module", "uncalled-module")):
                 roots.append(folder)
         units = [unit for unit in units if not self._configuration(unit).is_skipped]
-        evidence = Evidence(self._contents, lambda folder: set(filter(None, self._callees(folder))), self._calls_itself)
+        evidence = Evidence(self._contents)
         return [*self.repository.select(roots, ROOT, evidence), *self.repository.select(units, UNIT, evidence)]
 
     def scope(self, folder: str) -> Scope | None:
@@ -90,12 +90,6 @@ class Roots:
         if folder in self._units and (source := self._configuration(folder).source).data is not None:
             return {self._sources.folder(folder, source) or str(plain(source)).partition("?")[0]}
         return self.modules.module(folder).addresses
-
-    def _calls_itself(self, folder: str) -> list[str]:
-        """The names that its locals give its environment: `env = "alpha"`."""
-        blocks = (block for body in self.modules.module(folder).bodies for block in body.of("locals"))
-        names = (block.text(key) for block in blocks for key in block.attributes if names_environment(key))
-        return [name for name in names if name and not is_shared(name)]
 
     def _is_real(self, folder: str) -> bool:
         """An example that calls a module does not make that any less the root of its repository."""
