@@ -156,11 +156,6 @@ def test_a_chart_that_installs_nothing_by_default_is_not_taken_for_read(tmp_path
     assert "switch off" in Rendered(tmp_path, files).unread["chart"]
 
 
-def test_of_copies_of_a_chart_that_of_production_is_read(tmp_path):
-    files = {**chart_in("deploy/prod/"), **chart_in("deploy/trial/"), "deploy/prod/values.yaml": "replicaCount: 4"}
-    assert Rendered(tmp_path, files).replicas == {"shop": 4}
-
-
 def test_controllers_of_app_template(tmp_path):
     values = """{controllers: {main: {type: statefulset, replicas: 2, containers: {app: {
       image: {repository: a/b, tag: "1"}, probes: {liveness: {spec: {periodSeconds: 7}}}}}}}}"""

@@ -17,8 +17,6 @@ class Evidence:
 
     contents: Callable[[str], Set[str]] | None = None
     """The resources that a root module declares."""
-    charts: Mapping[str, str] = field(default_factory=dict)
-    """The name of each chart."""
     applications: Mapping[str, object] = field(default_factory=dict)
     """What each file deploys, where one file has a whole application."""
     components: Sequence[str] = ()

@@ -34,14 +34,6 @@ def _is_named(layout: Layout, folder: str) -> bool:
     return layout.is_stated(folder) or (label is not None and label.is_certain and layout.is_wanted(folder))
 
 
-def copied_charts(among: Candidates[str]) -> Found[str]:
-    """Copies of one chart side by side are its environments, whatever their folders are called."""
-    wanted, names = among.layout.wanted, among.evidence.charts
-    charts = {path: (posixpath.dirname(path), names[path]) for path in among.left if path in names}
-    taken = {chart for path, chart in charts.items() if wanted.matches(path)}
-    return ((path, "") for path, chart in charts.items() if chart in taken and not wanted.matches(path))
-
-
 def renamed_copies(among: Candidates[str]) -> Found[str]:
     """`manifest-alice.yml` next to `manifest-staging.yml`.
 

@@ -72,8 +72,6 @@ RULES = (
          "to `web`", finds=among(Member, members.own_environments)),
     Rule("copied-root", "alternative", _OTHER, "A root module next to that of production, with the same resources",
          finds=among(str, copies.copied_roots)),
-    Rule("copied-chart", "name", _OTHER, "A chart of the same name next to that of production",
-         finds=among(str, copies.copied_charts)),
     Rule("renamed-copy", "alternative", _OTHER,
          "`manifest-alice.yml`, with most lines of `manifest-staging.yml` next to it. If none is named for production, "
          "the one called `stable` or `main` is read", finds=among(str, copies.renamed_copies)),

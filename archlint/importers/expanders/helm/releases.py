@@ -19,7 +19,6 @@ from archlint.importers.expanders.helm.release import Release
 from archlint.importers.expanders.helm.values import hidden_layer, is_off, layered, mapping_in, stated
 from archlint.importers.expanders.helm.values_files import ValuesFile, ValuesFiles
 from archlint.importers.reading.expanded import as_guessed, as_undecided, placed
-from archlint.importers.selection.candidates import Evidence
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.known_signs import CHARTS
 from archlint.production.charts import FORMER_NAMES, RELEASE, RenderedChart
@@ -105,8 +104,7 @@ class Charts:
             for folder in unused
             if not (folder in self._mentioned and self._repository.sets_aside(folder, CHART, "installed-elsewhere"))
         ]
-        names = {chart.path: chart.name for chart in self._applications}
-        selected = self._repository.select(unused, CHART, Evidence(charts=names))
+        selected = self._repository.select(unused, CHART)
         charts = [chart for folder in selected if (chart := self._shelf.chart(folder))]
         releases = [release for chart in charts for release in self._releases_of(chart)]
         releases += [_without_chart(files) for files in self._values_files.without_chart()]
