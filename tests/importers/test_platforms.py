@@ -191,15 +191,12 @@ def copies(*names, more=""):
 @pytest.mark.parametrize(
     ("files", "environment", "expected"),
     [
-        (copies("staging", "al", "stable", "zoe"), None, ["shop-stable"]),
-        (copies("staging", "al", "stable", "zoe"), "zoe", ["shop-zoe"]),
-        (copies("staging", "al", "stable"), "staging", ["shop-staging"]),
-        (copies("dev", "al", "production"), None, ["shop-production"]),
-        (copies("staging", "al") | copies("zoe", more="  env: {MODE: production}\n"), None, ["shop-zoe"]),
+        (copies("staging", "production"), None, ["shop-production"]),
+        (copies("staging", "production"), "staging", ["shop-staging"]),
         (copies("prod") | copies("worker", more="  command: work\n"), None, ["shop-prod", "shop-worker"]),
         (copies("prod", "sandbox-template"), None, ["shop-prod"]),
         (copies("api", "web"), None, ["shop-api", "shop-web"]),
     ],
 )
-def test_copies_of_the_manifest_of_an_environment_are_environments(searched, files, environment, expected):
+def test_manifests_side_by_side_are_environments_or_applications(searched, files, environment, expected):
     assert sorted(searched(files, environment=environment).finished.data["services"]) == expected

@@ -72,9 +72,6 @@ RULES = (
          "to `web`", finds=among(Member, members.own_environments)),
     Rule("copied-root", "alternative", _OTHER, "A root module next to that of production, with the same resources",
          finds=among(str, copies.copied_roots)),
-    Rule("renamed-copy", "alternative", _OTHER,
-         "`manifest-alice.yml`, with most lines of `manifest-staging.yml` next to it. If none is named for production, "
-         "the one called `stable` or `main` is read", finds=among(str, copies.renamed_copies)),
     Rule("same-application", "alternative", "unused",
          "A second file of Kamal, Fly.io or Cloud Foundry for one application",
          "another file deploys this application to production", among(str, copies.same_applications)),
