@@ -215,15 +215,9 @@ def test_the_image_of_a_task(check):
     assert_says(check({"main.tf": text}), ["2026-06-10"], "OPS105")
 
 
-@pytest.mark.parametrize(
-    ("other", "pipeline", "is_stale"),
-    [("apps/v1", "", True), ("apps/v1beta2", "", False), ("apps/v1", "kubectl apply -f k8s/db.yaml", False)],
-)
-def test_a_file_that_kubernetes_refuses(check, other, pipeline, is_stale):
+def test_a_file_that_kubernetes_refuses_is_read(check):
     old = deployment("postgres:9.6", "extensions/v1beta1", "db")
-    report = check({"k8s/db.yaml": old, "k8s/web.yaml": deployment(version=other), "deploy.sh": pipeline})
-    assert_says(report, [] if is_stale else ["PostgreSQL 9.6"])
-    assert sum("left out as stale" in note for note in report.notes) == is_stale
+    assert_says(check({"k8s/db.yaml": old, "k8s/web.yaml": deployment(version="apps/v1")}), ["PostgreSQL 9.6"])
 
 
 @pytest.mark.parametrize(

@@ -14,10 +14,10 @@ from archlint.importers.selection.rules import BY_NAME, RULES
 SOURCE = Path(__file__).parents[2] / "archlint" / "importers"
 
 
-def workload(name: str, namespace: str = "shop", api: str = "apps/v1") -> str:
+def workload(name: str, namespace: str = "shop") -> str:
     pod = f"{{metadata: {{labels: {{app: {name}}}}}, spec: {{containers: [{{name: app, image: acme/{name}:1}}]}}}}"
     spec = f"spec:\n  selector: {{matchLabels: {{app: {name}}}}}\n  template: {pod}\n"
-    return f"apiVersion: {api}\nkind: Deployment\nmetadata: {{name: {name}, namespace: {namespace}}}\n{spec}"
+    return f"apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: {name}, namespace: {namespace}}}\n{spec}"
 
 
 def overlay(*resources: str) -> str:
@@ -110,7 +110,6 @@ CASES = [
     ({"kustomization.yaml": overlay("a.yaml"), "a.yaml": A, "b.yaml": B}, "b.yaml", "not-in-kustomization", "billing"),
     ({"app.yaml": application("apps/api"), "apps/api/a.yaml": A, "apps/api/more/b.yaml": B},
      "apps/api/more/b.yaml", "no-application", "billing"),
-    ({"a.yaml": A, "b.yaml": workload("billing", api="extensions/v1beta1")}, "b.yaml", "removed-api", "billing"),
     ({"a.yaml": A, **chart("tests/web", "web")}, "tests/web", "tests-name", "web"),
     ({"main.tf": ROOT, "modules/spare/main.tf": queue("spare")}, "modules/spare", "uncalled-module", "spare"),
     ({"prod/main.tf": ROOT, "training/main.tf": ROOT + queue("quiz")}, "training", "copied-root", "quiz"),

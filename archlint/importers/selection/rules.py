@@ -95,9 +95,6 @@ RULES = (
          "no Application of this environment deploys it"),
     Rule("base-of-others", "alternative", "unused", "A base that only overlays of other environments use",
          "no overlay of this environment uses it"),
-    Rule("removed-api", "use", "unused",
-         "A plain file whose API version Kubernetes has removed, if no pipeline names it and other files use the "
-         "newer one", "Kubernetes no longer serves {}"),
     Rule("same-workloads", "alternative", _OTHER, "A folder with most of the workloads of the one next to it"),
     Rule("built-already", "alternative", "unused", "A plain file whose workloads an overlay or application deploys",
          "an overlay or an application deploys the same"),

@@ -11,7 +11,6 @@ from archlint.importers.expanders.gitops.assembling import Deployed, assemble
 from archlint.importers.expanders.gitops.cluster import Cluster
 from archlint.importers.expanders.gitops.following import follow, is_deployer, targets_of
 from archlint.importers.expanders.gitops.roots import LEADS_ON, MANIFEST, OVERLAY, TERRAFORM, Roots
-from archlint.importers.expanders.gitops.stale import without_stale
 from archlint.importers.expanders.gitops.workspace import Workspace
 from archlint.importers.expanders.hcl import MODULE_FILES
 from archlint.importers.expanders.helm.chart import CHART
@@ -241,7 +240,7 @@ class Expansion:
         deployed.add(resource for cluster in self._all() for resource in cluster.objects.values())
         files = [root for root in roots if self._form(root) == MANIFEST and is_needed(root)]
         self._doubt_manifests(files)
-        for root in self._without_copies(without_stale(files, self._workspace)):
+        for root in self._without_copies(files):
             text = self._workspace.texts[root]
             is_built = deployed and deployed.share_of(map(Resource, self._workspace.objects(root))) == 1
             if is_built and self._sets_aside(root, "built-already"):
