@@ -1,9 +1,10 @@
 """Writes archlint/knowledge/replacements.tsv: the attributes whose change replaces a store of stores.tsv.
 
-    python tools/replacements.py SOURCE...
+    python -m tools.replacements SOURCE...
 
-A source is the folder `cfnlint` of the package cfn-lint, or a git repository of a provider of Terraform. The rows of
-types that no source has stay as they are. Replacements that a provider decides in code (`CustomizeDiff`) are left out.
+A source is the folder `cfnlint` of the package cfn-lint, a git repository of Terraform's provider for Google or Azure,
+or the program of its provider for AWS (`terraform-provider-aws_vVERSION`). The rows of types that no source has stay as
+they are. What replaces a store only for some values is left out.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ import re
 import subprocess
 import sys
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
 
 from archlint.knowledge.parsing import rows_of
@@ -28,7 +30,7 @@ ALWAYS = {"AWS::DynamoDB::Table": "KeySchema", "AWS::DynamoDB::GlobalTable": "Ke
 """The schemas call these conditional, for their order may change. Another key always replaces the table."""
 
 _TOKEN = re.compile(r'//[^\n]*|`[^`]*`|"(?:[^"\\\n]|\\.)*"|\'(?:[^\'\\]|\\.)\'|[{}]')
-_KEY = r'(?:"(\w+)"|names\.Attr(\w+)):\s*'
+_KEY = r'"(\w+)":\s*'
 _OPENS = re.compile(_KEY + r"(?:&\w+\.Schema)?$")
 _OF_AZURE = re.compile(_KEY + r"commonschema\.(Location|ResourceGroupName|\w+(?<!Without)ForceNew)\(")
 Attributes = dict[str, str]
@@ -51,15 +53,22 @@ def of_provider(repository: Path, types: list[str]) -> Iterator[tuple[str, Attri
 
     files, commit = git("ls-tree", "-r", "--name-only", "HEAD").split("\n"), git("rev-parse", "--short=10", "HEAD")
     by_name = {Path(path).name: path for path in files if not path.startswith("vendor/")}
-    declared = re.findall(
-        r'HEAD:(\S+):// @SDKResource\("(\w+)"', git("grep", "@SDKResource", "HEAD", "--", "internal/service")
-    )
     for type in types:
         provider, _, rest = type.partition("_")
         name = {"google": f"resource_{rest}.go", "azurerm": f"{rest}_resource.go"}.get(provider, "")
-        path = by_name.get(name) or next((path for path, own in declared if own == type), None)
-        if path and (attributes := forced(git("show", f"HEAD:{path}"))):
+        if (path := by_name.get(name)) and (attributes := forced(git("show", f"HEAD:{path}"))):
             yield type, attributes, f"ForceNew in hashicorp/terraform-provider-{provider}@{commit.strip()} {path}"
+
+
+def of_program(program: Path, types: list[str]) -> Iterator[tuple[str, Attributes, str]]:
+    from tools.provider_plans import Provider, Trials
+
+    with closing(Provider(program)) as provider:
+        for type in filter(provider.schemas.__contains__, types):
+            trials = Trials(provider, type)
+            yield type, trials.replacing(), f"plans of {program.name.replace('_v', ' ')}"
+            for name, error in trials.refused.items():
+                print(f"{type}.{name} is left out: {error}", file=sys.stderr)
 
 
 def forced(source: str) -> Attributes:
@@ -71,20 +80,16 @@ def forced(source: str) -> Attributes:
         end = token.end()
         if token[0] == "{":
             opens = _OPENS.search(texts[-1][-200:])
-            names.append(_name(opens) if opens else "")
+            names.append(opens[1] if opens else "")
             texts.append("")
         elif token[0] == "}":
             path, text = [name for name in names if name], texts.pop()
             if names.pop() and (how := _how(text, is_nested=len(path) > 1)):
                 found[".".join(path)] = how
-            found |= {".".join([*path, _name(own)]): "loose" for own in _OF_AZURE.finditer(text)}
+            found |= {".".join([*path, own[1]]): "loose" for own in _OF_AZURE.finditer(text)}
         elif token[0].startswith('"'):
             texts[-1] += token[0]
     return found
-
-
-def _name(key: re.Match[str]) -> str:
-    return key[1] or re.sub(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})", "_", key[2]).lower()
 
 
 def _how(fields: str, *, is_nested: bool) -> str | None:
@@ -105,7 +110,8 @@ def main(sources: list[Path]) -> None:
     types = [type for row in rows_of("stores.tsv") for type in row[0].split()]
     rows = {row[0]: row for row in rows_of(TABLE.name)}
     for source in sources:
-        for type, attributes, origin in (of_cloudformation if source.name == "cfnlint" else of_provider)(source, types):
+        read = of_program if source.is_file() else of_cloudformation if source.name == "cfnlint" else of_provider
+        for type, attributes, origin in read(source, types):
             groups = (
                 sorted(name for name in attributes if attributes[name] == how) for how in ("exact", "stated", "loose")
             )

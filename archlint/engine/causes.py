@@ -159,6 +159,8 @@ def _other_place(repeat: ReportedFinding, finding: ReportedFinding) -> str:
     """Another component; or another item of the same one, such as `calls[ledger]`."""
     if repeat.component != finding.component:
         return repeat.component
+    if repeat.address is not None and not repeat.component:
+        return "" if repeat.address == finding.address else str(repeat.address)
     item = repeat.path[: repeat.path.rfind("]") + 1]
     return "" if finding.path.startswith(item) else item.partition(f"{repeat.component}.")[2]
 

@@ -38,11 +38,11 @@ def store_destroyed(change: Change[Object | Resource], revisions: Revisions) -> 
 
     When it is wrong: the state was moved by hand, or the store was never deployed. OpenTofu 1.11 keeps a module that
     gets or loses `count = 1`; Terraform does not. It does not see values that are unknown, what a module of a registry
-    holds beyond its main resources, or replacements that a provider decides in code. CHG002 reads a plan, which has all
+    holds beyond its main resources, or replacements that only some values cause. CHG002 reads a plan, which has all
     of these.
 
-    Sources: `createOnlyProperties` in the schemas of CloudFormation, and `ForceNew` in the providers of Terraform;
-    archlint/knowledge/replacements.tsv names the source of each type.
+    Sources: `createOnlyProperties` in the schemas of CloudFormation, plans of Terraform's provider for AWS, and
+    `ForceNew` in those for Google and Azure; archlint/knowledge/replacements.tsv names the source of each type.
 
     Risky:
         archlint: 1

@@ -303,6 +303,13 @@ def test_a_store_does_not_vanish_in_silence(gate):
     assert codes(gate(*FILES)) in (["CHG001"], ["CHG090"])
 
 
+def test_stores_of_one_module_are_named_by_their_addresses(gate):
+    logs = {"modules/db/main.tf": 'variable "environment" {}\nresource "aws_cloudwatch_log_group" "all" {}\n'}
+    change(calls("prod", "prod") | logs, {"main.tf": SOUND})
+    (finding,) = gate(*FILES, "--select", "CHG001")
+    assert finding["message"].endswith("Same cause in module.m1.aws_cloudwatch_log_group.all")
+
+
 def test_what_git_ignores_is_new_where_it_is_named(gate):
     commit({".gitignore": "out/\n"})
     write({"out/main.tf": DATABASE})

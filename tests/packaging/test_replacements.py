@@ -8,7 +8,7 @@ from pathlib import Path
 TOOL = runpy.run_path(str(Path(__file__).parents[2] / "tools" / "replacements.py"))
 SCHEMA = """
 Schema: map[string]*schema.Schema{
-    names.AttrKMSKeyID: {Type: schema.TypeString, Optional: true, ForceNew: true},
+    "kms_key_id": {Type: schema.TypeString, Optional: true, ForceNew: true},
     "username": {Type: schema.TypeString, Computed: true, ForceNew: true},
     "engine": {ForceNew: true, StateFunc: func(v any) string { return "}" }},
     "size": {Type: schema.TypeInt}, // ForceNew: true
