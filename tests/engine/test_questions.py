@@ -1,6 +1,7 @@
 """What is not stated is asked, of the component where it matters most."""
 
 import datetime
+from pathlib import Path
 
 import pytest
 
@@ -8,6 +9,7 @@ from archlint.engine.asking import trials
 from archlint.engine.asking.wording import route_pattern
 from archlint.engine.session import Request, run
 from archlint.knowledge.questions import KNOWERS, RISKS, field_questions, ordinary_answers
+from archlint.report.findings.ranking import first_questions
 
 SHOP = """\
 archlint: 1
@@ -267,3 +269,21 @@ def test_a_bucket_of_any_vendor_is_not_asked_for_its_nodes(store, is_asked):
 def test_the_kind_of_a_datastore_is_its_model():
     (finding,) = (one for one in report(system(db=", kind: object")).findings if "`kind`" in one.message)
     assert "`model`" in finding.message
+
+
+SYSTEMS = Path(__file__).parents[2] / "fixtures" / "systems"
+
+
+@pytest.mark.parametrize("name", ["sock-shop", "online-boutique", "parcels", "payments-risky"])
+def test_trials_that_are_saved_change_no_question(monkeypatch, name):
+    text, judged, made = (SYSTEMS / f"{name}.archlint.yaml").read_text("utf-8"), trials.Trials._judged, []
+    monkeypatch.setattr(trials.Trials, "_judged", lambda *given: made.append(1) or judged(*given))
+    asked = questions(text)
+    shown = [question.in_full for question in first_questions(asked)]
+    for_text, every = len(made), list(asked)
+    monkeypatch.setattr(trials.Trials, "_harmless", lambda *_: ())
+    made.clear()
+    each_alone = list(questions(text))
+    assert every == each_alone
+    assert shown == [question.in_full for question in first_questions(each_alone)]
+    assert for_text < len(made)

@@ -65,6 +65,7 @@ class Opening:
     """The places at which an ordinary answer can be tried, those that matter most first.
 
     `answer` is its position in `ordinary_answers()`. `partner` has the answer that is tried together with it.
+    `is_idle`: the answer is a capacity, and the system states no load.
     """
 
     answer: int
@@ -73,6 +74,7 @@ class Opening:
     paths: tuple[tuple[str | int, ...], ...]
     reach: int
     partner: Opening | None = None
+    is_idle: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -171,7 +173,13 @@ class GapFinder:
         if not places:
             return None
         paths, system = tuple(path for _, path in places), self._system
-        return Opening(position, system.document.name, len(system.components), paths, self._reach(places[0][0]))
+        opening = Opening(position, system.document.name, len(system.components), paths, self._reach(places[0][0]))
+        return replace(opening, is_idle=True) if answer.topic == "overload" and not self._has_load else opening
+
+    @cached_property
+    def _has_load(self) -> bool:
+        load = self._analyses.load
+        return any(stated(own.spec, "load") or load.at_least(own) for own in self._system.components.values())
 
     def _lacking(self, answer: OrdinaryAnswer) -> Iterable[Element]:
         """Those of which one of its checks missed the field. A derived figure does not say whose field it lacks."""

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Container, Hashable, Iterable, Iterator, Sequence
-from functools import cached_property
+from functools import cache, cached_property
 from itertools import chain, zip_longest
 from typing import TYPE_CHECKING, overload
 
-from archlint.engine.asking.trials import FIELDS
+from archlint.engine.asking.trials import FIELDS, affordable
 from archlint.engine.asking.wording import route_pattern
 from archlint.engine.results import Question
 from archlint.knowledge.questions import RISKS, ordinary_answers
@@ -24,7 +24,7 @@ class Questions(Sequence[Question]):
     """The questions of a run, the most important first. They are worked out when somebody reads them."""
 
     def __init__(self, systems: Sequence[str], gaps_of: Callable[[str], Gaps], trials: Callable[[], Trials]) -> None:
-        self._systems, self.gaps_of, self._trials = systems, gaps_of, trials
+        self._systems, self.gaps_of, self._trials = systems, gaps_of, cache(trials)
 
     def __eq__(self, other: object) -> bool:
         return tuple(self) == tuple(other) if isinstance(other, Questions) else NotImplemented
@@ -41,23 +41,42 @@ class Questions(Sequence[Question]):
     def __len__(self) -> int:
         return len(self._questions)
 
+    def leading(self) -> Iterator[Question]:
+        """For who reads only the first ones: those on the three risks need only their own trials. Then all follow.
+
+        The early ones may lack some of their `codes`.
+        """
+        yield from self._first
+        answers = ordinary_answers()
+        codes = {code for answer in answers if answer.topic in RISKS for code in answer.codes}
+        early = [own for own in affordable(self._openings) if not codes.isdisjoint(answers[own.answer].codes)]
+        ranked, _ = _by_finding(self._trials().confirmed(early))
+        yield from (one.question for one in ranked if one.severity > INFO and _topic(one.answer) in RISKS)
+        yield from self
+
+    @cached_property
+    def _gaps(self) -> list[Gaps]:
+        return [self.gaps_of(name) for name in self._systems]
+
+    @cached_property
+    def _openings(self) -> list[Opening]:
+        return _in_turn(opening for system in self._gaps for opening in system.openings)
+
+    @property
+    def _first(self) -> list[Question]:
+        """The objective of a flow weighs everything else, so it is the first question where no system states one."""
+        objectives = [system.objective for system in self._gaps if system.objective is not None]
+        calls = [system.calls for system in self._gaps if system.calls is not None]
+        return [*(objectives if len(objectives) == len(self._gaps) else ()), *calls[:1]]
+
     @cached_property
     def _questions(self) -> tuple[Question, ...]:
-        """The objective of a flow weighs everything else, so it is the first question where no system states one."""
-        systems = [self.gaps_of(name) for name in self._systems]
-        objectives = [system.objective for system in systems if system.objective is not None]
-        first = (
-            *(objectives if len(objectives) == len(systems) else ()),
-            *[system.calls for system in systems if system.calls is not None][:1],
-        )
-        trials, confirmed, untried = self._trials(), list["Confirmed"](), set[str]()
-        for opening in _in_turn(opening for system in systems for opening in system.openings):
-            if trials.can_try(opening):
-                confirmed += filter(None, [trials.tried(opening)])
-            elif _topic(opening.answer) in RISKS:
-                untried.add(route_pattern(opening.paths[0]))
-        missed = _each_field_once((one for system in systems for one in system.missed), untried)
-        return tuple(_without_twins([*first, *_by_finding(confirmed), *missed]))
+        tried = list(affordable(self._openings))
+        untried = (own for own in self._openings if own not in tried and _topic(own.answer) in RISKS)
+        first = {route_pattern(opening.paths[0]) for opening in untried}
+        missed = _each_field_once((one for system in self._gaps for one in system.missed), first)
+        confirmed = (one.question for one in chain(*_by_finding(self._trials().confirmed(tried))))
+        return tuple(_without_twins([*self._first, *confirmed, *missed]))
 
 
 def _in_turn(openings: Iterable[Opening]) -> list[Opening]:
@@ -69,15 +88,18 @@ def _in_turn(openings: Iterable[Opening]) -> list[Opening]:
     return sorted(best.values(), key=lambda one: (0, turns[one.answer]) if _topic(one.answer) in RISKS else (1, 0))
 
 
-def _by_finding(confirmed: Iterable[Confirmed]) -> list[Question]:
-    """The worst of each topic comes before the second of any, so that the first questions are about different risks."""
+def _by_finding(confirmed: Iterable[Confirmed]) -> tuple[list[Confirmed], list[Confirmed]]:
+    """The worst of each topic comes before the second of any, so that the first questions are about different risks.
+
+    The second list has those that one of the first includes.
+    """
     worst_first, included = _grouped(sorted(confirmed, key=_badness))
     topics, findings = _turns(_topic(one.answer) for one in worst_first), _turns(one.finding for one in worst_first)
     ranks = {
         one: (one.severity == INFO, _topic(one.answer) not in RISKS, same_finding, same_topic)
         for one, same_topic, same_finding in zip(worst_first, topics, findings, strict=True)
     }
-    return [one.question for one in (*sorted(worst_first, key=ranks.__getitem__), *included)]
+    return sorted(worst_first, key=ranks.__getitem__), included
 
 
 def _badness(confirmed: Confirmed) -> tuple[int, ...]:

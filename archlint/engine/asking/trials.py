@@ -19,15 +19,15 @@ from archlint.knowledge.questions import field_questions, ordinary_answers
 from archlint.manifest.routes import format_route
 from archlint.manifest.text.reader import read
 from archlint.manifest.text.tree import TreeCopy
-from archlint.plugin import INFO, WARNING, Severity
+from archlint.plugin import INFO, WARNING, Check, Severity
 from archlint.records import dataclass, replace
-from archlint.system.elements import Call, Consume, Element, External, Path, Topic
+from archlint.system.elements import NONE, Call, Consume, Element, External, Path, Topic
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
     from archlint.engine.asking.gaps import Opening
     from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.running.outcomes import Raised
+    from archlint.engine.running.outcomes import Outcomes, Raised
     from archlint.manifest.text.reader import Document
 
 WORK = 1_200
@@ -65,17 +65,41 @@ class Trials:
     ) -> None:
         self._document_of, self._analyses_of, self._settings_of = document_of, analyses_of, settings_of
         self._findings = findings
-        self._left = WORK
+        self._results: dict[Opening, Confirmed | None] = {}
 
-    def can_try(self, opening: Opening) -> bool:
-        return max(LEAST, opening.components) <= self._left
+    def confirmed(self, openings: Sequence[Opening]) -> list[Confirmed]:
+        """Each is tried once, however often it is asked for."""
+        waiting = [opening for opening in openings if opening not in self._results]
+        self._results |= dict.fromkeys(self._harmless(waiting))
+        self._results |= {opening: self._tried(opening) for opening in waiting if opening not in self._results}
+        return [result for opening in openings if (result := self._results[opening])]
 
-    def tried(self, opening: Opening) -> Confirmed | None:
-        self._left -= max(LEAST, opening.components)
+    def _harmless(self, openings: Sequence[Opening]) -> Iterator[Opening]:
+        """Controls that no check has missed are first taken away together: mostly that gives no new finding.
+
+        `none` never makes a finding milder, so then none of them gives one alone.
+        """
+        yield from (opening for opening in openings if opening.is_idle)
+        by_file: dict[str, list[Opening]] = {}
+        for opening in openings:
+            answer = ordinary_answers()[opening.answer]
+            if answer.is_always_tried and answer.value == NONE and not opening.is_idle:
+                by_file.setdefault(opening.file, []).append(opening)
+        for together in (group for group in by_file.values() if len(group) > 1):
+            outcomes = self._judged(together)[1]
+            fired = {raised.check.code for raised in (*outcomes.raised, *outcomes.subsumed) if self._is_new(raised)}
+            yield from (opening for opening in together if fired.isdisjoint(ordinary_answers()[opening.answer].codes))
+
+    def _judged(self, openings: Sequence[Opening]) -> tuple[list[Check], Outcomes]:
+        """With the answers of openings of one file."""
+        file, codes = openings[0].file, {code for own in openings for code in ordinary_answers()[own.answer].codes}
+        analyses = self._analyses_of(_answered(self._document_of(file), openings))
+        checks = [check for check in self._settings_of(file).checks if check.code in codes]
+        return checks, Judges(analyses.systems.values(), self._settings_of, analyses, 0, {}).run(checks)
+
+    def _tried(self, opening: Opening) -> Confirmed | None:
         answer = ordinary_answers()[opening.answer]
-        analyses = self._analyses_of(_answered(self._document_of(opening.file), opening))
-        checks = [check for check in self._settings_of(opening.file).checks if check.code in answer.codes]
-        outcomes = Judges(analyses.systems.values(), self._settings_of, analyses, 0, {}).run(checks)
+        checks, outcomes = self._judged([opening, *filter(None, [opening.partner])])
         worst_first = sorted(filter(self._is_new, outcomes.raised), key=_urgency, reverse=True)
         caused = ((raised, path) for raised in worst_first if (path := _cause(raised, opening.paths)) is not None)
         if not (worst := list(islice(caused, FIELDS if answer.group else 1))):
@@ -100,9 +124,17 @@ class Trials:
         return found
 
 
-def _answered(document: Document, opening: Opening) -> Document:
+def affordable(openings: Iterable[Opening]) -> Iterator[Opening]:
+    left = WORK
+    for opening in openings:
+        if (work := max(LEAST, opening.components)) <= left:
+            left -= work
+            yield opening
+
+
+def _answered(document: Document, openings: Iterable[Opening]) -> Document:
     tree = TreeCopy(document.data or {})
-    for part in filter(None, (opening, opening.partner)):
+    for part in openings:
         value = (read(f"value: {ordinary_answers()[part.answer].value}".encode(), "answer").data or {})["value"]
         for path in part.paths:
             tree.put(path, value)

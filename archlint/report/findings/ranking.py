@@ -6,6 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
+from archlint.engine.asking.questions import Questions
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.priority import by_urgency
 from archlint.plugin import INFO
@@ -59,7 +60,7 @@ def first_questions(questions: Iterable[Question]) -> list[Question]:
     seen: Counter[str] = Counter()
     first: list[Question] = []
     others: list[Question] = []
-    for question in questions:
+    for question in questions.leading() if isinstance(questions, Questions) else questions:
         item = question.path[: question.path.find("]") + 1]
         if seen[question.kind] or (item and seen[item]):
             continue
