@@ -13,7 +13,7 @@ from archlint.production.stores import Store
 DELETION, REPLACEMENT = "DeletionPolicy", "UpdateReplacePolicy"
 _SNAPSHOT_BY_DEFAULT = ("aws_db_instance", "aws_rds_cluster")
 _WITH_FINAL_SNAPSHOT = (*_SNAPSHOT_BY_DEFAULT, "aws_docdb_cluster", "aws_neptune_cluster", "aws_redshift_cluster")
-_WITHOUT_BACKUPS = ("certificate", "key", "secret", "queue", "topic", "stream", "log group")
+_WITHOUT_BACKUPS = ("certificate", "key", "secret resource", "queue", "topic", "stream", "log group")
 _NAMED = 3
 
 

@@ -455,6 +455,16 @@ def test_a_removed_store_is_accepted_by_name(gate, named, counts):
     assert (gate(*FILES, "--allow-new-ignores") == []) == counts
 
 
+def test_a_secret_is_named_and_the_reviewer_sees_why_it_goes(gate, archlint):
+    thing = "aws_secretsmanager_secret.db_1_password"
+    commit({"main.tf": SOUND + 'resource "aws_secretsmanager_secret" "db_1_password" {}\n'})
+    write({"main.tf": SOUND})
+    assert thing in gate(*FILES)[0]["message"]
+    write({"main.tf": f"# archlint: ignore[CHG001] {thing}: it is in Vault, token=hunter22\n{SOUND}"})
+    shown = archlint(*GATE, *FILES, "--allow-new-ignores", "--format", "concise").out
+    assert f"Reason: {thing}: it is in Vault, token=***" in shown
+
+
 def test_the_demo_ends_with_the_edit_and_the_arithmetic():
     script = Path(__file__).parents[2] / "tools" / "demo_gate.sh"
     shown = subprocess.check_output(["sh", script, Path(sys.executable).with_name("archlint")], text=True)

@@ -41,7 +41,7 @@ class ChangeAcceptances:
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         claims = self._speaking_of(finding) if self._request.allow_new_ignores else ()
-        return next((claim.how for claim in claims if _has_reason(claim, finding)), None)
+        return next((_shown(claim.how, finding) for claim in claims if _has_reason(claim, finding)), None)
 
     def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
         if any(self._speaking_of(finding)):
@@ -77,7 +77,7 @@ class ChangeAcceptances:
             file = self._comparison.file(name)
             for line, text in enumerate(file.new, 1):
                 if "archlint:" in text and (found := IGNORE.search(text)) and found[0].strip() not in self._old_text:
-                    how = Suppressed("inline", without_credentials(found[2]), is_new=True)
+                    how = Suppressed("inline", found[2], is_new=True)
                     yield _Claim(found[1], found[2], how, ((name, line + (not text[: found.start()].strip())),))
 
     @cached_property
@@ -106,8 +106,13 @@ def _thing(finding: ReportedFinding) -> str:
 def _named(finding: ReportedFinding) -> re.Pattern[str]:
     """Its address, or its route. `db.orders` names neither `db.orders2` nor `module.a.db.orders`."""
     names = (_thing(finding), *([finding.path] if finding.path else ()))
-    return re.compile(rf"(?<![\w./-])(?:{'|'.join(map(re.escape, names))})(?![\w\[/-]|\.\w)")
+    return re.compile(rf"(?<![\w./-])({'|'.join(map(re.escape, names))})(?![\w\[/-]|\.\w)")
 
 
 def _has_reason(claim: _Claim, finding: ReportedFinding) -> bool:
     return re.search(r"\w", _named(finding).sub("", claim.text)) is not None
+
+
+def _shown(how: Suppressed, finding: ReportedFinding) -> Suppressed:
+    """The parts around the name are hidden one by one: the reason after `db_password:` is no password."""
+    return replace(how, reason="".join(map(without_credentials, _named(finding).split(how.reason or ""))))
