@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.production.certainty import is_certain
+from archlint.production.changes import Revisions
 from archlint.production.model import Production, Reference
 from archlint.production.objects import Object
 from archlint.production.parts import UNKNOWN_TEXT, Part
@@ -32,6 +33,14 @@ def references_of(production: Production) -> Iterator[Reference]:
             if item is not None and key is not None and (text := key.text()) and is_certain(key):
                 has_key = item.part["data"][text] or item.part["binaryData"][text]
                 yield Reference(user, kind, f"{name}/{text}", key.origin, bool(has_key))
+
+
+def broken_references(revisions: Revisions) -> Iterator[Reference]:
+    """Those that a change leaves without target. A new user counts if another one in its namespace found the name."""
+    old = (use for use in references_of(revisions.before) if use.is_found)
+    found = {(revisions.new_address(use.user).scope, use.kind, use.name) for use in old}
+    missing = (use for use in references_of(revisions.after) if not use.is_found)
+    return (use for use in missing if (use.user.scope, use.kind, use.name) in found)
 
 
 def _secrets_made(item: Object) -> Iterator[str]:

@@ -10,7 +10,7 @@ from archlint.production.changes import Revisions
 from archlint.production.findings import Finding
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.model import Reference
-from archlint.production.references import references_of
+from archlint.production.references import broken_references
 
 _FOLLOWS = {"host": "calls to it fail", "Service": "requests to it fail"}
 _RELATED = 10
@@ -87,14 +87,10 @@ def used_name_removed(revisions: Revisions) -> Iterator[Finding]:
 
 
 def _broken(revisions: Revisions) -> dict[tuple[str, str, str], list[Reference]]:
-    """By what they name. A new user counts if the name led to something for another one in its namespace."""
-    if revisions.reads_less:
-        return {}
-    old = [use for use in references_of(revisions.before) if use.is_found]
-    found = {(revisions.new_address(use.user).scope, use.kind, use.name) for use in old}
+    """By what they name."""
     broken: dict[tuple[str, str, str], list[Reference]] = {}
-    for use in references_of(revisions.after):
-        if not use.is_found and (use.user.scope, use.kind, use.name) in found and not _may_be_there(use, revisions):
+    for use in () if revisions.reads_less else broken_references(revisions):
+        if not _may_be_there(use, revisions):
             scope = "" if use.kind == "host" and "." in use.name else use.user.scope
             broken.setdefault((scope, use.kind, use.name), []).append(use)
     return broken

@@ -242,7 +242,8 @@ WIKI = {"k8s/wiki/web.yaml": workload("wiki")}
 OTHERS = {"k8s/shop/web.yaml": workload("web"), "k8s/wiki-dev/web.yaml": workload("sandbox")}
 TWO = 'resource "aws_ecs_service" "web_prod" {{}}\nresource "aws_ecs_service" "{0}" {{ name = "{0}" }}\n'
 ROLE = {"api_dev.tf": 'resource "aws_api_gateway_stage" "a" {}\n'}
-REGION = {"prod-us/web.yaml": workload("web"), "prod-us/api.yaml": workload("api")}
+CLAIM = "apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: data}\n"
+REGION = {"prod-us/all.yaml": "---\n".join(map(workload, ("web", "api", "search")))}
 VALUES = "replicaCount: 2, image: {repository: shop/search}"
 
 
@@ -278,9 +279,10 @@ def test_what_takes_no_production_out_of_sight_is_no_loss(gate, before, after):
         (WIKI | {"k8s/docs.yaml": workload("docs")}, WIKI | {"examples/docs.yaml": workload("docs")}),
         (WIKI | {"k8s/docs.yaml": workload("docs")}, WIKI | {"k8s/app.yaml": application("docs")}),
         ({"main.tf": TWO.format("carts")}, {"main.tf": TWO.format("web_dev")}),
-        (REGION, REGION | {"prod-eu/web.yaml": workload("web")}),
+        (WIKI | {"k8s/data.yaml": CLAIM}, WIKI | {"k8s/metrics.yaml": application("metrics")}),
+        (REGION, REGION | {"prod-eu/all.yaml": "---\n".join(map(workload, ("web", "api")))}),
     ],
-    ids=["an input", "a folder for dev", "examples", "a remote chart", "a label", "a second region"],
+    ids=["an input", "a folder for dev", "examples", "a remote chart", "a label", "a claim", "a second region"],
 )
 def test_production_does_not_go_out_of_sight_in_silence(gate, before, after):
     change(before, after)

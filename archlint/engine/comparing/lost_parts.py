@@ -70,6 +70,8 @@ class LostParts:
         """Whether something that was read vanishes, and is not retired while the change adds an unrelated part."""
         from archlint.production.certainty import Guess
 
+        if self._loses_what_is_needed:
+            return True
         guesses = self._pair.old_draft.production.guesses() if self._pair.old_draft else {}
         gone = [address for address in self.vanished.values() if guesses.get(address) is not Guess.UNREAD]
         file = self._file(unread.path)
@@ -78,6 +80,14 @@ class LostParts:
         written = "\n".join(file.new[line - 1] for line in file.replaced)
         is_retired = all(self._is_deleted(address) for address in gone if address.format)
         return not is_retired or any(_count(name, written) for own in gone for name in (own.name, own.scope) if name)
+
+    @cached_property
+    def _loses_what_is_needed(self) -> bool:
+        """A claim, or a name that is in use. Their own rules report nothing, because a new part may hold them."""
+        from archlint.production.references import broken_references
+
+        has_claims = any(address.type in ("PersistentVolumeClaim", "StatefulSet") for address in self._files_of_gone)
+        return has_claims or bool(self._pair.revisions and any(broken_references(self._pair.revisions)))
 
     def _is_deleted(self, address: Address) -> bool:
         return address in self._files_of_gone and bool(self._file(self._files_of_gone[address]).deleted)

@@ -43,7 +43,7 @@ class Deployed:
         flows = RequestGraph().stopped_flows(component.system.flows.values(), [component])
         return Impact(
             flows=tuple(flow.name for flow in flows),
-            users=tuple(dict.fromkeys(edge.source.name for edge in component.incoming)),
+            users=tuple(dict.fromkeys(edge.source.name for edge in component.incoming if edge.source.kind != "topic")),
             has_backup=getattr(component.spec, "backup", None) not in (None, NONE),
         )
 
