@@ -136,7 +136,7 @@ class LostParts:
 
 def _worded(aside: Entry) -> Entry:
     what = f"the environment {aside.environment}" if aside.environment else aside.role.replace("-", " ")
-    advice = "if it is production, name it so, or say so under `roles` of the configuration first"
+    advice = "if it is production, give it a name of production, or first add it to `roles` of the configuration"
     return replace(aside, reason=f"it is set aside as {what}", advice=advice)
 
 
