@@ -12,6 +12,7 @@ from archlint.importers.expanders.helm.budget import MAX_NESTING, Budget, LimitE
 from archlint.importers.expanders.helm.compiler import Compiler, Frame, Lines, Statement
 from archlint.importers.expanders.helm.conditions import either
 from archlint.importers.expanders.helm.gotpl_library import Fault, nodes, parse
+from archlint.importers.expanders.helm.includes import CHANGING, MOST_ENTRIES, Includes
 from archlint.importers.expanders.helm.output import Output
 from archlint.importers.expanders.helm.traced import MISSING, Text, is_unknown, joined, place_of, text_at, traced
 from archlint.importers.reading.expanded import placed
@@ -83,21 +84,23 @@ class Templates:
         self.budget.next_template()
         self.budget.spend_on(data.value)
         template = self.parsed(text, file)
-        interpreter = Interpreter(self, template.definitions, fallback)
+        interpreter = Interpreter(self, template.definitions, fallback, Includes({}))
         return None if template.body is None else interpreter.render(template.body, traced(data))
 
 
 class Interpreter:
     """For one release. `fallback` is the place of what has no other."""
 
-    def __init__(self, templates: Templates, definitions: Mapping[str, Body], fallback: Part) -> None:
+    def __init__(
+        self, templates: Templates, definitions: Mapping[str, Body], fallback: Part, includes: Includes
+    ) -> None:
         self.budget = templates.budget
         self.misses_helper = False
         self.guesses = 0
         self.guessed: list[str] = []
         self.stopped = ""
         """The first reason for which Helm would stop."""
-        self._templates, self._fallback = templates, fallback
+        self._templates, self._fallback, self._includes = templates, fallback, includes
         self._definitions = [definitions]
         self._depth = 0
 
@@ -120,6 +123,8 @@ class Interpreter:
             self.stop("calls `fail` with these values")
         if name == "set" and self.guesses and len(arguments) == 3 and isinstance(arguments[0], dict):
             arguments[2] = either(arguments[2], arguments[0].get(str(arguments[1])))
+        if name in CHANGING:
+            self._includes.before(name, arguments)
         return functions.call(name, arguments, self.budget)
 
     def stop(self, reason: str) -> None:
@@ -141,6 +146,22 @@ class Interpreter:
         return text
 
     def _include(self, name: object, dot: object) -> str:
+        includes = self._includes
+        is_plain = dot is includes.context and len(includes.context) < MOST_ENTRIES and len(self._definitions) == 1
+        if not is_plain or not isinstance(name, str) or self.guesses:
+            return self._included(name, dot)
+        texts, state = includes.texts, includes.state
+        if (known := texts.get((name, state))) is not None:
+            self.budget.spend(known[1])
+            return known[0]
+        left, guessed = self.budget.left, len(self.guessed)
+        text = self._included(name, dot)
+        has_effects = self.stopped or self.misses_helper or len(self.guessed) > guessed or includes.state != state
+        if not has_effects:
+            texts[name, state] = text, left - self.budget.left
+        return text
+
+    def _included(self, name: object, dot: object) -> str:
         for definitions in reversed(self._definitions):
             if isinstance(name, str) and name in definitions:
                 return self._run(definitions[name], dot)

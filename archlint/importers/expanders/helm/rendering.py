@@ -11,11 +11,12 @@ from archlint.importers.expanders.helm import builtin_objects
 from archlint.importers.expanders.helm.budget import LimitError
 from archlint.importers.expanders.helm.chart import CHART, RENDER_IT, Chart
 from archlint.importers.expanders.helm.gotpl_library import Fault
+from archlint.importers.expanders.helm.includes import Includes
 from archlint.importers.expanders.helm.interpreter import Body, Interpreter, Template, Templates
 from archlint.importers.expanders.helm.kept import Outcome, kept
 from archlint.importers.expanders.helm.output import Output
 from archlint.importers.expanders.helm.release import Release
-from archlint.importers.expanders.helm.traced import is_undecided, traced
+from archlint.importers.expanders.helm.traced import is_undecided, traced, with_methods
 from archlint.importers.expanders.helm.values import flag_of, layered
 from archlint.importers.reading.expanded import as_undecided, placed
 from archlint.importers.selection.repository import Repository
@@ -87,10 +88,10 @@ class Rendering:
 
     def _rendered(self) -> Outcome:
         contexts = list(self._contexts(self._root, traced(self._root.values)))
-        printing = [(instance, context, self._load(instance)) for instance, context in contexts]
+        printing = [(instance, Includes(context), self._load(instance)) for instance, context in contexts]
         printed = [
-            self._documents(instance, name, body, context)
-            for instance, context, bodies in printing
+            self._documents(instance, name, body, includes)
+            for instance, includes, bodies in printing
             for name, body in bodies.items()
         ]
         self._outcome.documents = [document for documents in reversed(printed) for document in documents]
@@ -192,20 +193,22 @@ class Rendering:
         self._lose(chart, name, fault.reason, "", is_refused=fault.is_refused)
         return None
 
-    def _documents(self, instance: Instance, name: str, body: Body, context: dict[str, object]) -> list[Part]:
+    def _documents(self, instance: Instance, name: str, body: Body, includes: Includes) -> list[Part]:
         chart, file = instance.chart, instance.chart.file(name)
         assert file is not None
         start = placed(None, chart.anchor or Origin(file, 0, 0))
-        context["Template"] = {"Name": f"{instance.path}/{name}", "BasePath": f"{instance.path}/templates"}
-        interpreter = Interpreter(self._templates, self._definitions, start)
+        includes.context["Template"] = _template(instance, name, includes)
+        interpreter = Interpreter(self._templates, self._definitions, start, includes)
         self._templates.budget.next_template()
         try:
-            text = interpreter.render(body, context)
+            text = interpreter.render(body, includes.context)
             output = Output(text, start, self._templates.budget)
         except LimitError as error:
             self._lose(chart, name, str(error))
             self._outcome.is_cut_short = True
             return []
+        finally:
+            includes.context.pop("Template", None)  # it holds `includes`, and no run frees a cycle
         documents = [document for document in output.documents if document.is_mapping]
         is_lost = output.has_unknown_document or any(document["kind"].text() is None for document in documents)
         self._outcome.misses_helper |= interpreter.misses_helper
@@ -230,6 +233,17 @@ class Rendering:
     def _is_exact(self) -> bool:
         """Whether Helm has these values and helpers, and no others."""
         return not self.absent and not self._outcome.lost and not any(part.is_unknown for part in self._release.values)
+
+
+def _template(instance: Instance, name: str, includes: Includes) -> object:
+    """The only entry of a context that differs between its templates."""
+    fields = {"Name": f"{instance.path}/{name}", "BasePath": f"{instance.path}/templates"}
+
+    def read_name() -> str:
+        includes.forget()
+        return fields["Name"]
+
+    return with_methods(fields, Name=read_name)
 
 
 def _innermost_first(instance: Instance) -> Iterator[Instance]:
