@@ -140,11 +140,13 @@ def import_sources(
     observed: Callable[[Draft], None] | None = None,
     tree: Tree = DISK,
     memory: Memory | None = None,
+    known: Iterable[SourceFile] = (),
 ) -> Imported:
     """Raises UsageError for an unknown source or a missing path; all else that is wrong is among the remarks.
 
     With `flows`, what users reach becomes the entry of a flow, which promises the `objective` where there is one.
     `observed` drafts what is in no file. All files are read from the `tree`. Expanders keep their results in `memory`.
+    `known` are files of another revision: what is the same is not parsed again.
     """
     choice, reads = choice or Choice(), Recording(tree)
 
@@ -152,7 +154,7 @@ def import_sources(
         draft = Draft(Origin(ParsedFile("", ""), 0, 0), as_name(name or "") or None, _name_of(asked, reads))
         if observed is not None:
             observed(draft)
-        search = Search(draft, Inventory(choice), Files(stdin, reads, memory), exclude)
+        search = Search(draft, Inventory(choice), Files(stdin, reads, memory, known), exclude)
         return _import(asked, search, draft, flows, objective)
 
     collects = gc.isenabled()

@@ -10,16 +10,19 @@ number and no items, and all below it is unknown too.
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from functools import cached_property
-from typing import Any
+from typing import Any, TypeVar
 
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Place
 from archlint.manifest.text.spans import Lines
 from archlint.records import dataclass
 
+T = TypeVar("T")
 Span = tuple[int, int]
+Entry = tuple[str | int, Any, "SourceFile", Span, Span]
+"""What a `Part` is made of: name, value, file, the span to point at and that of the value. For walks of large trees."""
 
 
 class Unknown:
@@ -62,6 +65,17 @@ class SourceFile(ABC):
 
     def __init__(self, name: str, text: str, path: str | None = None) -> None:
         self.name, self.text, self.path = name, text, path
+
+    def read_with(self, reader: Callable[[SourceFile], T]) -> T:
+        """What a function of this file alone gives, made once. Nobody may change the result."""
+        if reader not in self._read_with:
+            self._read_with[reader] = reader(self)
+        result: T = self._read_with[reader]
+        return result
+
+    @cached_property
+    def _read_with(self) -> dict[object, Any]:
+        return {}
 
     @cached_property
     def lines(self) -> Lines:
@@ -140,6 +154,11 @@ class Fields(dict[str, Any]):
             self.files = {}
         self.files[key] = part.file
 
+    def entries(self, file: SourceFile) -> list[Entry]:
+        """`file` is that of the mapping."""
+        files, keys, values = self.files or {}, self.keys_at, self.values_at
+        return [(key, value, files.get(key, file), keys[key], values[key]) for key, value in self.items()]
+
 
 class Items(list[Any]):
     """A list. `values_at` holds the span of each item, `places` the parts that `add` added, by their index."""
@@ -158,6 +177,10 @@ class Items(list[Any]):
         self.places[len(self)] = part
         self.append(part.value)
         self.values_at.append(part._value_span)
+
+    def entries(self, file: SourceFile) -> list[Entry]:
+        """`file` is that of the list."""
+        return [part.entry for part in Part(file, self, (0, 0), (0, 0)).each()]
 
 
 def pointed_at(value: Any, span: Span) -> Span:
@@ -233,6 +256,10 @@ class Part:
         if isinstance(self.value, Items):
             for at in range(len(self.value)):
                 yield self[at]
+
+    @property
+    def entry(self) -> Entry:
+        return self.name, self.value, self.file, self._span, self._value_span
 
     @property
     def origin(self) -> Origin:

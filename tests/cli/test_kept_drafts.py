@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 
+from archlint.engine import session
 from archlint.importers import importing
 from archlint.importers.checking import comparable
 from archlint.importers.expanders.helm import budget
@@ -141,7 +142,7 @@ def cache(tmp_path, monkeypatch) -> Path:
 def work(archlint, monkeypatch):
     """Runs `check`, and counts its drafts and renderings. It must print what a run does that shares nothing."""
     drafts, renderings = [], []
-    draft, render = importing._import, Rendering._rendered
+    draft, draft_alone, render = importing._import, importing.import_sources, Rendering._rendered
     monkeypatch.setattr(importing, "_import", lambda *given: drafts.append(1) or draft(*given))
     monkeypatch.setattr(Rendering, "_rendered", lambda self: renderings.append(1) or render(self))
 
@@ -150,6 +151,7 @@ def work(archlint, monkeypatch):
         with monkeypatch.context() as plain:
             plain.setattr(comparable, "memory_for", lambda request: None)
             plain.setattr(importing.Recording, "holds_for", lambda *_: False)
+            plain.setattr(comparable, "import_sources", lambda *given, known, **named: draft_alone(*given, **named))
             expected = archlint(*arguments, "--no-cache")
         assert expected.code in (0, 1), expected.err
         del drafts[:], renderings[:]
@@ -179,6 +181,17 @@ def test_an_edit_renders_only_its_release_though_the_others_move(work):
     assert work(*GATE) == (2, 1)
     commit()
     assert work(*GATE) == (0, 0)
+
+
+def test_the_older_revision_is_not_judged_again_and_its_ignores_still_count(work, monkeypatch):
+    edit("releases.yaml", r"replicas: 2", "replicas: 1  # archlint: ignore[LAW120] a tool")
+    commit()
+    work(*SOURCES)
+    edit("terraform/main.tf", r"= 7", "= 0")
+    cached, judge = [], session.check_linked
+    monkeypatch.setattr(session, "check_linked", lambda *given: cached.append(given[1].cache) or judge(*given))
+    work(*SOURCES, *GATE)
+    assert cached == [False, False, True]
 
 
 def test_an_edit_behind_a_link_is_seen(work):

@@ -20,14 +20,14 @@ if TYPE_CHECKING:
     from archlint.engine.asking.trials import Confirmed, Trials
 
 
-class Questions(Sequence[Question]):
-    """The questions of a run, the most important first. They are worked out when somebody reads them."""
+class Later(Sequence[Question]):
+    """Questions that are worked out when somebody reads them."""
 
-    def __init__(self, systems: Sequence[str], gaps_of: Callable[[str], Gaps], trials: Callable[[], Trials]) -> None:
-        self._systems, self.gaps_of, self._trials = systems, gaps_of, cache(trials)
+    def __init__(self, questions: Callable[[], Iterable[Question]]) -> None:
+        self._work_out = questions
 
     def __eq__(self, other: object) -> bool:
-        return tuple(self) == tuple(other) if isinstance(other, Questions) else NotImplemented
+        return tuple(self) == tuple(other) if isinstance(other, Later | tuple) else NotImplemented
 
     __hash__ = None  # type: ignore[assignment]  # as of every sequence that compares by what it holds
 
@@ -40,6 +40,18 @@ class Questions(Sequence[Question]):
 
     def __len__(self) -> int:
         return len(self._questions)
+
+    @cached_property
+    def _questions(self) -> tuple[Question, ...]:
+        return tuple(self._work_out())
+
+
+class Questions(Later):
+    """The questions of a run, the most important first."""
+
+    def __init__(self, systems: Sequence[str], gaps_of: Callable[[str], Gaps], trials: Callable[[], Trials]) -> None:
+        super().__init__(self._ranked)
+        self._systems, self.gaps_of, self._trials = systems, gaps_of, cache(trials)
 
     def leading(self) -> Iterator[Question]:
         """For who reads only the first ones: those on the three risks need only their own trials. Then all follow.
@@ -69,8 +81,7 @@ class Questions(Sequence[Question]):
         calls = [system.calls for system in self._gaps if system.calls is not None]
         return [*(objectives if len(objectives) == len(self._gaps) else ()), *calls[:1]]
 
-    @cached_property
-    def _questions(self) -> tuple[Question, ...]:
+    def _ranked(self) -> tuple[Question, ...]:
         tried = list(affordable(self._openings))
         untried = (own for own in self._openings if own not in tried and _topic(own.answer) in RISKS)
         first = {route_pattern(opening.paths[0]) for opening in untried}

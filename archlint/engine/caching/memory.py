@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import os
 import zlib
+from collections.abc import Collection, Mapping
 from contextlib import suppress
 from hashlib import shake_256
 from typing import TYPE_CHECKING, Any
@@ -19,6 +20,7 @@ from archlint.engine.sources.discovery import looked_in
 
 if TYPE_CHECKING:
     from archlint.engine.request import Request
+    from archlint.engine.sources.reads import Read, Recording
 
 _NONCE = 16
 
@@ -48,6 +50,18 @@ class Memory:
         if self.store is not None:
             nonce = os.urandom(_NONCE)
             self.store.write(digest(key), nonce + _crypted(packed, key, nonce))
+
+    def put_under(self, question: object, answers: Mapping[Read, object], value: object) -> None:
+        """Two entries: the list of reads is found by the `question`, and the value by the answers to these reads."""
+        self.put(self.key((question, list(answers.items()))), value)
+        self.put(self.key(question), list(answers))
+
+    def get_under(self, question: object, tree: Recording, unread: Collection[str] = ()) -> Any:
+        """None also where one of the `unread` files was read for it."""
+        reads: list[Read] = [(method, path, most) for method, path, most in self.get(self.key(question)) or ()]
+        if not reads or any(method == "content" and path in unread for method, path, _ in reads):
+            return None
+        return self.get(self.key((question, [(read, tree.answer(read)) for read in reads])))
 
 
 def memory_for(request: Request) -> Memory | None:

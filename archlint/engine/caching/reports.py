@@ -1,27 +1,25 @@
-"""The report on live manifests, kept with all that their drafts read. While that is the same, nothing is drafted.
-
-There are two entries. The list of reads is found by what the run asks, and the report by the answers to these reads.
-"""
+"""The report on live manifests, kept with all that their drafts read. While that is the same, nothing is judged."""
 
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from functools import partial
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import Admits, Standing
 from archlint.engine.caching.encoding import decoded, encoded
 from archlint.engine.caching.keys import exclusion_key, options_key, settings_key
-from archlint.engine.caching.memory import Memory, memory_for
+from archlint.engine.caching.memory import memory_for
 from archlint.engine.comparing.sides import Side
-from archlint.engine.drafts import JoinError, RepeatableDrafter
+from archlint.engine.drafts import Draft, Drafts, JoinError, RepeatableDrafter
 from archlint.engine.judging import all_checks
 from archlint.engine.results import NotEvaluated, Question, Report, ReportedFinding, Summary
 from archlint.engine.running.subjects import OF_CHANGES
 from archlint.engine.scope import Scope
 from archlint.engine.sources.inventory import Contents
-from archlint.engine.sources.reads import Read, answers_of, gives_the_same
-from archlint.engine.texts import is_live
+from archlint.engine.sources.reads import Read, Recording
+from archlint.engine.texts import is_live, loaded_from
 from archlint.manifest.loading import load
 from archlint.manifest.text.reader import read
 from archlint.records import dataclass
@@ -54,10 +52,14 @@ class _Kept:
     codes_of: tuple[tuple[str, tuple[str, ...]], ...]
     undecided: tuple[tuple[str, str, str], ...]
     files: tuple[str, ...]
+    settings: tuple[tuple[str, str], ...]
+    """Each file whose settings were asked for, with their key."""
+    admitted: tuple[tuple[str, ...], ...]
+    """Its ignores and waivers."""
 
 
 class ReportCache:
-    """Takes the place of `judge`. With a revision, the kept report serves both sides or none."""
+    """Takes the place of `judge`. A kept report serves both sides of a comparison, or the older one."""
 
     def __init__(
         self, judge: JudgeWith, sources: Sequence[Source], request: Request, settings_of: SettingsOf, registry: Registry
@@ -68,26 +70,29 @@ class ReportCache:
         memory = memory_for(request) if is_usual and (request.revision is None or request.revision.commit) else None
         self._memory = memory if memory is not None and memory.store is not None else None
         self._key = self._key_of(sources, request)
-        self._report = self._kept(self._memory) if self._memory and self._key else None
+        self._report = self._of_both_sides()
 
     def __call__(self, sources: Sequence[Source], request: Request, admits: Admits) -> Side:
         if self._report is not None:
             return Side(self._report, sources, {})
+        is_own = sources is self._sources and request.tree is self._request.tree
+        if self._memory is None or not is_own:
+            judge = partial(self._judge, self._settings_of, self._registry)
+            return self._older_side(sources, request, admits) or judge(sources, request, admits)
         names: set[str] = set()
-        standings: set[Standing] = {"old"}
+        standings: dict[tuple[str, ...], Standing] = {}
 
         def settings_of(name: str) -> Settings:
             names.add(name)
             return self._settings_of(name)
 
         def admitted(identity: tuple[str, ...]) -> Standing:
-            standings.add(standing := admits(identity))
-            return standing
+            standings[identity] = admits(identity)
+            return standings[identity]
 
         side = self._judge(settings_of, self._registry, sources, request, admitted)
-        is_own = sources is self._sources and request.tree is self._request.tree
-        if self._memory and self._key and is_own and len(standings) == 1 and self._is_of_its_files(side):
-            self._keep(self._memory, side, sorted(names))
+        if self._key and set(standings.values()) <= {"old"} and self._is_of_its_files(side):
+            self._memory.put_under(self._key, _answers(side.drafts), encoded(self._to_keep(side, names, standings)))
         return side
 
     def _key_of(self, sources: Sequence[Source], request: Request) -> str:
@@ -105,11 +110,10 @@ class ReportCache:
             return ""
         return self._memory.key((options, asked, [(source.name, source.content) for source in sources]))
 
-    def _key_with(self, answers: Iterable[object], names: Iterable[str]) -> str:
-        assert self._memory is not None
-        settings = [self._settings_of(name) for name in names]
-        keys = {at: settings_key(own) for at, own in {id(own): own for own in settings}.items()}
-        return self._memory.key((self._key, list(answers), [keys[id(own)] for own in settings]))
+    def _settings_keys(self, names: Iterable[str]) -> tuple[tuple[str, str], ...]:
+        settings = {name: self._settings_of(name) for name in names}
+        keys = {at: settings_key(own) for at, own in {id(own): own for own in settings.values()}.items()}
+        return tuple((name, keys[id(own)]) for name, own in settings.items())
 
     def _is_of_its_files(self, side: Side) -> bool:
         """Whether any run on these files gives this report, whatever it is compared with and whatever it allows."""
@@ -122,43 +126,49 @@ class ReportCache:
         is_compared = any(finding.code in of_changes for finding in (*report.findings, *report.subsumed))
         return not is_compared and all(draft.reads.is_repeatable for draft in side.drafts.values())
 
-    def _keep(self, memory: Memory, side: Side, names: list[str]) -> None:
-        answers = [pair for draft in side.drafts.values() for pair in draft.reads.answers.items()]
+    def _to_keep(self, side: Side, names: Iterable[str], admitted: Iterable[tuple[str, ...]]) -> _Kept:
         report, scope = side.report, side.report.scope
-        kept = _Kept(
+        return _Kept(
             report.findings, report.subsumed, report.not_evaluated, report.summary, tuple(report.sources.items()),
             tuple(report.questions), report.notes, report.drafted, report.inventory, report.source_errors,
             tuple(scope.systems), None if scope.named is None else tuple(scope.named),
             tuple((system, tuple(codes)) for system, codes in scope.codes_of.items()),
             tuple(scope.undecided(scope.codes)), tuple(path for own in side.drafts.values() for path in own.drawn_from),
+            self._settings_keys(sorted(names)), tuple(admitted),
         )  # fmt: skip
-        reads = [asked for asked, _ in answers]
-        memory.put(self._key_with(answers, names), encoded(kept))
-        memory.put(self._key, [reads, names])
 
-    def _kept(self, memory: Memory) -> Report | None:
-        if (index := memory.get(self._key)) is None:
-            return None
-        reads: list[Read] = [(method, path, at_most) for method, path, at_most in index[0]]
-        answers = list(zip(reads, answers_of(self._request.tree, reads), strict=True))
-        if (data := memory.get(self._key_with(answers, index[1]))) is None:
+    def _kept(self, key: str, reads: Recording, unread: Collection[str] = ()) -> _Kept | None:
+        if self._memory is None or not key or (data := self._memory.get_under(key, reads, unread)) is None:
             return None
         kept = decoded(_Kept, data)
-        return self._report_of(kept) if self._is_same_before(answers, kept) else None
+        return kept if kept.settings == self._settings_keys(name for name, _ in kept.settings) else None
 
-    def _is_same_before(self, answers: list[tuple[Read, object]], kept: _Kept) -> bool:
+    def _of_both_sides(self) -> Report | None:
         """Of a file that git ignores, a comparison has to say so."""
-        if (revision := self._request.revision) is None:
-            return True
+        revision, reads = self._request.revision, Recording(self._request.tree)
+        kept = self._kept(self._key, reads, set(revision.changed) if revision and self._key else ())
+        if kept is None or revision is None:
+            return None if kept is None else self._report_of(kept, self._sources)
         from archlint.engine.comparing.run import older
 
         request, sources = older(revision, self._sources, self._request)
-        if self._key_of(sources, request) != self._key or any(map(revision.lacks, kept.files)):
-            return False
-        return gives_the_same(request.tree, self._request.tree, answers)
+        is_same = self._key_of(sources, request) == self._key and not any(map(revision.lacks, kept.files))
+        return self._report_of(kept, sources) if is_same and reads.holds_for(request.tree) else None
 
-    def _report_of(self, kept: _Kept) -> Report:
-        checks = all_checks(self._settings_of(source.name) for source in self._sources)
+    def _older_side(self, sources: Sequence[Source], request: Request, admits: Admits) -> Side | None:
+        """It is drafted, for the rules for changes. The run that let it pass has judged it."""
+        is_older = request.revision is not None and request.tree is request.revision.tree
+        if not is_older or not (key := self._key_of(sources, request)):
+            return None
+        drafts, reads = Drafts(), Recording(request.tree)
+        loaded_from(list(filter(is_live, sources)), request, drafts)
+        reads.answers = _answers(drafts.of)
+        if (kept := self._kept(key, reads)) is None or any(admits(identity) != "old" for identity in kept.admitted):
+            return None
+        return Side(self._report_of(kept, sources), sources, drafts.of)
+
+    def _report_of(self, kept: _Kept, sources: Sequence[Source]) -> Report:
+        checks = all_checks(self._settings_of(source.name) for source in sources)
         routes: dict[str, list[tuple[str, Sequence[str]]]] = {}
         for code, system, route in kept.undecided:
             routes.setdefault(code, []).append((system, (route,)))
@@ -174,3 +184,7 @@ class ReportCache:
             rules=self._registry.rules(checks), scope=scope, questions=kept.questions, notes=kept.notes,
             drafted=kept.drafted, inventory=kept.inventory, subsumed=kept.subsumed, source_errors=kept.source_errors,
         )  # fmt: skip
+
+
+def _answers(drafts: Mapping[str, Draft]) -> dict[Read, object]:
+    return {read: answer for draft in drafts.values() for read, answer in draft.reads.answers.items()}

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Container, Iterable, Iterator
 from functools import cached_property
 from typing import Any
 
@@ -34,8 +34,9 @@ class Edits:
         pair, old, new = self._pair, self._pair.old, self._pair.new
         if old is None or new is None:
             return {}
-        before = {pair.moved(route): field for route, field in _fields(old)}
-        after = dict(_fields(new))
+        same = () if pair.renames else _same_parts(old.data, new.data)
+        before = {pair.moved(route): field for route, field in _fields(old, same)}
+        after = dict(_fields(new, same))
         edits: dict[Route, Edit] = {}
         # A field says more than the setting that states it.
         for route in sorted(after | before, key=lambda route: "settings" in route):
@@ -123,11 +124,23 @@ def _overlap(route: Route, other: Route) -> bool:
     return route[: len(other)] == other[: len(route)]
 
 
-def _fields(version: Version) -> Iterator[tuple[Route, tuple[Path, str]]]:
+def _same_parts(old: dict[str, Any], new: dict[str, Any]) -> set[Path]:
+    """The components and flows that hold no edit. Most are such, and routes are slow to make."""
+    sections = ((key, held, new[key]) for key, held in old.items() if isinstance(held, dict) and key in new)
+    return {
+        (key, name)
+        for key, held, other in sections
+        for name, own in held.items()
+        if isinstance(own, dict) and isinstance(other, dict) and repr(own) == repr(other.get(name))
+    }
+
+
+def _fields(version: Version, but: Container[Path]) -> Iterator[tuple[Route, tuple[Path, str]]]:
     """With its path and its value as text: each value, each component, and each item of a list that has a name."""
     ordinals: Ordinals = {}
     for path, value in _walk(version.data, ()):
-        yield steps_of(format_route(path, version.data, ordinals)), (path, without_credentials(value)[:60])
+        if path[:2] not in but:
+            yield steps_of(format_route(path, version.data, ordinals)), (path, without_credentials(value)[:60])
 
 
 def _walk(value: Any, path: Path) -> Iterator[tuple[Path, str]]:

@@ -42,11 +42,12 @@ class Overlay(Tree):
             folder, name = os.path.split(path)
             self._below.setdefault(folder, {})[name] = node
         self._real: dict[str, str] = {}
+        self._of_disk: dict[str, bool] = {}
 
     def real(self, path: str) -> str:
         if "\0" in path:
             raise ValueError("embedded null byte")
-        return self._followed(os.path.join(os.getcwd(), path), _MOST_LINKS)
+        return self._real.get(path) or self._followed(os.path.join(os.getcwd(), path), _MOST_LINKS)
 
     def kind(self, path: str) -> Kind | None:
         if "\0" in path:
@@ -80,13 +81,15 @@ class Overlay(Tree):
         return node.read(at_most)
 
     def _is_of_disk(self, location: str) -> bool:
-        if location in self.nodes:
-            return False
-        while (folder := os.path.dirname(location)) != location:
+        return location not in self.nodes and self._shows_disk(os.path.dirname(location))
+
+    def _shows_disk(self, folder: str) -> bool:
+        if folder not in self._of_disk:
             if folder in self.nodes:
-                return isinstance(self.nodes[folder], Folder) and not DISK.is_link(folder)
-            location = folder
-        return True
+                self._of_disk[folder] = isinstance(self.nodes[folder], Folder) and not DISK.is_link(folder)
+            else:
+                self._of_disk[folder] = (above := os.path.dirname(folder)) == folder or self._shows_disk(above)
+        return self._of_disk[folder]
 
     def _target(self, location: str) -> str | None:
         """What a link holds; None for all else."""

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+import os
+from collections.abc import Callable, Sequence
 from hashlib import sha256
 from typing import Any, TypeVar
 
@@ -20,6 +21,7 @@ class Recording(Tree):
     def __init__(self, tree: Tree) -> None:
         self.tree, self.label = tree, tree.label
         self.answers: dict[Read, Any] = {}
+        self._real: dict[str, str] = {}
         self.is_repeatable = True
         """False once it has read a pipe or a device, or something that changed meanwhile."""
 
@@ -27,13 +29,24 @@ class Recording(Tree):
         return self.is_repeatable and gives_the_same(tree, self.tree, list(self.answers.items()))
 
     def real(self, path: str) -> str:
-        return self._once("real", path)  # type: ignore[no-any-return]
+        if path not in self._real:
+            location = self._location(path)
+            is_plain = location is not None and not self.answer(("is_link", location, 0))
+            self._real[path] = location if location and is_plain else self.answer(("real", location or path, 0))
+        return self._real[path]
 
     def kind(self, path: str) -> Kind | None:
-        return self._once("kind", path)  # type: ignore[no-any-return]
+        return self.answer(("kind", self._location(path) or path, 0))  # type: ignore[no-any-return]
 
     def is_link(self, path: str) -> bool:
-        return self._once("is_link", path)  # type: ignore[no-any-return]
+        return self.answer(("is_link", self._location(path) or path, 0))  # type: ignore[no-any-return]
+
+    def _location(self, path: str) -> str | None:
+        """With the links in its folders followed, once for all files there. None where only the tree can say that."""
+        folder, _, name = path.rpartition("/")
+        if os.name != "posix" or name in ("", ".", "..") or "\0" in path or ".." in folder or not folder.strip("/"):
+            return None
+        return f"{self.real(folder).rstrip('/')}/{name}"
 
     def entries(self, folder: str) -> dict[str, bool]:
         return self._noted(("entries", folder, 0), lambda: self.tree.entries(folder))
@@ -42,9 +55,10 @@ class Recording(Tree):
         self.is_repeatable &= self.kind(path) != "other"
         return self._noted(("content", self.real(path), at_most), lambda: self.tree.content(path, at_most))
 
-    def _once(self, method: str, path: str) -> Any:
-        if (read := (method, path, 0)) not in self.answers:
-            self.answers[read] = _asked(self.tree, read)
+    def answer(self, read: Read) -> Any:
+        """As `answers` has it. A pipe or a device is not read."""
+        if read not in self.answers:
+            self.answers[read] = _answer(self.tree, read)
         return self.answers[read]
 
     def _noted(self, read: Read, ask: Callable[[], T]) -> T:
@@ -60,16 +74,6 @@ class Recording(Tree):
         self.is_repeatable &= self.answers.setdefault(read, answer) == answer
 
 
-def answers_of(tree: Tree, reads: Iterable[Read]) -> Iterator[object]:
-    """As a `Recording` would have them. A pipe or a device is not read."""
-    for read in reads:
-        try:
-            answer = _short(_asked(tree, read)) if read[0] != "content" or tree.kind(read[1]) != "other" else "other"
-        except OSError as error:
-            answer = error.errno
-        yield answer
-
-
 def gives_the_same(tree: Tree, other: Tree, answers: Sequence[tuple[Read, object]]) -> bool:
     """`answers` are those of the `other` tree. Where the two differ only in the contents of files, few are asked."""
     overlays = [own for own in (tree, other) if own is not DISK]
@@ -78,13 +82,17 @@ def gives_the_same(tree: Tree, other: Tree, answers: Sequence[tuple[Read, object
         tree.kind(path) == other.kind(path) and not tree.is_link(path) and not other.is_link(path) for path in changed
     ):
         answers = [(read, answer) for read, answer in answers if read[0] == "content" and read[1] in changed]
-    given = answers_of(tree, (read for read, _ in answers))
-    return all(answer == own for (_, answer), own in zip(answers, given, strict=True))
+    return all(answer == _answer(tree, read) for read, answer in answers)
 
 
-def _asked(tree: Tree, read: Read) -> Any:
+def _answer(tree: Tree, read: Read) -> object:
     method, path, at_most = read
-    return tree.content(path, at_most) if method == "content" else getattr(tree, method)(path)
+    try:
+        if method != "content":
+            return getattr(tree, method)(path)
+        return "other" if tree.kind(path) == "other" else _short(tree.content(path, at_most))
+    except OSError as error:
+        return error.errno
 
 
 def _short(result: object) -> object:

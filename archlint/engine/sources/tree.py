@@ -11,6 +11,8 @@ import stat
 from typing import Literal
 
 Kind = Literal["file", "folder", "other"]
+_USUAL = 65_536
+"""Bytes: few files are longer."""
 
 
 class Tree:
@@ -41,7 +43,8 @@ class Tree:
     def content(self, path: str, at_most: int = -1) -> bytes:
         """The first bytes of a file, or all. Raises OSError."""
         with open(path, "rb") as stream:
-            return stream.read(at_most)
+            start = stream.read(min(at_most, _USUAL))  # a read allocates all that it is allowed
+            return start + stream.read(at_most - _USUAL) if len(start) == _USUAL < at_most else start
 
     def is_file(self, path: str) -> bool:
         return self.kind(path) == "file"

@@ -30,10 +30,11 @@ def imported_for(
         if older is not None and older.question == (list(asked), choice) and older.reads.holds_for(tree):
             older.reads.tree = tree  # what is read from now on is for the newer revision
             return older
-        memory = memory_for(request) if older is None else older.memory
+        memory, known = (memory_for(request), ()) if older is None else (older.memory, older.files)
         return import_sources(
-            asked, stdin=stdin, objective=objective, exclude=request.exclude, choice=choice, tree=tree, memory=memory
-        )
+            asked, stdin=stdin, objective=objective, exclude=request.exclude, choice=choice, tree=tree, memory=memory,
+            known=known,
+        )  # fmt: skip
 
     revision = request.revision
     if revision is None or not revision.commit:

@@ -9,6 +9,7 @@ from typing import Any
 
 from archlint.editing.finished import Finished
 from archlint.engine.acceptance.suppression import counted
+from archlint.engine.asking.questions import Later
 from archlint.engine.causes import same_source
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
@@ -72,7 +73,7 @@ class Relocation:
             report,
             findings=tuple(findings),
             subsumed=tuple(self._finding(gone) if gone.file == self._name else gone for gone in report.subsumed),
-            questions=tuple(self._question(asked) if asked.file == self._name else asked for asked in report.questions),
+            questions=Later(lambda: map(self._question, report.questions)),
             drafted=not self._is_written,
             sources=sources | dict(report.sources) if self._is_written else sources,
             summary=replace(counted(report.summary, findings), files=files),
@@ -88,6 +89,8 @@ class Relocation:
 
     def _question(self, question: Question) -> Question:
         """In the manifest, where the answer belongs. Without one at its component, or at the top of the first file."""
+        if question.file != self._name:
+            return question
         path = self._path_of(question.path)
         if offer := self._imported.offers.get(self._drafted_route(question.path)):
             question = replace(question, question=f"{question.question} ({offer})")

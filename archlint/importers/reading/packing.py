@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from typing import Any
 
 from archlint.production.certainty import Guess
 from archlint.production.parts import UNKNOWN, Fields, Items, Origin, Part, SourceFile, Span
+from archlint.production.values import Link, LinkedFields, LinkedItems
 
 _LONGEST_WORD = 32
 """Of what a value is read as, such as `off` without quotes, so many characters of its file decide."""
+SCALARS = frozenset({str, int, float, bool, type(None)})
 
 
 class Packer:
@@ -20,26 +22,32 @@ class Packer:
         self._file_numbers = {file: at for at, file in enumerate(self._files)}
         self._places: list[tuple[SourceFile, Span]] = []
         self._numbers: dict[tuple[SourceFile, Span], int] = {}
+        self._packed_at: dict[tuple[int, SourceFile], int] = {}
+        self._collections: list[Fields | Items] = []
+        """In the order in which they were packed or unpacked. One that stands in several parts is kept once."""
 
-    def described(self, part: Part) -> Iterator[object]:
-        """All that a reader of it can see, but where in other files it stands."""
-        for origin in (part.origin, part.value_origin):
-            file, span = origin.file, (origin.start, origin.end)
+    def described(self, parts: Iterable[Part]) -> list[object]:
+        """All that a reader of them can see, but where in other files they stand."""
+        facts: list[object] = []
+        waiting = [part.entry for part in parts]
+        for name, value, file, key_span, (start, end) in waiting:
             number = self._file_numbers.setdefault(file, len(self._file_numbers))
-            yield number, self._number(file, span), span if number < len(self._files) else None
-        start, end = span
-        value = part.value
-        yield part.name, file.text[start : max(min(end, start + _LONGEST_WORD), start + 2)]
-        yield (type(value).__name__, len(value)) if isinstance(value, Fields | Items) else value
-        for inner in part.values() if isinstance(value, Fields) else part.each():
-            yield from self.described(inner)
+            spans = (key_span, start, end) if number < len(self._files) else None
+            facts += name, number, spans, self._number(file, key_span), self._number(file, (start, end))
+            facts.append(file.text[start : max(min(end, start + _LONGEST_WORD), start + 2)])
+            if isinstance(value, Fields | Items):
+                facts.append((isinstance(value, Fields), len(value)))
+                waiting += value.entries(file)
+            else:
+                facts.append(value)
+        return facts
 
     def packed(self, parts: Iterable[Part]) -> Any:
-        """Raises LookupError for a part that stands anywhere else."""
+        """Raises LookupError for a part that stands anywhere else, or holds what is no data."""
         known = len(self._places)
-        packed = [self._packed(part) for part in parts]
-        added = [(self._files.index(file), *span) for file, span in self._places[known:] if file in self._files]
-        if known + len(added) < len(self._places):
+        packed = [self._entry(*part.entry) for part in parts]
+        added = [(self._file_numbers[file], *span) for file, span in self._places[known:]]
+        if any(number >= len(self._files) for number, *_ in added):
             raise LookupError
         return added, packed
 
@@ -49,42 +57,62 @@ class Packer:
         return [self._part(*own) for own in packed]
 
     def _number(self, file: SourceFile, span: Span) -> int:
-        number = self._numbers.setdefault((file, span), len(self._places))
+        number = self._numbers.setdefault(place := (file, span), len(self._places))
         if number == len(self._places):
-            self._places.append((file, span))
+            self._places.append(place)
         return number
 
-    def _at(self, origin: Origin) -> int:
-        return self._number(origin.file, (origin.start, origin.end))
+    def _entry(self, name: str | int, value: Any, file: SourceFile, key_span: Span, value_span: Span) -> list[Any]:
+        packed = value if type(value) in SCALARS else self._packed(value, file)
+        return [name, self._number(file, key_span), self._number(file, value_span), packed]
 
-    def _packed(self, part: Part) -> list[Any]:
-        value = part.value
-        if isinstance(value, Fields):
-            templates = {key: self._at(origin) for key, origin in (value.templates or {}).items()}
-            value = {"fields": [*map(self._packed, part.values())], "with": (value.is_open, value.repeated, templates)}
-        elif isinstance(value, Items):
-            value = [*map(self._packed, part.each())]
-        elif value is UNKNOWN or isinstance(value, Guess):
-            value = {} if value is UNKNOWN else {"guess": value}
-        return [part.name, self._at(part.origin), self._at(part.value_origin), value]
+    def _packed(self, value: Any, file: SourceFile) -> list[Any]:
+        if value is UNKNOWN or isinstance(value, Guess):
+            return ["unknown"] if value is UNKNOWN else ["guess", value]
+        if isinstance(value, Link):
+            return ["link", value.text, value.targets]
+        if not isinstance(value, Fields | Items):
+            raise LookupError
+        if (key := (id(value), file)) in self._packed_at:
+            return ["same", self._packed_at[key]]
+        entries, targets = [self._entry(*own) for own in value.entries(file)], getattr(value, "targets", None)
+        self._packed_at[key] = len(self._collections)
+        self._collections.append(value)
+        if isinstance(value, Items):
+            return ["items", entries, targets]
+        written = (value.templates or {}).items()
+        templates = {name: self._number(origin.file, (origin.start, origin.end)) for name, origin in written}
+        return ["fields", entries, targets, value.is_open, value.repeated, templates]
 
     def _part(self, name: str | int, key_at: int, value_at: int, value: Any) -> Part:
-        if isinstance(value, list):
-            packed, value = value, Items()
-            for own in packed:
-                value.add(self._part(*own))
-        elif isinstance(value, dict):
-            value = self._fields(value) if "fields" in value else Guess(value["guess"]) if value else UNKNOWN
         file, span = self._places[key_at]
-        return Part(file, value, span, self._places[value_at][1], name)
+        return Part(file, self._value(*value) if type(value) is list else value, span, self._places[value_at][1], name)
 
-    def _fields(self, packed: dict[str, Any]) -> Fields:
-        fields = Fields()
-        for own in packed["fields"]:
-            fields.put(own[0], self._part(*own))
-        fields.is_open, repeated, templates = packed["with"]
-        fields.repeated = tuple(repeated)
-        fields.templates = {
-            key: Origin(self._places[at][0], *self._places[at][1]) for key, at in templates.items()
-        } or None
+    def _value(self, kind: str, *data: Any) -> object:
+        if kind == "same":
+            return self._collections[data[0]]
+        if kind not in ("fields", "items"):
+            return UNKNOWN if not data else Guess(*data) if kind == "guess" else Link(data[0], tuple(data[1]))
+        value = self._fields(*data) if kind == "fields" else self._items(*data)
+        if isinstance(value, LinkedFields | LinkedItems):
+            value.targets = tuple(data[1])
+        self._collections.append(value)
+        return value
+
+    def _items(self, entries: list[Any], targets: object) -> Items:
+        items = Items() if targets is None else LinkedItems()
+        for own in entries:
+            items.add(self._part(*own))
+        return items
+
+    def _fields(
+        self, entries: list[Any], targets: object, is_open: bool, repeated: list[str], templates: Any
+    ) -> Fields:
+        fields, places = Fields() if targets is None else LinkedFields(), self._places
+        fields.is_open, fields.repeated, fields.files = is_open, tuple(repeated), {}
+        for key, key_at, value_at, value in entries:
+            fields[key] = self._value(*value) if type(value) is list else value
+            (fields.files[key], fields.keys_at[key]), fields.values_at[key] = places[key_at], places[value_at][1]
+        if templates:
+            fields.templates = {key: Origin(places[at][0], *places[at][1]) for key, at in templates.items()}
         return fields

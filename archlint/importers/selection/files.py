@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from archlint.engine.activity import Activity
@@ -28,7 +28,16 @@ class NoTextError(SourceError):
 
 
 class Files:
-    def __init__(self, stdin: bytes | None = None, tree: Recording | None = None, memory: Memory | None = None) -> None:
+    """One of the `known` files stands for a file with the same path and text, with all that was made of it."""
+
+    def __init__(
+        self,
+        stdin: bytes | None = None,
+        tree: Recording | None = None,
+        memory: Memory | None = None,
+        known: Iterable[SourceFile] = (),
+    ) -> None:
+        self._known = {file.path: file for file in known if type(file) is ParsedFile}
         self._stdin, self.tree, self.memory = stdin, tree or Recording(DISK), memory
         self._files: dict[str, SourceFile | SourceError] = {}
 
@@ -65,7 +74,8 @@ class Files:
         if content.startswith((_GIT_CRYPT, _VAULT)):
             raise EncryptedError(name, "the file is encrypted")
         try:
-            return ParsedFile(name, decode(name, content), str(path))
+            text, known = decode(name, content), self._known.get(str(path))
+            return known if known is not None and known.text == text else ParsedFile(name, text, str(path))
         except SourceError as error:
             no_text = NoTextError(name, str(error), error.place)
             no_text.text = content[:100_000].decode("utf-8", "replace")

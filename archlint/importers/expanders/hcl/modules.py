@@ -64,7 +64,6 @@ class Modules:
     def __init__(self, repository: Repository) -> None:
         self.repository = repository
         self._modules: dict[str, Module] = {}
-        self._parsed: dict[SourceFile, tuple[Block, str]] = {}
 
     def paths_in(self, folder: str) -> list[str]:
         """OpenTofu takes `main.tofu` in place of `main.tf`."""
@@ -91,9 +90,7 @@ class Modules:
             return Block(is_open=True), str(error)
 
     def parsed(self, file: SourceFile) -> tuple[Block, str]:
-        if file not in self._parsed:
-            self._parsed[file] = _parsed(file)
-        return self._parsed[file]
+        return file.read_with(_parsed)
 
 
 def is_refused(repository: Repository, path: str) -> bool:

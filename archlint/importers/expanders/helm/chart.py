@@ -72,7 +72,7 @@ class Shelf:
             raise SourceError(
                 file.name, f"the values of this repository have more than {_VALUES_OF_REPOSITORY:,} entries"
             )
-        return mapping_in(file)
+        return file.read_with(mapping_in)
 
     def tell_unread(self, path: str, form: str = VALUES) -> None:
         """Of a file for which `values` gave nothing, or that SOPS has encrypted."""

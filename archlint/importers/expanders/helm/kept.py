@@ -48,7 +48,7 @@ def kept(
             facts,
             [(chart.path, chart.names, chart.anchor is None) for chart in charts],
             [(name, file and (file.name, text_key(file.text))) for name, file in files],
-            [fact for part in given for fact in packer.described(part)],
+            packer.described(given),
         )
     )
     if (entry := memory.get(key)) is not None:

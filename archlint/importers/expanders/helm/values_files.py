@@ -226,7 +226,7 @@ def _words(path: str) -> list[str]:
 
 
 def _has_run(words: Sequence[str], run: tuple[str, ...]) -> bool:
-    return any(tuple(words[at : at + len(run)]) == run for at in range(len(words)))
+    return run[0] in words and any(tuple(words[at : at + len(run)]) == run for at in range(len(words)))
 
 
 def _keys_of(chart: Chart, above: tuple[Chart, ...]) -> Iterator[str]:

@@ -52,7 +52,7 @@ class Manifests:
 
     def _objects(self, path: str, file: SourceFile) -> tuple[Part, ...]:
         if not TEMPLATE.search(file.text):
-            return _read(file)
+            return file.read_with(_read)
         return tuple(item for document in file.documents for item in processed(document, path, self.repository))
 
     def _decrypted(self, path: str, documents: tuple[Part, ...]) -> tuple[Part, ...]:
