@@ -59,13 +59,13 @@ def field(*, default: Any = _MISSING, default_factory: Any = _MISSING, compare: 
 
 @dataclass_transform(field_specifiers=(field,))
 def dataclass(
-    *, frozen: bool = False, slots: bool = True, kw_only: bool = False, order: bool = False
+    *, frozen: bool = False, slots: bool = True, kw_only: bool = False, order: bool = False, eq: bool = True
 ) -> Callable[[type[T]], type[T]]:
     """As `dataclasses.dataclass`, of which it knows these options. Slots are always made."""
     assert slots
 
     def make(cls: type[T]) -> type[T]:
-        return _made(cls, frozen, kw_only, order)
+        return _made(cls, frozen, kw_only, order, eq)
 
     return make
 
@@ -76,7 +76,7 @@ def replace(record: T, /, **changes: Any) -> T:
     return kind(**dict(zip(kind.__record__.fields, kind.__record__.values(record), strict=True), **changes))  # type: ignore[no-any-return]
 
 
-def _made(cls: type[T], frozen: bool, kw_only: bool, order: bool) -> type[T]:
+def _made(cls: type[T], frozen: bool, kw_only: bool, order: bool, eq: bool) -> type[T]:
     namespace = {name: value for name, value in vars(cls).items() if name not in ("__dict__", "__weakref__")}
     own = _declared(namespace)
     inherited = getattr(cls, "__record__", _Record({}, frozen, kw_only)).fields
@@ -91,7 +91,8 @@ def _made(cls: type[T], frozen: bool, kw_only: bool, order: bool) -> type[T]:
         "__replace__": replace,
     }
     namespace.setdefault("__repr__", _repr)
-    _add_comparisons(namespace, fields, frozen, order)
+    if eq:
+        _add_comparisons(namespace, fields, frozen, order)
     if frozen:
         namespace |= {"__setattr__": _refuse, "__delattr__": _refuse, "__getstate__": _state, "__setstate__": _restore}
     kind: Any = type(cls)

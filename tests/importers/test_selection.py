@@ -211,7 +211,10 @@ def test_the_full_format_names_the_rules(check):
 
 
 def test_each_rule_has_one_name_and_something_that_finds_it():
-    text = "".join(path.read_text() for path in SOURCE.rglob("*.py") if path.name != "rules.py")
-    reported = set(re.findall(r'"([a-z-]+)"', text))
     assert len(BY_NAME) == len(RULES)
-    assert [rule.name for rule in RULES if rule.kind != "read" and not rule.finds and rule.name not in reported] == []
+    assert [rule.name for rule in RULES if rule.kind != "read" and not rule.finds] == []
+
+
+def test_no_reader_names_a_rule():
+    text = "".join(path.read_text() for path in SOURCE.rglob("*.py") if path.parent.name != "selection")
+    assert set(re.findall(r'"([a-z]+-[a-z-]+)"', text)).isdisjoint(BY_NAME)

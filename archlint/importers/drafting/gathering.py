@@ -17,6 +17,7 @@ from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.sources import Sources, report
 from archlint.importers.reading.files import TemplateError
+from archlint.importers.selection.evidence import ComposeTemplate
 from archlint.importers.selection.files import EncryptedError, Files, NoTextError
 from archlint.importers.selection.record import Inventory, Role
 from archlint.importers.selection.repository import Repository
@@ -168,10 +169,10 @@ class Search:
         is_template = isinstance(error, TemplateError)
         if not repository.chooses:  # a named source; settings of editors and compilers are JSON with comments
             self._refuse(error, not is_template and not path.endswith(".json"))
-        elif text is not None and not _is_ours(text):
+        elif (text is not None and not _is_ours(text)) or (
+            is_template and _is_compose(text or "") and not repository.keeps(ComposeTemplate(path, "template"))
+        ):
             return
-        elif is_template and _is_for_developers(text or "", path, repository):
-            repository.sets_aside(path, "template", "deployed-otherwise")
         elif is_template and repository.select([path], "template"):
             repository.unread(path, "template", "it is no data yet", "render it, and check what comes out")
         elif not is_template and repository.select([path], "broken file"):
@@ -244,11 +245,8 @@ def _is_ours(text: str) -> bool:
     return found is not None and (not found[0].startswith("services") or _OF_COMPOSE.search(text) is not None)
 
 
-def _is_for_developers(text: str, path: str, repository: Repository) -> bool:
-    """As for any Compose file: it is not named for production, and other files deploy."""
-    is_compose = "\nservices:" in f"\n{text}" and "apiVersion" not in text
-    is_named = repository.wanted.matches(path) or not repository.counts("deployed-otherwise", path)
-    return is_compose and not is_named and bool(repository.inventory.of("deploys"))
+def _is_compose(text: str) -> bool:
+    return "\nservices:" in f"\n{text}" and "apiVersion" not in text
 
 
 def _advice(name: str, importer: Importer) -> str | None:

@@ -1,4 +1,4 @@
-"""What the rules of selection look at: paths that may each deploy on their own, and what their reader saw."""
+"""What the rules of selection look at, and the two ways to write a condition."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ C = TypeVar("C")
 
 @dataclass(frozen=True, slots=True)
 class Evidence:
-    """Each by the path of a candidate. A rule says nothing where its evidence is missing."""
+    """Of candidates that are paths, each by its path. A rule says nothing where its evidence is missing."""
 
     contents: Callable[[str], Set[str]] | None = None
     """The resources that a root module declares."""
@@ -38,8 +38,7 @@ class Candidates(Generic[C]):
 
     def __init__(self, layout: Layout, left: Iterable[C], evidence: Evidence = NO_EVIDENCE) -> None:
         self.layout, self.left, self.evidence = layout, list(left), evidence
-        self.set_aside: dict[C, str] = {}
-        """The others, each with the name of its rule."""
+        self.set_aside: list[C] = []
         self.environments: dict[C, str] = {}
         """Of those whose names show the environment that is read: how they spell it."""
 

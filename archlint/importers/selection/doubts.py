@@ -6,7 +6,8 @@ import posixpath
 import re
 
 from archlint.importers.selection.candidates import Candidates, Found
-from archlint.importers.selection.environments import PRODUCTION, stage_in, stage_of_file
+from archlint.importers.selection.environments import PRODUCTION, read_path, stage_in, stage_of_file
+from archlint.importers.selection.evidence import BareChart, LoneChart, PlainFile
 from archlint.importers.selection.layout import Layout
 from archlint.knowledge.words import word_list
 
@@ -22,10 +23,10 @@ _OPENING = 5
 """The lines of a README, without blank ones, that speak of its folder as a whole."""
 
 
-def ytt_template(layout: Layout, path: str) -> str | None:
+def is_of_ytt(layout: Layout, path: str) -> bool:
     file = None if layout.is_folder(path) else layout.file(path)
     has_marks = file is not None and any(f"\n{mark}" in f"\n{file.text}" for mark in _OF_YTT)
-    return "ytt" if has_marks or "_ytt_lib/" in path else None
+    return has_marks or "_ytt_lib/" in path
 
 
 def stage_folders(among: Candidates[str]) -> Found[str]:
@@ -48,6 +49,35 @@ def _stage_of(layout: Layout, path: str) -> str | None:
         name = steps.pop()
         steps += [posixpath.splitext(name)[0]] if stage_of_file(name) else []
     return next(filter(stage_in, steps), None)
+
+
+def stage_namespaces(among: Candidates[PlainFile]) -> Found[PlainFile]:
+    """A namespace such as `dev` counts only where something else is deployed."""
+    wanted, files = among.layout.wanted, (*among.left, *among.set_aside)
+    staged = [
+        own for own in files if own.namespaces and all(map(stage_in, own.namespaces)) and not wanted.matches(own.path)
+    ]
+    folders = {posixpath.dirname(file.path) for file in staged}
+    has_others = files[0].built or any(posixpath.dirname(file.path) not in folders for file in files)
+    return ((file, min(file.namespaces)) for file in staged if has_others and wanted.kind == PRODUCTION)
+
+
+def is_left_over(layout: Layout, chart: LoneChart) -> bool:
+    """Where the repository shows how its charts are deployed, one that is left over may run nowhere."""
+    pipelines = layout.pipelines
+    if pipelines.name_chart(chart.path) or any(map(layout.wanted.matches, chart.values)):
+        return False
+    return chart.are_others_installed or (
+        any(map(pipelines.name_chart, chart.charts)) and pipelines.install_only_by_name()
+    )
+
+
+def values_of_others(layout: Layout, chart: BareChart) -> str | None:
+    """Next to `values-staging.yaml` the defaults may be production's, unless that has files for other charts."""
+    is_for_sites = all(name.startswith("values") and read_path(name).label is None for name in chart.own_values)
+    has_files = any(name.startswith("values") and layout.wanted.matches(name) for name in chart.other_files)
+    is_doubted = chart.own_values and (is_for_sites or has_files)
+    return f"{chart.own_values[0]}, none for {layout.wanted.name}" if is_doubted else None
 
 
 def farewell(layout: Layout, path: str) -> str | None:

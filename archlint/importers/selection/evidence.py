@@ -1,21 +1,62 @@
-"""What readers report: plain facts about something that may deploy. Each rule of the table is about one such type."""
+"""What readers report: plain facts about something that may deploy. Each row of the table is about some of these types.
+
+A file or folder that deploys on its own needs no record: `Repository.select` takes its path.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable
+from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence, Set
+from typing import Literal
 
 from archlint.records import dataclass
 
+Workload = tuple[str, str, str]
+"""The kind, name and namespace of a workload or autoscaler."""
 
-@dataclass(frozen=True, slots=True)
+
+@dataclass(frozen=True, eq=False)
 class Candidate:
     """`form` is a noun in the singular, for the inventory."""
 
     path: str
     form: str
 
+    @property
+    def paths(self) -> Iterable[str]:
+        """All that a doubt about it holds for."""
+        return (self.path,)
 
-@dataclass(frozen=True, slots=True)
+
+@dataclass(frozen=True, eq=False)
+class Named(Candidate):
+    """A path, and all that names it: an overlay that is read, or only something that is not."""
+
+    by: Literal["overlay", "other overlays", "other environments", "templates of charts"]
+
+
+@dataclass(frozen=True, eq=False)
+class ManifestFolder(Candidate):
+    """A folder with a live manifest. `asking` is the folder of the one that is checked."""
+
+    asking: str
+
+
+@dataclass(frozen=True, eq=False)
+class Alternative(Candidate):
+    """One of several of which one is taken: a file of values, a workspace, a stage. `is_needed` if one must be."""
+
+    is_needed: bool
+
+
+@dataclass(frozen=True, eq=False)
+class Application(Candidate):
+    """A file that deploys one whole application."""
+
+    name: Hashable
+    hosts: Set[str] = frozenset()
+
+
+@dataclass(frozen=True, eq=False)
 class Member(Candidate):
     """A resource, module or object, with its `name` and `key` as they are written. Twins are of one `sort`."""
 
@@ -30,9 +71,205 @@ class Member(Candidate):
     outer: Member | None = None
     """The module that holds it."""
 
-    __hash__ = object.__hash__
-
     @property
     def line(self) -> list[Member]:
         """Itself and the modules around it, the innermost first."""
         return [self, *self.outer.line] if self.outer else [self]
+
+
+@dataclass(frozen=True, eq=False)
+class Template(Candidate):
+    """Of CloudFormation, with the names of its resources and parameters."""
+
+    names: Collection[str]
+
+
+@dataclass(frozen=True, eq=False)
+class UncalledModule(Candidate):
+    """A Terraform module with no caller, backend or variable file. Other folders are `called` or `applied`."""
+
+    called: Set[str]
+    applied: Set[str]
+
+
+@dataclass(frozen=True, eq=False)
+class RootModule(Candidate):
+    """With its addresses, and those of each plan or state in the repository."""
+
+    addresses: Set[str]
+    plans: Mapping[str, Collection[str]]
+
+
+@dataclass(frozen=True, eq=False)
+class RemoteModule(Candidate):
+    """A call of a module that is elsewhere. `words` are those of the name of its source."""
+
+    name: str
+    words: Sequence[str]
+
+
+@dataclass(frozen=True, eq=False)
+class Root(Candidate):
+    """An overlay or a file of objects that nothing includes. It `leads_on` if it holds applications."""
+
+    leads_on: bool
+
+
+@dataclass(frozen=True, eq=False)
+class Reach:
+    """What the roots with applications apply."""
+
+    targets: Set[str]
+    """The folders that Flux or Argo CD apply."""
+    managed: Mapping[str, Collection[str]]
+    """Each root that Flux applies itself, with its targets."""
+    foreign: Set[str]
+    """The folders that only other environments apply."""
+    overlays: Collection[str]
+    """All folders with a kustomization."""
+    has_roots: bool
+    """Whether anything but Terraform has applied objects."""
+
+
+@dataclass(frozen=True, eq=False)
+class Unreached(Candidate):
+    """A root that no application applies, and that holds none."""
+
+    reach: Reach
+    tops: Collection[str]
+    """The overlays that nothing includes."""
+
+
+@dataclass(frozen=True, eq=False)
+class UnreachedLeader(Candidate):
+    """One that holds applications."""
+
+    reach: Reach
+
+
+@dataclass(frozen=True, eq=False)
+class PlainFile(Candidate):
+    """A file of objects that may be applied by hand. `whole` are its workloads that are no patches."""
+
+    workloads: Sequence[Workload]
+    whole: Sequence[Workload]
+    namespaces: Set[str]
+    built: Sequence[Built]
+    """What overlays, applications and releases deploy."""
+
+
+@dataclass(frozen=True, eq=False)
+class Built(Candidate):
+    """A root with all that it deploys. `is_plain` for one file without applications."""
+
+    workloads: Sequence[Workload]
+    is_plain: bool
+
+
+@dataclass(frozen=True, eq=False)
+class Deployer(Candidate):
+    """An Application of Argo CD, or a Kustomization or HelmRelease of Flux."""
+
+    name: str
+    is_of_argo: bool
+    folders: Sequence[str]
+    """Those that Argo CD applies."""
+    hints: Sequence[str]
+    """Its values files, paths, cluster and namespaces, the most telling first."""
+
+
+@dataclass(frozen=True, eq=False)
+class Environment(Candidate):
+    """One that a helmfile declares, where none is the wanted one."""
+
+    name: str
+
+
+@dataclass(frozen=True, eq=False)
+class LooseValues(Candidate):
+    """A values file for a chart that is elsewhere."""
+
+
+@dataclass(frozen=True, eq=False)
+class ReleaseValues(Application):
+    """The main values file of a release."""
+
+
+@dataclass(frozen=True, eq=False)
+class LoneChart(Candidate):
+    """A chart that nothing here installs, with the values files that it is read with."""
+
+    values: Sequence[str]
+    charts: Sequence[str]
+    """All of the repository."""
+    are_others_installed: bool
+
+
+@dataclass(frozen=True, eq=False)
+class BareChart(Candidate):
+    """A chart that is read with its defaults, with the names of the files in it and in other charts."""
+
+    own_values: Sequence[str]
+    other_files: Sequence[str]
+
+
+@dataclass(frozen=True, eq=False)
+class ComposeService:
+    """Its texts are without what variables choose: their defaults are for developers, and production sets others."""
+
+    name: str
+    image: str
+    commands: Sequence[str]
+    build: Sequence[str]
+    """Its target and its Dockerfile."""
+    variables: Sequence[tuple[str, str, bool]]
+    """Each with its value, and whether that is written as it stands."""
+    has_profile: bool
+    mounts_its_source: bool
+    is_own: bool
+    """Whether its image is none that archlint knows."""
+    is_restarted: bool
+    survives_a_reboot: bool
+
+
+@dataclass(frozen=True, eq=False)
+class ComposeFile(Candidate):
+    """A file that holds something."""
+
+
+@dataclass(frozen=True, eq=False)
+class ComposeTemplate(Candidate):
+    """One that is no data yet."""
+
+
+@dataclass(frozen=True, eq=False)
+class Layer(Candidate):
+    """One that may be a project, or a layer of one."""
+
+    services: Sequence[ComposeService]
+
+
+@dataclass(frozen=True, eq=False)
+class SpareLayer(Candidate):
+    """One that no project which is read uses."""
+
+    is_override: bool
+
+
+@dataclass(frozen=True, eq=False)
+class Project(Candidate):
+    """`layers` begin with the lowest, and `path` is the highest. It has `parts` that they include or extend."""
+
+    layers: Sequence[str]
+    parts: Sequence[str]
+    services: Sequence[ComposeService]
+    technologies: Set[str]
+    """Of the services that other formats deploy."""
+    has_jobs: bool
+    """Whether they deploy jobs."""
+    unread: Callable[[], Sequence[str]]
+    """The forms of what else deploys and was not read."""
+
+    @property
+    def paths(self) -> Iterable[str]:
+        return (*self.layers, *self.parts)

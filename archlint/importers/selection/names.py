@@ -3,18 +3,42 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from archlint.importers.selection.candidates import Candidates, Condition, Found, each
-from archlint.importers.selection.environments import is_holder, read_path
+from archlint.importers.selection.environments import PRODUCTION, is_holder, read_path
+from archlint.importers.selection.evidence import Named, Root
 from archlint.importers.selection.layout import Layout
+from archlint.importers.selection.purposes import purpose_of
 from archlint.importers.selection.record import Role
+from archlint.knowledge.words import word_set
 
-BY_ENVIRONMENT = "environment-name"
+_AUXILIARY = word_set("module that runs nothing")
 
 
 def named_for(role: Role) -> Condition:
     return each(str, lambda layout, path: role if layout.purpose_of(path) == role else None)
+
+
+def is_generated(layout: Layout, file: Named) -> bool:
+    """Of all names, only this one counts where an overlay includes the file."""
+    return file.by == "overlay" and purpose_of(posixpath.basename(file.path)) == "generated"
+
+
+def runs_nothing(words: Collection[str]) -> bool:
+    """Whether the name of a module shows that it is for permissions, alarms, networks or names."""
+    return not _AUXILIARY.isdisjoint(words) and (_AUXILIARY | word_set("neutral in a module")).issuperset(words)
+
+
+def unnamed_production(among: Candidates[Root]) -> Found[Root]:
+    """Next to the wanted `api-staging.yaml`, an `api.yaml` that deploys on its own is that of production."""
+    wanted = among.layout.wanted
+    named = {
+        read_path(root.path).rest for root in among.left if wanted.kind != PRODUCTION and wanted.matches(root.path)
+    }
+    for root in among.left:
+        if root.leads_on and read_path(root.path).label is None and read_path(root.path).rest in named:
+            yield root, PRODUCTION
 
 
 def other_cluster(layout: Layout, path: str) -> str | None:

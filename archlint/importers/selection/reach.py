@@ -1,54 +1,51 @@
-"""What the deployers of a repository reach, and which rules that shows for a root that they leave alone."""
+"""The rules for what nothing reaches: modules without a caller, and roots that the applications leave alone."""
 
 from __future__ import annotations
 
 import posixpath
-from collections import Counter
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Iterator
 
-from archlint.importers.selection.environments import Wanted
+from archlint.importers.selection.evidence import UncalledModule, Unreached, UnreachedLeader
+from archlint.importers.selection.layout import Layout
 from archlint.knowledge.words import word_set
 
 
-class Reach:
-    """`targets` are the folders that Flux or Argo CD apply, and `foreign` those that only other environments apply.
-
-    `managed` has each root that Flux applies itself, with its targets. `overlays` are all folders with a kustomization.
-    """
-
-    def __init__(
-        self,
-        targets: Collection[str],
-        managed: Mapping[str, Collection[str]],
-        foreign: Collection[str],
-        overlays: Collection[str],
-        wanted: Wanted,
-    ) -> None:
-        self._targets, self._foreign, self._overlays = set(filter(None, targets)), set(foreign), overlays
-        self._siblings = Counter(filter(None, map(posixpath.dirname, self._targets)))
-        self._tops = {path.partition("/")[0] for paths in managed.values() for path in paths}
-        self._homes = {parent for root in managed for parent in _parents(root) if wanted.matches(parent)}
-
-    def is_left_by_flux(self, root: str) -> bool:
-        """Where Flux manages itself, it applies all that runs from its folders, but for that of the environment."""
-        return not self._tops.isdisjoint((root.partition("/")[0], "")) and self._homes.isdisjoint(_parents(root))
-
-    def rules_for(self, root: str, *, has_overlays: bool) -> list[str]:
-        """None for a root that may be applied by hand, or by a script."""
-        parents = list(_parents(root))
-        is_among_targets = any(self._siblings[parent] > 1 for parent in parents[:2])
-        holds = {
-            "left-by-flux": self.is_left_by_flux(root),
-            "applied-elsewhere": not self._foreign.isdisjoint((root, *parents)),
-            "lone-base": has_overlays and is_base(root),
-            "not-in-kustomization": root not in self._overlays and parents[0] in self._overlays,
-            "no-application": is_among_targets or not self._targets.isdisjoint(parents),
-        }
-        return [rule for rule in holds if holds[rule]]
+def is_spare(layout: Layout, module: UncalledModule) -> bool:
+    """It lies among modules, and something else is applied that is no example."""
+    libraries = set(map(posixpath.dirname, module.called)).difference(map(posixpath.dirname, module.applied), [""])
+    is_library = posixpath.dirname(module.path) in libraries or _lies_in(module.path, "folder of modules")
+    return is_library and not all(map(layout.purpose_of, module.applied))
 
 
-def is_base(root: str) -> bool:
-    return not word_set("folder of bases").isdisjoint(root.split("/"))
+def is_left_by_flux(layout: Layout, root: Unreached | UnreachedLeader) -> bool:
+    """Where Flux manages itself, it applies all that runs from its folders, but for that of the environment."""
+    managed = root.reach.managed
+    tops = {path.partition("/")[0] for paths in managed.values() for path in paths}
+    homes = {parent for own in managed for parent in _parents(own) if layout.wanted.matches(parent)}
+    return not tops.isdisjoint((root.path.partition("/")[0], "")) and homes.isdisjoint(_parents(root.path))
+
+
+def is_applied_elsewhere(layout: Layout, root: Unreached) -> bool:
+    return not root.reach.foreign.isdisjoint((root.path, *_parents(root.path)))
+
+
+def is_lone_base(layout: Layout, root: Unreached) -> bool:
+    has_overlays = root.reach.has_roots or not all(_lies_in(top, "folder of bases") for top in root.tops)
+    return has_overlays and _lies_in(root.path, "folder of bases")
+
+
+def is_beside_kustomization(layout: Layout, root: Unreached) -> bool:
+    return root.path not in root.reach.overlays and posixpath.dirname(root.path) in root.reach.overlays
+
+
+def is_among_targets(layout: Layout, root: Unreached) -> bool:
+    parents, targets = list(_parents(root.path)), root.reach.targets
+    holders = list(map(posixpath.dirname, targets))
+    return not targets.isdisjoint(parents) or any(holders.count(parent) > 1 for parent in parents[:2] if parent)
+
+
+def _lies_in(path: str, words: str) -> bool:
+    return not word_set(words).isdisjoint(path.split("/"))
 
 
 def _parents(path: str) -> Iterator[str]:

@@ -11,7 +11,7 @@ from archlint.engine.sources.gitignore import Rules
 from archlint.engine.texts import is_live
 from archlint.importers.selection.candidates import NO_EVIDENCE, C, Candidates, Evidence
 from archlint.importers.selection.environments import read_path
-from archlint.importers.selection.evidence import Candidate
+from archlint.importers.selection.evidence import Alternative, Candidate, ManifestFolder
 from archlint.importers.selection.files import EncryptedError, Files, NoTextError
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.record import Entry, Inventory, Role
@@ -48,10 +48,9 @@ class Repository(Layout):
         """The search skips their folders. A chart or a module in one is still read for whoever names it."""
         manifests = (path for path in self.files if is_discovered(self.searched(path)))
         folders = {posixpath.dirname(path) for path in manifests if is_live(Source(path, self.content(path)))}
-        for folder in sorted(folders - {self.folder}):
-            is_around = f"{self._relative(own)}/".startswith(f"{folder}/")
-            if not is_around and self.sets_aside(folder, "folder", "other-manifest"):
-                self.files = tuple(path for path in self.files if not path.startswith(f"{folder}/"))
+        found = [ManifestFolder(folder, "folder", self._relative(own)) for folder in sorted(folders - {self.folder})]
+        others = tuple(f"{folder.path}/" for folder in found if not self.keeps(folder))
+        self.files = tuple(path for path in self.files if not path.startswith(others))
 
     def expand(self, expander: Callable[[Repository], Iterable[SourceFile]]) -> list[SourceFile]:
         """Each expander runs once, whoever asks first."""
@@ -111,73 +110,86 @@ class Repository(Layout):
 
         Only what is read shows an environment: `are_read` is False where the caller goes on to choose among them.
         """
-        among = Candidates(self, (path for path in paths if not self.sets_aside(path, form)), evidence)
-        self._sift(among, lambda path: Candidate(path, form), are_read=are_read)
+        among = Candidates(self, (path for path in paths if self.allows(path, form)), evidence)
+        for path, entry in self._sift(among, lambda path: Candidate(path, form), are_read) if self.chooses else ():
+            self.leave_out(path, entry)
         self._selected.update(among.left)
         return among.left
 
     def keep(self, candidates: Iterable[K]) -> list[K]:
-        """The same for what a reader reports with more than its path. All are of one type."""
-        among = Candidates(self, (own for own in candidates if not self.sets_aside(own.path, own.form)))
-        self._sift(among, lambda candidate: candidate)
+        """The same for records of `evidence.py`, all of one type."""
+        among = Candidates(self, (own for own in candidates if self.allows(own.path, own.form)))
+        for candidate, entry in self._sift(among, lambda own: own):
+            self.leave_out(candidate.path, entry)
         return among.left
 
-    def allows(self, path: str) -> bool:
-        """Whether the configuration lets a path be read that something includes."""
-        return not self.sets_aside(path, "")
+    def keeps(self, candidate: Candidate) -> bool:
+        return bool(self.keep([candidate]))
 
-    def _sift(self, among: Candidates[C], place_of: Callable[[C], Candidate], *, are_read: bool = True) -> None:
-        for rule in RULES if self.chooses else ():
-            if among.left and rule.kind != "doubt" and (finds := rule.finds.get(type(among.left[0]))):
-                for candidate, detail in list(finds(among)):
-                    place = place_of(candidate)
-                    if self.sets_aside(place.path, place.form, rule.name, detail=detail):
-                        among.set_aside[candidate] = rule.name
-                among.left = [candidate for candidate in among.left if candidate not in among.set_aside]
+    def judge(self, candidates: Iterable[K]) -> dict[K, Entry]:
+        """Those that a rule sets aside, without a record: they are no files, or production may use them still.
+
+        Doubts are noted, as by `keep`.
+        """
+        return dict(self._sift(Candidates(self, candidates), lambda own: own))
+
+    def choose(self, names: Iterable[str], *, or_any: bool = False) -> str | None:
+        """Of alternatives, the one for the wanted environment: paths of values files, names of workspaces or stages.
+
+        None if no name is for it. With `or_any`, a name that shows no other environment is taken then.
+        """
+        allowed = (name for name in names if not (self.statement(name) and self.is_file(name)) or self.allows(name))
+        ranked = sorted(allowed, key=lambda name: (not self.is_stated(name), self.wanted.rank(self.name_of(name))))
+        others = self.judge(options := [Alternative(name, "", or_any) for name in ranked])
+        return next((option.path for option in options if option not in others), None)
+
+    def allows(self, path: str, form: str = "") -> bool:
+        """Whether the configuration lets a path be read. If not, that is recorded."""
+        if (statement := self.statement(path)) is None or statement.role == "deploys":
+            return True
+        label = read_path(statement.place).label if statement.role == "other-environment" else None
+        self.inventory.passed_over.update({label.name: None} if label else {})
+        self.leave_out(path, Entry("", statement.role, form, rule=CONFIGURED))
+        return False
+
+    def leave_out(self, path: str, verdict: Entry) -> None:
+        self._record(path, replace(verdict, path=self.shown(path)))
+
+    def _sift(
+        self, among: Candidates[C], place_of: Callable[[C], Candidate], are_read: bool = True
+    ) -> list[tuple[C, Entry]]:
+        """Runs the table. Doubts about paths wait for the draft: see `doubt_of`."""
+        verdicts: dict[C, Entry] = {}
+        kind = type(among.left[0]) if among.left else object
+        for rule in (rule for rule in RULES if kind in rule.finds and not (kind is str and rule.kind == "doubt")):
+            for candidate, detail in list(rule.finds[kind](among)) if among.left else ():
+                place = place_of(candidate)
+                if rule.kind == "doubt":
+                    self._doubted.update(((path, rule.name), detail) for path in place.paths)
+                elif self._counts(rule, place.path):
+                    verdicts[candidate] = rule.verdict(place.form, detail)
+            among.left, among.set_aside = [own for own in among.left if own not in verdicts], list(verdicts)
+        self.inventory.passed_over.update((entry.environment, None) for entry in verdicts.values() if entry.environment)
         taken = (among.environments[own] for own in among.left if are_read and own in among.environments)
         self.inventory.taken.update(dict.fromkeys(taken))
+        return list(verdicts.items())
 
-    def sets_aside(self, path: str, form: str, *rules: str, detail: str = "") -> bool:
-        """Whether a path is left out, given the `rules` that its reader saw to hold. If so, that is recorded."""
-        if (statement := self.statement(path)) is not None and statement.role != "deploys":
-            label = read_path(statement.place).label if statement.role == "other-environment" else None
-            self.inventory.passed_over.update({label.name: None} if label else {})
-            self._record(path, Entry(self.shown(path), statement.role, form, rule=CONFIGURED))
-            return True
-        holding = [BY_NAME[name] for name in rules if self.counts(name, path)]
-        if not holding:
-            return False
-        rule = min(holding, key=RULES.index)
-        environment, subject = (detail, "") if rule.role == "other-environment" else ("", detail)
-        if environment:
-            self.inventory.passed_over[environment] = None
-        reason = rule.reason.format(detail)
-        self._record(
-            path, Entry(self.shown(path), rule.role, form, environment, reason, subject=subject, rule=rule.name)
-        )
-        return True
-
-    def counts(self, rule: str, path: str) -> bool:
+    def _counts(self, rule: Rule, path: str) -> bool:
         """Whether the configuration leaves a path to this rule."""
-        goes_below = BY_NAME[rule].kind in ("name", "alternative")
-        return not (self.is_stated(path) if goes_below else self.lies_in_stated(path))
+        return not (self.is_stated(path) if rule.kind in ("name", "alternative") else self.lies_in_stated(path))
 
     def uses(self, paths: Iterable[str]) -> None:
         """Report what something that is read includes or installs."""
         self._used.update(paths)
-
-    def doubt(self, path: str, rule: str, detail: str = "") -> None:
-        """Report that a rule of the kind `doubt` holds for a file, or for all in a folder."""
-        self._doubted[path, BY_NAME[rule].name] = detail
 
     def doubt_of(self, path: str) -> tuple[Rule, str] | None:
         """The rule by which production may not get what was read, and its reason."""
         among = Candidates(self, [path], Evidence(components=self.components))
         steps = path.split("/")
         places = ["/".join(steps[:at]) for at in range(len(steps), 0, -1)]
-        for rule in (rule for rule in RULES if self.chooses and rule.kind == "doubt" and self.counts(rule.name, path)):
+        for rule in (rule for rule in RULES if self.chooses and rule.kind == "doubt" and self._counts(rule, path)):
             reported = (self._doubted[place, rule.name] for place in places if (place, rule.name) in self._doubted)
-            for detail in (detail for _, detail in rule.finds[str](among)) if rule.finds else reported:
+            for detail in (detail for _, detail in rule.finds[str](among)) if str in rule.finds else reported:
                 return rule, rule.reason.format(detail)
         return None
 
@@ -200,28 +212,3 @@ class Repository(Layout):
     def _record(self, path: str, entry: Entry) -> None:
         self._recorded[entry] = path
         self.inventory.add(entry)
-
-    def choose(self, names: Iterable[str], *, or_any: bool = False) -> str | None:
-        """Of alternatives, the one for the wanted environment: paths of values files, names of workspaces or stages.
-
-        None if no name is for it. With `or_any`, a name that shows no other environment is taken then.
-        """
-        names = [
-            name for name in names if not (self.statement(name) and self.is_file(name) and self.sets_aside(name, ""))
-        ]
-        ranked = sorted(names, key=lambda name: (not self.is_stated(name), self.wanted.rank(self.name_of(name))))
-        labels = {name: read_path(self.name_of(name)).label for name in ranked}
-        fitting = [name for name in ranked if self.is_wanted(name)]
-        if or_any:
-            fitting += [name for name in ranked if labels[name] is None]
-            fitting += [name for name in ranked if (label := labels[name]) and not label.is_certain]
-        chosen = next(iter(fitting), None)
-        if chosen is not None and labels[chosen] is None and self.wanted.is_named_by(self.name_of(chosen)):
-            self.inventory.taken[self.wanted.name] = None
-        for name, label in labels.items():
-            if name == chosen and label is not None and label.is_usual and not self.is_wanted(name):
-                continue  # `dev-portal` was taken for a component
-            if label is not None or (or_any and len(labels) > 1 and not self.is_stated(name)):
-                recorded = self.inventory.taken if name == chosen else self.inventory.passed_over
-                recorded[label.name if label else posixpath.basename(name).partition(".")[0]] = None
-        return chosen

@@ -1,6 +1,6 @@
 """What production is: one table of rules, of which the first that holds for a path decides.
 
-A rule either has a function that finds its paths, or the reader of a format reports by its name that it holds.
+Readers report the records of `evidence.py`; each row says which types it is about, and when it holds for them.
 `make schemas` writes docs/production.md from the table. A new rule needs two unrelated repositories that show it.
 """
 
@@ -8,11 +8,38 @@ from __future__ import annotations
 
 from typing import Literal
 
-from archlint.importers.selection import copies, doubts, members, names
+from archlint.importers.selection import alternatives, compose, copies, doubts, members, names, reach
 from archlint.importers.selection.candidates import Condition, among, each
-from archlint.importers.selection.evidence import Member
+from archlint.importers.selection.evidence import (
+    Alternative,
+    Application,
+    BareChart,
+    Built,
+    ComposeFile,
+    ComposeTemplate,
+    Deployer,
+    Environment,
+    Layer,
+    LoneChart,
+    LooseValues,
+    ManifestFolder,
+    Member,
+    Named,
+    PlainFile,
+    Project,
+    ReleaseValues,
+    RemoteModule,
+    Root,
+    RootModule,
+    SpareLayer,
+    Template,
+    UncalledModule,
+    Unreached,
+    UnreachedLeader,
+)
 from archlint.importers.selection.layout import Layout
-from archlint.importers.selection.record import Role
+from archlint.importers.selection.record import Entry, Role
+from archlint.knowledge.words import word_set
 from archlint.records import dataclass, field
 
 Kind = Literal["read", "name", "alternative", "use", "doubt"]
@@ -33,18 +60,27 @@ class Rule:
     reason: str = ""
     finds: Condition = field(default_factory=dict, compare=False)
 
+    def verdict(self, form: str, detail: str) -> Entry:
+        """An entry of the inventory, without its path."""
+        environment, subject = (detail, "") if self.role == _OTHER else ("", detail)
+        return Entry("", self.role, form, environment, self.reason.format(detail), subject=subject, rule=self.name)
+
 
 RULES = (
     Rule(CONFIGURED, "read", "deploys", "`roles` of the configuration states its role"),
     Rule(USED, "read", "deploys", "An overlay, application or root module that is read includes or installs it"),
     Rule("other-manifest", "alternative", "unused", "For a live manifest, a folder with a live manifest of its own",
-         "it has a live manifest of its own"),
+         "it has a live manifest of its own",
+         finds=each(ManifestFolder, lambda _, own: not f"{own.asking}/".startswith(f"{own.path}/"))),
     Rule("uncalled-module", "alternative", "unused",
-         "A Terraform module among other modules, with no backend and no caller", "nothing here calls it"),
+         "A Terraform module among other modules, with no backend and no caller", "nothing here calls it",
+         finds=each(UncalledModule, reach.is_spare)),
     Rule("installed-elsewhere", "use", "unused",
-         "A chart that only another environment installs", "only another environment deploys it"),
+         "A chart that only another environment installs", "only another environment deploys it",
+         finds=each(Named, lambda _, chart: chart.by == "other environments")),
     Rule("generated-name", "name", "generated", "The controllers of Flux, `gotk-components.yaml`",
-         finds=names.named_for("generated")),
+         finds=names.named_for("generated") |
+         each(Named, names.is_generated)),
     Rule("tests-name", "name", "tests", "A folder such as `tests`, `fixtures` or `smoke-tests`",
          finds=names.named_for("tests")),
     Rule("examples-name", "name", "examples", "A folder such as `examples` or `docs`, a file such as `db.sample.yaml`",
@@ -58,11 +94,22 @@ RULES = (
          "A folder in `clusters`, `envs` or `overlays`, next to the one that is read. Where none has a usual name, "
          "the one with a copy for tests is read, else the largest", finds=each(str, names.other_cluster)),
     Rule("stage-twin", "name", _OTHER, "`wiki-dev` next to `wiki`, or `game-beta` next to `game-prod`",
-         finds=each(str, Layout.stage_of)),
-    Rule(names.BY_ENVIRONMENT, "name", _OTHER,
+         finds=each(str, Layout.stage_of) |
+         each(LooseValues, lambda layout, file: layout.stage_of(file.path)) |
+         each(Deployer, alternatives.stage_of_targets)),
+    Rule("environment-name", "name", _OTHER,
          "It names another environment, or a second region or cluster of the same: `staging/`, `prod-us` next to "
-         "`prod-eu`. So do the targets of Argo CD",
-         finds=among(str, names.other_environments)),
+         "`prod-eu`",
+         finds=among(str, names.other_environments) |
+         among(Root, names.unnamed_production) | each(Environment, lambda _, declared: declared.name)),
+    Rule("other-application", "name", _OTHER,
+         "An application of Argo CD or Flux whose values, path, cluster or namespace name another environment, or "
+         "`web-staging` next to `web-prod`", finds=among(Deployer, alternatives.other_deployers)),
+    Rule("other-alternative", "name", _OTHER,
+         "Of values files, variable files, workspaces or stages, each but the one that is named for production. Where "
+         "one is needed, a name that shows no environment will do", finds=among(Alternative, alternatives.not_chosen)),
+    Rule("same-release", "alternative", _OTHER, "A second values file of production with the same image and name",
+         finds=among(ReleaseValues, copies.second_releases)),
     Rule("beside-production", "alternative", _OTHER,
          "A module, resource or workload with one sign of another environment, where production runs next to it: "
          "`environment = \"dev\"`, or a name such as `staging_db` next to `prod_db`",
@@ -72,59 +119,83 @@ RULES = (
          "to `web`", finds=among(Member, members.own_environments)),
     Rule("copied-root", "alternative", _OTHER, "A root module next to that of production, with the same resources",
          finds=among(str, copies.copied_roots)),
+    Rule("kamal-sample", "use", "examples", "A deploy.yml as `kamal init` wrote it",
+         "it still has the host that Kamal generates",
+         finds=each(Application, lambda _, file: file.hosts == word_set("host of kamal init"))),
     Rule("same-application", "alternative", "unused",
          "A second file of Kamal, Fly.io or Cloud Foundry for one application",
-         "another file deploys this application to production", among(str, copies.same_applications)),
+         "another file deploys this application to production", among(str, copies.same_applications) |
+         among(Application, copies.second_files)),
     Rule("plan-is-read", "alternative", "unused", "A root module whose plan or state is there",
-         "its plan or state is read instead"),
+         "its plan or state is read instead",
+         finds=among(RootModule, copies.planned_roots)),
     Rule("runs-nothing", "alternative", "unused", "A module from elsewhere that is named for roles, DNS or the like",
-         "by its name, `{}` runs nothing"),
-    Rule("cdk-bootstrap", "use", "generated", "The template of `cdk bootstrap`", "it prepares an account for the CDK"),
-    Rule("kamal-sample", "use", "examples", "A deploy.yml as `kamal init` wrote it",
-         "it still has the host that Kamal generates"),
+         "by its name, `{}` runs nothing",
+         finds=each(RemoteModule, lambda _, module: names.runs_nothing(module.words) and module.name)),
+    Rule("cdk-bootstrap", "use", "generated", "The template of `cdk bootstrap`", "it prepares an account for the CDK",
+         finds=each(Template, lambda _, own: not word_set("template of cdk bootstrap").isdisjoint(own.names))),
     Rule("left-by-flux", "use", "unused", "Flux manages the cluster and its folder, and does not apply it",
-         "Flux does not apply it"),
+         "Flux does not apply it",
+         finds=each(Unreached, reach.is_left_by_flux) | each(UnreachedLeader, reach.is_left_by_flux)),
     Rule("applied-elsewhere", "use", "unused", "Only the applications of another environment name it",
-         "only another environment applies it"),
-    Rule("lone-base", "alternative", "unused", "A folder `base` that no overlay uses", "no overlay uses it"),
+         "only another environment applies it",
+         finds=each(Unreached, reach.is_applied_elsewhere)),
+    Rule("lone-base", "alternative", "unused", "A folder `base` that no overlay uses", "no overlay uses it",
+         finds=each(Unreached, reach.is_lone_base)),
     Rule("not-in-kustomization", "use", "unused", "A file that the kustomization next to it does not name",
-         "its kustomization does not name it"),
+         "its kustomization does not name it",
+         finds=each(Unreached, reach.is_beside_kustomization)),
     Rule("no-application", "use", "unused", "Applications apply the folders around it, and not this one",
-         "no application applies it"),
+         "no application applies it",
+         finds=each(Unreached, reach.is_among_targets)),
     Rule("switched-off", "use", "unused", "A chart whose Application the values of production switch off",
-         "no Application of this environment deploys it"),
+         "no Application of this environment deploys it",
+         finds=each(Named, lambda _, chart: chart.by == "templates of charts")),
     Rule("base-of-others", "alternative", "unused", "A base that only overlays of other environments use",
-         "no overlay of this environment uses it"),
-    Rule("same-workloads", "alternative", _OTHER, "A folder with most of the workloads of the one next to it"),
+         "no overlay of this environment uses it",
+         finds=each(Named, lambda _, base: base.by == "other overlays")),
+    Rule("same-workloads", "alternative", _OTHER, "A folder with most of the workloads of the one next to it",
+         finds=among(PlainFile, copies.copied_folders)),
     Rule("built-already", "alternative", "unused", "A plain file whose workloads an overlay or application deploys",
-         "an overlay or an application deploys the same"),
+         "an overlay or an application deploys the same",
+         finds=among(PlainFile, copies.built_already)),
     Rule("repeated-root", "alternative", _OTHER, "An overlay or release with most of the workloads of another",
-         "it repeats another root"),
-    Rule("compose-name", "name", "development", "A Compose file such as `compose.dev.yml`", "its name says {}"),
+         "it repeats another root",
+         finds=among(Built, copies.repeated_roots)),
+    Rule("compose-name", "name", "development", "A Compose file such as `compose.dev.yml`", "its name says {}",
+         finds=each(ComposeFile, compose.other_environment)),
     Rule("deployed-otherwise", "use", "development",
-         "A Compose file that is not named for production, where other files deploy", "other files deploy production"),
+         "A Compose file that is not named for production, where other files deploy", "other files deploy production",
+         finds=each(Project, compose.is_deployed_otherwise) | each(ComposeTemplate, compose.is_spare_template)),
     Rule("development-sign", "use", "development",
-         "One with a mail catcher, a server that reloads, its source mounted, or the like", "{}"),
-    Rule("compose-override", "alternative", "development", "An override that is not read", "it is the override"),
+         "One with a mail catcher, a server that reloads, its source mounted, or the like", "{}",
+         finds=each(Project, compose.sign_of_development) | each(Layer, compose.sign_of_development)),
+    Rule("compose-override", "alternative", "development", "An override that is not read", "it is the override",
+         finds=each(SpareLayer, lambda _, file: file.is_override)),
     Rule("other-project", "alternative", "unused", "A Compose file that is no layer of the likeliest project",
-         "no layer of the project that was read"),
+         "no layer of the project that was read",
+         finds=among(Project, compose.other_projects) | each(SpareLayer, lambda _, file: True)),
     Rule("encrypted", "read", "encrypted", "git-crypt, SOPS or Ansible Vault has encrypted it"),
     Rule("ytt-template", "doubt", "deploys", "A template of ytt",
-         "it is a template of ytt, whose conditions and overlays are not read", each(str, doubts.ytt_template)),
+         "it is a template of ytt, whose conditions and overlays are not read", each(str, doubts.is_of_ytt)),
     Rule("stage-folder", "doubt", "deploys", "A name such as `kafka-dev` or `staging.tf`, where not all are named so",
          "it is named `{}`", among(str, doubts.stage_folders)),
     Rule("stage-namespace", "doubt", "deploys", "The same for the namespace of a plain file",
-         "it is for the namespace `{}`"),
+         "it is for the namespace `{}`",
+         finds=among(PlainFile, doubts.stage_namespaces)),
     Rule("chart-left-over", "doubt", "deploys",
          "A chart without values for production that nothing deploys, where other charts are deployed",
-         "other charts are deployed from here and this one is not, so it was read with its defaults"),
+         "other charts are deployed from here and this one is not, so it was read with its defaults",
+         finds=each(LoneChart, doubts.is_left_over)),
     Rule("no-production-values", "doubt", "deploys",
          "A chart with values for other sites and none for production. With only `values-staging.yaml`, its defaults "
          "count as production's, unless other charts have values for production",
-         "the chart has values such as {}, and was read without them"),
+         "the chart has values such as {}, and was read without them",
+         finds=each(BareChart, doubts.values_of_others)),
     Rule("compose-left-over", "doubt", "deploys",
          "A Compose file for production that no script runs, where other files deploy the application",
-         "other files deploy the application, and no pipeline or script runs this one"),
+         "other files deploy the application, and no pipeline or script runs this one",
+         finds=each(Project, compose.is_left_over)),
     Rule("deprecated", "doubt", "deploys", "Its README opens by saying that it is deprecated or destroyed", "{}",
          each(str, doubts.farewell)),
     Rule(WANTED, "read", "deploys", "It is named `production`, `prod`, `prd` or `live`, or as `--env` says"),

@@ -15,6 +15,7 @@ from archlint.importers.expanders.helm.chart import CHART
 from archlint.importers.expanders.kustomize.resources import Resource
 from archlint.importers.reading.expanded import Applied
 from archlint.importers.selection.environments import cluster_in, read_path
+from archlint.importers.selection.evidence import Built, Workload
 from archlint.knowledge.words import word_set
 from archlint.production.objects import Target, objects_in
 from archlint.production.parts import Part, SourceFile
@@ -25,42 +26,24 @@ _WORKLOADS = frozenset(kind.partition(".")[0] for kind in (*SERVING, *WORKING)) 
 _USUAL_WORDS = word_set("path of objects")
 
 
-class Deployed:
-    """The workloads and autoscalers of the roots so far. One that names no namespace may go into any."""
+def workloads_in(resources: Iterable[Resource]) -> list[Workload]:
+    return [(own.kind, own.name, own.namespace) for own in resources if own.kind in _WORKLOADS]
 
-    def __init__(self) -> None:
-        self._namespaces: dict[tuple[str, str], set[str]] = {}
 
-    def __bool__(self) -> bool:
-        return bool(self._namespaces)
-
-    def add(self, resources: Iterable[Resource]) -> None:
-        for resource in resources:
-            if resource.kind in _WORKLOADS:
-                self._namespaces.setdefault((resource.kind, resource.name), set()).add(resource.namespace)
-
-    def share_of(self, resources: Iterable[Resource]) -> float:
-        """The share of their workloads that is there already; 0 without any."""
-        repeated = [self._has(resource) for resource in resources if resource.kind in _WORKLOADS]
-        return sum(repeated) / len(repeated) if repeated else 0
-
-    def _has(self, resource: Resource) -> bool:
-        namespaces = self._namespaces.get((resource.kind, resource.name), set())
-        return not namespaces.isdisjoint(("", resource.namespace)) if resource.namespace else bool(namespaces)
+def built(cluster: Cluster) -> Built:
+    is_plain = cluster.form == MANIFEST and not cluster.targets
+    return Built(cluster.root, cluster.form, workloads_in(cluster.objects.values()), is_plain)
 
 
 def assemble(clusters: Iterable[Cluster], workspace: Workspace) -> Iterator[SourceFile]:
-    """Each object once. A root that mostly repeats the workloads of another is another cluster, and is left out."""
-    repository, seen, deployed = workspace.repository, set[Identity](), Deployed()
-    for cluster in clusters:
-        is_one_file = cluster.form == MANIFEST and not cluster.targets  # the importer tells of twins among these
-        repeats = not is_one_file and deployed.share_of(cluster.objects.values()) > 1 / 2
-        if repeats and repository.sets_aside(cluster.root, cluster.form, "repeated-root"):
-            continue
-        deployed.add(cluster.objects.values())
+    """Each object once, but for those of plain files: the importer tells of twins among these."""
+    repository, seen = workspace.repository, set[Identity]()
+    roots = {built(cluster): cluster for cluster in clusters}
+    for root in repository.keep(roots):
+        cluster = roots[root]
         for gap in cluster.gaps:
             repository.unread(gap.path, gap.form, gap.reason, gap.advice, is_refused=gap.is_refused)
-        if (files := list(_files(cluster, () if is_one_file else seen))) and cluster.form != CHART:
+        if (files := list(_files(cluster, () if root.is_plain else seen))) and cluster.form != CHART:
             repository.deploys(cluster.root, cluster.form)  # charts record themselves
         seen.update(cluster.objects)
         yield from files

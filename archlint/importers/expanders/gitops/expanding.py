@@ -1,13 +1,14 @@
-"""Which roots of a repository deploy the wanted environment."""
+"""Applies the roots of a repository, and reports to selection what each one reaches."""
 
 from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
+from itertools import chain
 
 from archlint.importers.expanders.gitops import ansible, helmfile
-from archlint.importers.expanders.gitops.assembling import Deployed, assemble
+from archlint.importers.expanders.gitops.assembling import assemble, built, workloads_in
 from archlint.importers.expanders.gitops.cluster import Cluster
 from archlint.importers.expanders.gitops.following import follow, is_deployer, targets_of
 from archlint.importers.expanders.gitops.roots import LEADS_ON, MANIFEST, OVERLAY, TERRAFORM, Roots
@@ -16,9 +17,7 @@ from archlint.importers.expanders.hcl import MODULE_FILES
 from archlint.importers.expanders.helm.chart import CHART
 from archlint.importers.expanders.helm.releases import Release
 from archlint.importers.expanders.kustomize.resources import Resource
-from archlint.importers.selection.environments import PRODUCTION, is_shared, read_path, stage_in
-from archlint.importers.selection.names import BY_ENVIRONMENT
-from archlint.importers.selection.reach import Reach, is_base
+from archlint.importers.selection.evidence import LoneChart, Named, PlainFile, Reach, Root, Unreached, UnreachedLeader
 from archlint.importers.selection.repository import Repository
 from archlint.production.certainty import is_certain
 from archlint.production.parts import Part, SourceFile
@@ -43,8 +42,10 @@ class Expansion:
         """First what applies other folders, the outermost first; then whatever that has not reached."""
         repository, roots, charts = self._repository, self._roots, self._workspace.charts
         chosen = sorted((*roots.overlays(), *repository.select(roots.files, MANIFEST)), key=self._order)
-        chosen = self._without_production(self._without_links(chosen))
-        leading = dict.fromkeys(filter(roots.leads_on, chosen))
+        kept = repository.keep(
+            Root(root, self._form(root), roots.leads_on(root)) for root in self._without_links(chosen)
+        )
+        chosen, leading = [root.path for root in kept], dict.fromkeys(root.path for root in kept if root.leads_on)
         for root in (root for root in leading if root not in self._reached):
             self._apply(root)
         for root in (root for root in helmfile.roots(self._workspace) if root not in self._reached):
@@ -57,7 +58,7 @@ class Expansion:
         self._drop_strays(leading, reach)
         self._apply_rest([root for root in chosen if root not in leading], reach)
         standalone = [release for release in charts.standalone() if release.chart in (None, *wanted_charts)]
-        self._doubt_charts(standalone)
+        self._report_lone_charts(standalone)
         self._install(standalone)
         repository.claim(path for path in (*roots.included, *roots.files, *self._reached) if path not in self._plain)
         self._report_use(chosen)
@@ -70,31 +71,17 @@ class Expansion:
             first.setdefault(self._repository.file(root) if root in self._workspace.texts else root, root)
         return list(first.values())
 
-    def _without_production(self, roots: list[str]) -> list[str]:
-        """Next to the wanted `api-staging.yaml`, an `api.yaml` that deploys on its own is that of production."""
-        wanted = self._repository.wanted
-        named = {read_path(root).rest for root in roots if wanted.kind != PRODUCTION and wanted.matches(root)}
-        others = [
-            root
-            for root in roots
-            if read_path(root).label is None and read_path(root).rest in named and self._roots.leads_on(root)
-        ]
-        aside = {root for root in others if self._sets_aside(root, BY_ENVIRONMENT, detail=PRODUCTION)}
-        return [root for root in roots if root not in aside]
-
-    def _sets_aside(self, root: str, *rules: str, detail: str = "") -> bool:
-        return self._repository.sets_aside(root, self._form(root), *rules, detail=detail)
-
     def _reach(self, chosen: Sequence[str]) -> Reach:
-        targets = [path for cluster in self._all() for path in cluster.targets]
+        targets = {path for cluster in self._all() for path in cluster.targets if path}
         managed = {cluster.root: cluster.targets for cluster in self._all() if cluster.is_complete}
-        return Reach(targets, managed, self._foreign_folders(chosen), self._roots.references, self._repository.wanted)
+        has_roots = any(cluster.form != TERRAFORM for cluster in self._all())
+        return Reach(targets, managed, self._foreign_folders(chosen), self._roots.references, has_roots)
 
     def _report_use(self, chosen: Sequence[str]) -> None:
         roots = self._roots
         self._repository.uses(path for cluster in self._all() for path in cluster.paths if path != cluster.root)
-        for folder in sorted(roots.included.intersection(roots.references) - self._reached - set(chosen)):
-            self._sets_aside(folder, "base-of-others")
+        bases = sorted(roots.included.intersection(roots.references) - self._reached - set(chosen))
+        self._repository.keep(Named(folder, OVERLAY, "other overlays") for folder in bases)
 
     def _all(self) -> list[Cluster]:
         return [cluster for clusters in self._clusters.values() for cluster in clusters]
@@ -138,35 +125,16 @@ class Expansion:
                 cluster.add(cluster.rendered(release))
                 self._keep(cluster)
 
-    def _doubt_charts(self, releases: Sequence[Release]) -> None:
-        """Where the repository shows how its charts are deployed, one that is left over may run nowhere."""
+    def _report_lone_charts(self, releases: Sequence[Release]) -> None:
         repository, folders = self._repository, self._workspace.charts.folders
-        pipelines = repository.pipelines
-        bare = [
-            release.chart
-            for release in releases
-            if release.chart and release.chart not in self._reached and not pipelines.name_chart(release.chart)
-            if not any(repository.wanted.matches(repository.path_of(values.file)) for values in release.values)
-        ]
-        is_shown = any(
+        installs = any(
             cluster.form != CHART and not cluster.paths.keys().isdisjoint(folders) for cluster in self._all()
         )
-        if bare and (is_shown or (any(map(pipelines.name_chart, folders)) and pipelines.install_only_by_name())):
-            for chart in bare:
-                repository.doubt(chart, "chart-left-over")
-
-    def _doubt_manifests(self, paths: Sequence[str]) -> None:
-        """A namespace such as `dev` counts only where something else is deployed."""
-        repository, staged = self._repository, {}
-        for path in paths:
-            spaces = {resource.namespace for resource in map(Resource, self._workspace.objects(path))} - {""}
-            if spaces and all(map(stage_in, spaces)) and not repository.wanted.matches(path):
-                staged[path] = min(spaces)
-        tops = {posixpath.dirname(path) for path in staged}
-        has_others = self._clusters or any(posixpath.dirname(path) not in tops for path in paths)
-        if has_others and repository.wanted.kind == PRODUCTION:
-            for path, namespace in staged.items():
-                repository.doubt(path, "stage-namespace", namespace)
+        repository.judge(
+            LoneChart(release.chart, CHART, [repository.path_of(own.file) for own in release.values], folders, installs)
+            for release in releases
+            if release.chart and release.chart not in self._reached
+        )
 
     def _install_leading_charts(self) -> Sequence[str | None]:
         """Charts that make Applications may deploy other charts. Returns all charts of the wanted environment."""
@@ -178,8 +146,8 @@ class Expansion:
         self._install(release for release in releases if release.chart in leading)
         named = {path for folder in leading for text in self._templates(folder) for path in _PATH.findall(text)}
         unreached = sorted(named.intersection(charts.folders).difference(self._reached, leading))
-        switched_off = [folder for folder in unreached if self._repository.sets_aside(folder, CHART, "switched-off")]
-        return [release.chart for release in releases if release.chart not in switched_off]
+        aside = [own for own in unreached if not self._repository.keeps(Named(own, CHART, "templates of charts"))]
+        return [release.chart for release in releases if release.chart not in aside]
 
     def _chart_leads_on(self, folder: str) -> bool:
         return any(map(_DEPLOYER.search, self._templates(folder)))
@@ -204,47 +172,32 @@ class Expansion:
         return foreign
 
     def _drop_strays(self, roots: Iterable[str], reach: Reach) -> None:
-        for root in filter(reach.is_left_by_flux, roots):
-            is_stray = root in self._clusters and not self._clusters[root][0].is_complete
-            if is_stray and self._sets_aside(root, "left-by-flux"):
+        for root in roots:
+            is_unreached = root in self._clusters and not self._clusters[root][0].is_complete
+            if is_unreached and not self._repository.keeps(UnreachedLeader(root, self._form(root), reach)):
                 del self._clusters[root]
-
-    def _without_copies(self, paths: Sequence[str]) -> Iterator[str]:
-        """Folders side by side that mostly have the same workloads are clusters, whatever they are called."""
-        folders: dict[str, list[str]] = {}
-        for path in paths:
-            folders.setdefault(posixpath.dirname(path), []).append(path)
-        beside: dict[str, Deployed] = {}
-        for folder, own in folders.items():
-            resources = [Resource(part) for path in own for part in self._workspace.objects(path) if _is_whole(part)]
-            deployed = beside.setdefault(posixpath.dirname(folder) if folder else "..", Deployed())
-            if deployed.share_of(resources) > 1 / 2 and not is_shared(posixpath.basename(folder)):
-                name = posixpath.basename(folder)
-                yield from (path for path in own if not self._sets_aside(path, "same-workloads", detail=name))
-            else:
-                deployed.add([] if is_shared(posixpath.basename(folder)) else resources)
-                yield from own
 
     def _apply_rest(self, roots: Sequence[str], reach: Reach) -> None:
         """Overlays come before single files, which may be what they build."""
         overlays = [root for root in roots if self._form(root) == OVERLAY]
-        has_overlays = any(cluster.form != TERRAFORM for cluster in self._all()) or not all(map(is_base, overlays))
 
         def is_needed(root: str) -> bool:
-            is_reached = root in self._reached
-            return not (is_reached or self._sets_aside(root, *reach.rules_for(root, has_overlays=has_overlays)))
+            return root not in self._reached and self._repository.keeps(
+                Unreached(root, self._form(root), reach, overlays)
+            )
 
         for root in filter(is_needed, overlays):
             self._apply(root)
-        deployed = Deployed()
-        deployed.add(resource for cluster in self._all() for resource in cluster.objects.values())
-        files = [root for root in roots if self._form(root) == MANIFEST and is_needed(root)]
-        self._doubt_manifests(files)
-        for root in self._without_copies(files):
+        folders: dict[str, list[PlainFile]] = {}
+        applied = list(map(built, self._all()))
+        for root in (root for root in roots if self._form(root) == MANIFEST and is_needed(root)):
+            resources = list(map(Resource, self._workspace.objects(root)))
+            whole = workloads_in(resource for resource in resources if _is_whole(resource.part))
+            namespaces = {resource.namespace for resource in resources} - {""}
+            file = PlainFile(root, MANIFEST, workloads_in(resources), whole, namespaces, applied)
+            folders.setdefault(posixpath.dirname(root), []).append(file)
+        for root in (file.path for file in self._repository.keep(chain(*folders.values()))):
             text = self._workspace.texts[root]
-            is_built = deployed and deployed.share_of(map(Resource, self._workspace.objects(root))) == 1
-            if is_built and self._sets_aside(root, "built-already"):
-                continue
             if root.endswith((".yaml", ".yml", ".json")) and not any(word in text for word in _NOT_PLAIN):
                 self._plain.add(root)
             else:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from archlint.importers.expanders.gitops import application_sets, argo, flux
 from archlint.importers.expanders.gitops.cluster import Cluster, Identity, identity
 from archlint.importers.expanders.kustomize.resources import Resource
-from archlint.importers.selection.environments import Label, read_path
+from archlint.importers.selection.evidence import Deployer
 
 MAX_DEPLOYERS = 3000
 _Apply = Callable[[Resource, Cluster], None]
@@ -48,46 +48,20 @@ def _next_batch(cluster: Cluster, done: set[Identity]) -> list[Resource]:
     return []
 
 
-def _for_environment(batch: list[Resource], cluster: Cluster) -> Iterator[Resource]:
-    """One file or generator may deploy several environments. A name alone shows one only next to its twin.
+def _for_environment(batch: list[Resource], cluster: Cluster) -> list[Resource]:
+    deployers = {_deployer(resource, cluster): resource for resource in batch}
+    others = cluster.workspace.repository.judge(deployers)
+    cluster.passed_over += (deployers[other] for other in others)
+    return [resource for deployer, resource in deployers.items() if deployer not in others]
 
-    So does a path of Flux, which applies to its own cluster only: `apps/dev` there is a namespace of production.
-    """
-    repository = cluster.workspace.repository
-    given = read_path(repository.folder).label
-    twins: dict[object, list[tuple[Resource, Label | None, bool]]] = {}
-    for resource in batch:
-        folders = list(targets_of(resource, cluster)) if resource.group == "argoproj.io" else []
-        if repository.is_stated(cluster.path_of(resource.part)) or any(map(repository.is_stated, folders)):
-            yield resource
-            continue
-        if (stages := list(map(repository.stage_of, folders))) and all(stages):
-            repository.inventory.passed_over.update(dict.fromkeys(filter(None, stages)))
-            cluster.passed_over.append(resource)
-            continue
-        labels = [label for hint in _hints(resource) if (label := read_path(hint).label) and label.is_certain]
-        named = read_path(resource.name)
-        is_certain = bool(labels) and resource.group == "argoproj.io"
-        twins.setdefault(named.rest, []).append((resource, next(iter(labels), named.label), is_certain))
-    for group in twins.values():
-        names = {label and label.name for _, label, _ in group}
-        wanted = [
-            label.name
-            for _, label, _ in group
-            if label and (repository.wanted.matches(label.name) or (given and given.kind == label.kind))
-        ]
-        best = min(wanted, key=repository.wanted.rank, default=None)
-        for resource, label, is_certain in group:
-            if label is None or label.name == best or not (is_certain or len(names) > 1):
-                repository.inventory.taken.update(dict.fromkeys([best] if best and len(names) > 1 else []))
-                yield resource
-            else:
-                repository.inventory.passed_over[label.name] = None
-                cluster.passed_over.append(resource)
+
+def _deployer(resource: Resource, cluster: Cluster) -> Deployer:
+    is_of_argo = resource.group == "argoproj.io"
+    folders = list(targets_of(resource, cluster)) if is_of_argo else []
+    return Deployer(cluster.path_of(resource.part), resource.kind, resource.name, is_of_argo, folders, _hints(resource))
 
 
 def _hints(resource: Resource) -> list[str]:
-    """What may name the environment of a deployer, the most telling first."""
     spec = resource.part["spec"]
     sources = argo.sources_of(resource.part)
     parts = [name for source in sources for name in reversed(list(source["helm"]["valueFiles"].each()))]

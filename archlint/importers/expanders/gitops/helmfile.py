@@ -14,7 +14,7 @@ from archlint.importers.expanders.kustomize.build import Build, Gap
 from archlint.importers.expanders.kustomize.editing import mapped, with_entry, with_items
 from archlint.importers.expanders.kustomize.transformers import set_namespace
 from archlint.importers.reading.expanded import as_undecided, merged, placed
-from archlint.importers.selection.names import BY_ENVIRONMENT
+from archlint.importers.selection.evidence import Environment
 from archlint.production.certainty import is_certain
 from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part
 
@@ -97,8 +97,7 @@ class _State:
             return chosen
         if _DEFAULT in names or (chosen := repository.choose(names, or_any=True)):
             return chosen or _DEFAULT
-        aside = [name for name in names if repository.sets_aside(self._path, FORM, BY_ENVIRONMENT, detail=name)]
-        return None if aside else names[0]
+        return next((own.name for own in repository.keep(Environment(self._path, FORM, name) for name in names)), None)
 
     def _load(self, path: str) -> None:
         """Each document is rendered with the values of those before it, and of its own `environments`."""

@@ -9,7 +9,8 @@ from archlint.importers.expanders.hcl.environment import Environment
 from archlint.importers.expanders.hcl.language.limits import Budget
 from archlint.importers.expanders.hcl.language.values import Value
 from archlint.importers.expanders.hcl.modules import Module
-from archlint.importers.expanders.hcl.sources import INIT_ADVICE, ModuleSources, likely_module, runs_nothing
+from archlint.importers.expanders.hcl.sources import INIT_ADVICE, ModuleSources, likely_module, words_of_module
+from archlint.importers.selection.evidence import RemoteModule
 from archlint.importers.selection.repository import Repository
 from archlint.records import dataclass
 
@@ -38,7 +39,7 @@ class Deployment:
 
     def tell_missing(self, name: str, source: Value, path: str) -> None:
         """The source is not quoted: it may hold a token."""
-        if runs_nothing(source) and self.repository.sets_aside(path, "Terraform module", "runs-nothing", detail=name):
+        if not self.repository.keeps(RemoteModule(path, "Terraform module", name, words_of_module(source))):
             return
         is_local = (source.text or "").startswith((".", "/"))
         where = "is missing or outside" if is_local else "is not in this repository"

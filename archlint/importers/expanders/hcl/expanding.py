@@ -19,6 +19,7 @@ from archlint.importers.expanders.hcl.roots import UNIT, Roots
 from archlint.importers.expanders.hcl.scope import Scope
 from archlint.importers.expanders.hcl.side_by_side import wanted_members
 from archlint.importers.expanders.hcl.undrafted import is_undrafted
+from archlint.importers.selection.evidence import RootModule
 from archlint.importers.selection.repository import Repository
 from archlint.production.identity import TERRAFORM, Address
 
@@ -32,7 +33,10 @@ def evaluate(repository: Repository, planned: Mapping[str, Collection[str]]) -> 
         roots = Roots(repository)
         for path in repository.named(STACK_FILE):
             repository.unread(path, "Terragrunt stack", "its units are generated", "run `terragrunt stack generate`")
-        folders = [folder for folder in roots.wanted if not _is_planned(folder, roots, planned)]
+        found = (
+            RootModule(own, roots.form_of(own), roots.modules.module(own).addresses, planned) for own in roots.wanted
+        )
+        folders = [root.path for root in repository.keep(found)]
         others = set(map(posixpath.dirname, repository.named(*MODULE_FILES, *UNIT_FILES))).difference(folders)
         repository.production.hidden += (
             Address(TERRAFORM, folder) for folder in sorted(others) if _may_deploy(folder, roots)
@@ -55,16 +59,6 @@ def _deep_stack() -> Iterator[None]:
         yield
     finally:
         sys.setrecursionlimit(before)
-
-
-def _is_planned(folder: str, roots: Roots, planned: Mapping[str, Collection[str]]) -> bool:
-    own = roots.modules.module(folder).addresses
-    for path, addresses in planned.items():
-        lies_at = posixpath.dirname(path)
-        is_free = lies_at == folder or lies_at not in roots.wanted
-        if is_free and (2 * len(own.intersection(addresses)) > len(own) or (lies_at == folder and not own)):
-            return roots.repository.sets_aside(folder, roots.form_of(folder), "plan-is-read")
-    return False
 
 
 def _of_root(folder: str, roots: Roots) -> list[Evaluated]:

@@ -8,26 +8,12 @@ from collections.abc import Iterable, Sequence
 
 from archlint.importers.drafting.names import as_name
 from archlint.importers.selection.environments import is_place, kind_of, read_path, words_of
+from archlint.knowledge.words import word_set
 from archlint.records import dataclass
 
 _GAP = re.compile(r"\$\{[^{}]*\}[-_.]?")
-_MEANINGLESS = frozenset(
-    {
-        "this", "these", "main", "default", "self", "resource", "primary", "current", "example", "new", "ignore",
-        "changes",
-    }
-)  # fmt: skip
-_GENERAL = frozenset(
-    {
-        "app", "application", "service", "services", "svc", "server", "cluster", "instance", "instances", "db",
-        "database", "rds", "aurora", "postgres", "postgresql", "psql", "pg", "mysql", "sql", "cache", "redis", "queue",
-        "topic", "table", "bucket", "storage", "function", "lambda", "task", "ecs", "fargate", "ec2", "vm", "asg", "lb",
-        "alb", "nlb", "cdn", "gateway", "gw", "dlq", "deadletter", "aws", "gcp", "azure", "terraform", "tf", "tofu",
-        "terragrunt", "infra", "infrastructure", "deploy", "deployment", "module", "modules", "env", "envs",
-        "environment", "environments", "accounts", "stacks", "src", "iac", "deployments", "ops", "common", "serverless",
-        "elasticache",
-    }
-)  # fmt: skip
+_MEANINGLESS = word_set("label without meaning")
+_GENERAL = word_set("general label")
 
 
 @dataclass(frozen=True, slots=True)

@@ -20,6 +20,7 @@ from archlint.importers.expanders.hcl.terragrunt import Configuration, Unit
 from archlint.importers.expanders.hcl.variable_files import VariableFiles, layered
 from archlint.importers.selection.candidates import Evidence
 from archlint.importers.selection.environments import names_environment
+from archlint.importers.selection.evidence import UncalledModule
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.words import word_set
 from archlint.production.parts import Origin, SourceError
@@ -63,13 +64,10 @@ class Roots:
         called.update(callee for folder in self._folders if self._is_real(folder) for callee in self._callees(folder))
         free = [folder for folder in self._folders if folder not in called and folder not in units]
         applied = {*units, *filter(self._shows_use, free)}
-        libraries = {posixpath.dirname(folder) for folder in called if folder} - set(map(posixpath.dirname, applied))
-        roots = []
-        for folder in free:
-            is_library = not _LIBRARIES.isdisjoint(folder.split("/")) or posixpath.dirname(folder) in libraries - {""}
-            is_spare = folder not in applied and is_library and any(map(self._is_real, applied))
-            if not (is_spare and self.repository.sets_aside(folder, "Terraform module", "uncalled-module")):
-                roots.append(folder)
+        callees = set(filter(None, called))
+        uncalled = (UncalledModule(own, "Terraform module", callees, applied) for own in free if own not in applied)
+        kept = applied.union(module.path for module in self.repository.keep(uncalled))
+        roots = [folder for folder in free if folder in kept]
         units = [unit for unit in units if not self._configuration(unit).is_skipped]
         evidence = Evidence(self._contents)
         return [*self.repository.select(roots, ROOT, evidence), *self.repository.select(units, UNIT, evidence)]

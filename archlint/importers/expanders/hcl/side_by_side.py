@@ -7,9 +7,10 @@ from collections.abc import Iterator
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
 from archlint.importers.expanders.hcl.instances import Body, Instance
 from archlint.importers.expanders.hcl.scope import Call, Scope
-from archlint.importers.expanders.hcl.sources import runs_nothing
+from archlint.importers.expanders.hcl.sources import words_of_module
 from archlint.importers.selection.environments import names_environment
 from archlint.importers.selection.evidence import Member
+from archlint.importers.selection.names import runs_nothing
 
 
 def wanted_members(root: Scope) -> list[Instance | Call]:
@@ -30,7 +31,8 @@ def _members(scope: Scope, outer: Member | None) -> Iterator[tuple[Member, Insta
 
 def _member(own: Instance | Call, path: str, outer: Member | None) -> Member:
     if isinstance(own, Call):
-        sort, runs = (own.source.text or "").partition("?")[0], own.child is None and not runs_nothing(own.source)
+        sort = (own.source.text or "").partition("?")[0]
+        runs = own.child is None and not runs_nothing(words_of_module(own.source))
         names = list(filter(names_environment, own.block.attributes))
     else:
         sort, runs, names = own.type, canonical(own.type) in KINDS, []

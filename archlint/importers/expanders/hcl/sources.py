@@ -23,22 +23,6 @@ _SCHEME = re.compile(r"^(?:[a-z0-9]++::)?(?:[a-z]++://)?")
 _REGISTRIES = ("registry.terraform.io/", "registry.opentofu.org/")
 _ON_GITHUB = re.compile(r"(?:git@)?github\.com[:/]([\w-]+)/terraform-([a-z]+)-([\w-]+)")
 _FILLER = re.compile(r"terraform|tf|modules?|aws|azure|azurerm|google|gcp|v\d")
-_AUXILIARY = frozenset(
-    {
-        "iam", "role", "roles", "policy", "policies", "permissions", "assignments", "rbac", "oidc", "irsa", "identity",
-        "sso", "alarm", "alarms", "alert", "alerts", "dashboard", "budget", "budgets", "tags", "label", "labels",
-        "naming", "regions", "certificate", "certificates", "cert", "acm", "dns", "route53", "kms", "secret", "secrets",
-        "keyvault", "security", "sg", "waf", "allowlist", "vpc", "vnet", "subnet", "subnets", "network", "peering",
-        "ecr",
-    }
-)  # fmt: skip
-_NEUTRAL = frozenset(
-    {
-        "terraform", "tf", "tofu", "module", "modules", "aws", "azure", "azurerm", "google", "gcp", "gh", "github",
-        "group", "groups", "account", "accounts", "metric", "cloudwatch", "zone", "zones", "record", "records", "key",
-        "keys", "private", "virtual", "managed", "assumable", "with", "for", "default",
-    }
-)  # fmt: skip
 
 
 @cache
@@ -108,10 +92,9 @@ def _uses_only_azapi(module: Module) -> bool:
     return "azapi_resource" in types and types.isdisjoint(KINDS)
 
 
-def runs_nothing(source: Value) -> bool:
-    """Whether the name of a remote module shows that it is for permissions, alarms, networks or names."""
-    words = set(_names_of(source)[-1])
-    return not words.isdisjoint(_AUXILIARY) and words <= _AUXILIARY | _NEUTRAL
+def words_of_module(source: Value) -> tuple[str, ...]:
+    """Those of its own name, without what holds it."""
+    return _names_of(source)[-1]
 
 
 def likely_module(source: Value) -> Module | None:

@@ -11,12 +11,13 @@ from archlint.importers.expanders.hcl.language.values import NOT_KNOWN, OpenMap,
 from archlint.importers.expanders.hcl.modules import Module, Modules, is_refused
 from archlint.importers.selection.environments import read_path, words_of
 from archlint.importers.selection.purposes import purpose_of
+from archlint.knowledge.words import word_set
 from archlint.production.parts import SourceError, SourceFile
 
 VARIABLE_FILES = ("*.tfvars", "*.tfvars.json")
 _AUTOMATIC = (".auto.tfvars", ".auto.tfvars.json")
-_FOR_ALL = frozenset({"common", "global", "globals", "shared", "base", "default", "defaults", "all"})
-_NOT_VALUES = frozenset({"backend", "example", "sample", "template", "dist"})
+_FOR_ALL = word_set("variables for all environments")
+_NOT_VALUES = word_set("variable file without values")
 _LEVELS_UP = 3
 
 
@@ -66,7 +67,7 @@ class VariableFiles:
 
     def _is_for(self, path: str, folder: str, module: Module, *, is_own: bool) -> bool:
         is_aside = purpose_of(posixpath.relpath(f"/{path}", f"/{folder}")) and not self._repository.is_stated(path)
-        if is_aside or self._repository.sets_aside(path, ""):
+        if is_aside or not self._repository.allows(path):
             return False
         if is_own:
             return True

@@ -19,6 +19,7 @@ from archlint.importers.expanders.helm.release import Release
 from archlint.importers.expanders.helm.values import hidden_layer, is_off, layered, mapping_in, stated
 from archlint.importers.expanders.helm.values_files import ValuesFile, ValuesFiles
 from archlint.importers.reading.expanded import as_guessed, as_undecided, placed
+from archlint.importers.selection.evidence import Named
 from archlint.importers.selection.repository import Repository
 from archlint.knowledge.known_signs import CHARTS
 from archlint.production.charts import FORMER_NAMES, RELEASE, RenderedChart
@@ -89,7 +90,7 @@ class Charts:
             objects = self._from_values(release, release.name, values, self._repository.path_of(release.origin.file))
         else:
             self._used.add(chart.path)
-            objects = [] if self._repository.sets_aside(chart.path, CHART) else self._rendered(release, chart)
+            objects = self._rendered(release, chart) if self._repository.allows(chart.path, CHART) else []
         # An Ingress reaches only Services of its own namespace.
         spaces = {own["metadata"]["namespace"].text() for own in objects if own["kind"].text() == "Ingress"}
         namespace = release.namespace or (spaces.pop() if len(spaces) == 1 else None)
@@ -102,7 +103,7 @@ class Charts:
         unused = [
             folder
             for folder in unused
-            if not (folder in self._mentioned and self._repository.sets_aside(folder, CHART, "installed-elsewhere"))
+            if folder not in self._mentioned or self._repository.keeps(Named(folder, CHART, "other environments"))
         ]
         selected = self._repository.select(unused, CHART)
         charts = [chart for folder in selected if (chart := self._shelf.chart(folder))]

@@ -6,10 +6,11 @@ import posixpath
 import re
 from collections.abc import Iterator, Sequence
 
-from archlint.importers.expanders.helm.chart import VALUES, Chart, Shelf
+from archlint.importers.expanders.helm.chart import CHART, VALUES, Chart, Shelf
 from archlint.importers.expanders.helm.values import COUNTS, hidden_layer, stated
 from archlint.importers.reading.placeholders import TEMPLATE_ENDINGS
 from archlint.importers.selection.environments import read_path, words_of
+from archlint.importers.selection.evidence import BareChart, LooseValues, ReleaseValues
 from archlint.importers.selection.purposes import purpose_of
 from archlint.knowledge.words import word_set
 from archlint.production.parts import Part
@@ -66,26 +67,23 @@ class ValuesFiles:
             return {"": [hidden]}
         if not chosen and not chart.values.value:
             chosen = [main] if (main := self._chosen(files, or_any=True)) else []
-        distinct: dict[str, ValuesFile] = {}
         is_stated, rank = self._repository.is_stated, self._repository.wanted.rank
-        for main in sorted(chosen, key=lambda file: (not is_stated(file.path), bool(file.subject), rank(file.path))):
-            if distinct.setdefault(_identity(main.values), main) is not main:
-                self._repository.inventory.passed_over[posixpath.basename(main.path).rpartition(".")[0]] = None
+        chosen.sort(key=lambda file: (not is_stated(file.path), bool(file.subject), rank(file.path)))
+        mains = {ReleaseValues(main.path, VALUES, _identity(main.values)): main for main in chosen}
+        others = self._repository.judge(mains)
+        distinct = [main for release, main in mains.items() if release not in others]
         if not distinct:
-            self._doubt_defaults(chart, [file for group in subjects.values() for file in group])
+            self._report_defaults(chart, [file for group in subjects.values() for file in group])
             return {"": self._layers(None, files)}
         is_alone = len(distinct) == 1
-        return {"" if is_alone else "-".join(main.subject): self._layers(main, files) for main in distinct.values()}
+        return {"" if is_alone else "-".join(main.subject): self._layers(main, files) for main in distinct}
 
     def without_chart(self) -> Iterator[list[ValuesFile]]:
         """For each chart that is elsewhere, the values files of the wanted environment, the lowest first."""
         groups: dict[tuple[str, ...], list[ValuesFile]] = {}
         for path in self._paths:
             is_free = self._may_be_values(path) and self._is_free(path) and self._home(path) is None
-            stage = self._repository.stage_of(path) if is_free else None
-            if stage and self._repository.sets_aside(path, VALUES, "stage-twin", detail=stage):
-                continue
-            if is_free and (file := self._read(path, "", ())) is not None:
+            if is_free and self._repository.keeps(LooseValues(path, VALUES)) and (file := self._read(path, "", ())):
                 groups.setdefault(file.subject, []).append(file)
         for subject, files in groups.items():
             own = [file for file in files if not (file.is_shared or file.is_added)]
@@ -100,14 +98,12 @@ class ValuesFiles:
             self._keys[chart] = frozenset(_keys_of(chart, ()))
         return len(self._keys[chart].intersection(values.value)) / max(len(values.value), 1)
 
-    def _doubt_defaults(self, chart: Chart, others: Sequence[ValuesFile]) -> None:
-        """Next to `values-staging.yaml` the defaults may be production's, unless that has files for other charts."""
-        wanted = self._repository.wanted
+    def _report_defaults(self, chart: Chart, others: Sequence[ValuesFile]) -> None:
         names = [posixpath.basename(file.path) for file in others if self._home(file.path) == chart.path]
-        is_for_sites = all(name.startswith("values") and read_path(name).label is None for name in names)
-        elsewhere = (posixpath.basename(path) for path in self._paths if self._home(path) not in (None, chart.path))
-        if names and (is_for_sites or any(name.startswith("values") and wanted.matches(name) for name in elsewhere)):
-            self._repository.doubt(chart.path, "no-production-values", f"{names[0]}, none for {wanted.name}")
+        elsewhere = [
+            posixpath.basename(path) for path in self._paths if names and self._home(path) not in (None, chart.path)
+        ]
+        self._repository.judge([BareChart(chart.path, CHART, names, elsewhere)])
 
     def _hidden(self, chart: Chart) -> ValuesFile | None:
         """The wanted file, if it is encrypted or broken. The sizes of the chart's own values do not hold then."""
@@ -151,9 +147,7 @@ class ValuesFiles:
         for path in self._paths:
             if (not top or path.startswith(f"{top}/")) and self._owner(path) is chart:
                 common = posixpath.commonpath([chart.path, posixpath.dirname(path)])
-                if (file := self._read(path, common, _names_of(chart))) and not self._repository.sets_aside(
-                    path, VALUES
-                ):
+                if (file := self._read(path, common, _names_of(chart))) and self._repository.allows(path, VALUES):
                     yield file
 
     def _owner(self, path: str) -> Chart | None:

@@ -13,7 +13,7 @@ from archlint.importers.expanders.kustomize.layers import Layer
 from archlint.importers.expanders.kustomize.manifests import Manifests, objects_in
 from archlint.importers.expanders.kustomize.resources import NAMES, Resource
 from archlint.importers.reading.placeholders import has_placeholders
-from archlint.importers.selection.purposes import purpose_of
+from archlint.importers.selection.evidence import Named
 from archlint.production.certainty import is_certain
 from archlint.production.parts import Part
 
@@ -54,7 +54,7 @@ class Builder:
             build = Build(paths={path: None})
             if not self._repository.is_file(path) and self.kustomization(path):
                 self.enter(build, path)
-            elif self._repository.sets_aside(path, "Kubernetes manifest", *_generated(path)):
+            elif not self._repository.keeps(Named(path, "Kubernetes manifest", "overlay")):
                 build.is_exact = False
             elif (documents := self.manifests.documents(path)) is not None:
                 build.resources += map(Resource, objects_in(documents))
@@ -118,7 +118,3 @@ def _texts(spec: Part) -> Iterator[str]:
             for part in (entry, entry["path"], entry["valuesFile"], *entry["files"].each()):
                 if (text := part.text()) and "\n" not in text:
                     yield text
-
-
-def _generated(path: str) -> list[str]:
-    return ["generated-name"] if purpose_of(posixpath.basename(path)) == "generated" else []

@@ -6,14 +6,14 @@ import re
 from collections.abc import Mapping
 
 from archlint.importers.reading.expanded import LABEL, placed
+from archlint.knowledge.words import words_by_kind
 from archlint.production.parts import UNKNOWN_TEXT, Part
 from archlint.production.values import pascal
 
 ROLE = "IamRoleLambdaExecution"
 _TIMEOUT, _MEMORY = 6, 1024
 """The framework's defaults, in seconds and MB. Those of Lambda are others."""
-_RUNTIMES = {"1": "nodejs12.x", "2": "nodejs16.x", "3": "nodejs16.x", "4": "nodejs20.x"}
-"""The default runtime of the last release of each major version of the framework."""
+_RUNTIMES = {version: names[0] for version, names in words_by_kind("runtime of Serverless").items()}
 _BATCH_OF_STREAMS = 10
 _GATEWAYS = {
     "http": ("Api", "RestApiId", "ApiGatewayRestApi", "AWS::Serverless::Api", "api"),

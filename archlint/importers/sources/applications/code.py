@@ -14,14 +14,9 @@ from archlint.importers.sources.applications import dependencies
 from archlint.importers.sources.applications.dependencies import Package
 from archlint.importers.sources.applications.texts import FileText, Text
 from archlint.knowledge.libraries.building import languages
+from archlint.knowledge.words import word_set
 
-_NOT_SERVED = frozenset(
-    {
-        "test", "spec", "e2e", "testing", "migrations", "alembic", "scripts", "management", "static", "public", "dist",
-        "target", "obj", "site-packages", "tools", "seeds", "integrationTest", "integration_tests",
-    }
-)  # fmt: skip
-"""Folders whose code does not run in the server."""
+_NOT_SERVED = word_set("folder of code that is not served")
 _TEST = re.compile(r"^(?:test_|conftest\.|tests?\.)|[._](?:test|spec|min|d)\.\w{1,4}$")
 _PROJECT = re.compile(r'<ProjectReference\s{1,9}Include="([^"\n]{1,300})"')
 _MOST_FILES = 8000

@@ -14,16 +14,18 @@ from archlint.importers.drafting.configuration import words_of
 from archlint.importers.drafting.importer import DATA_FILES
 from archlint.importers.reading.expanded import Deployed
 from archlint.importers.selection import environments
+from archlint.importers.selection.evidence import Template
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.cloudformation.intrinsics import function_of
 from archlint.importers.sources.cloudformation.template import definition_of, is_template
+from archlint.knowledge.words import word_set
 from archlint.production.parts import Part, SourceError, SourceFile
 
 FORM = "CloudFormation template"
 Parameters = dict[str, Part]
-_OF_ENVIRONMENT = frozenset({"env", "environment", "stage"})
-_FILLERS = frozenset({"name", "type", "param", "parameter"})
-_OF_PARAMETER_FILES = frozenset({"param", "params", "parameter", "parameters", "config", "configs", "configuration"})
+_OF_ENVIRONMENT = word_set("parameter of an environment")
+_FILLERS = word_set("around a parameter of an environment")
+_OF_PARAMETER_FILES = word_set("file of parameters")
 
 
 def deployed(repository: Repository, files: Mapping[str, SourceFile]) -> Iterator[SourceFile]:
@@ -31,8 +33,8 @@ def deployed(repository: Repository, files: Mapping[str, SourceFile]) -> Iterato
     templates: dict[str, Part] = {}
     for path in repository.select(files, FORM):
         template = next(filter(is_template, files[path].documents))
-        is_bootstrap = template.at("Resources", "CdkBootstrapVersion") or template.at("Parameters", "BootstrapVariant")
-        if not (is_bootstrap and repository.sets_aside(path, FORM, "cdk-bootstrap")):
+        names = [name for section in ("Resources", "Parameters") for name, _ in template[section].items()]
+        if repository.keeps(Template(path, FORM, names)):
             templates[path] = template
     stated = _parameter_files(repository, templates)
     given: Parameters = {}

@@ -6,8 +6,9 @@ from collections.abc import Mapping, Sequence
 
 from archlint.importers.selection.environments import words_of
 from archlint.importers.sources.compose.service import Service
+from archlint.knowledge.words import word_set
 
-_NEVER = frozenset({"never", "disabled", "donotstart", "nostart"})
+_NEVER = word_set("profile that never starts")
 """Words in the names of profiles that switch a service off."""
 
 

@@ -16,6 +16,7 @@ from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.expanded import ExpandedFile, merged
 from archlint.importers.reading.placeholders import has_placeholders, read_template
+from archlint.importers.selection.evidence import Application
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.platforms.applications import (
     component_of,
@@ -30,8 +31,6 @@ from archlint.production.parts import UNKNOWN_TEXT, Part, SourceError, SourceFil
 from archlint.production.programs import Build
 
 FORM = "Kamal configuration"
-_GENERATED_HOST = "192.168.0.1"
-"""What `kamal init` and `rails new` write. Many applications keep that file and deploy in another way."""
 _RESTARTS = {"no": "none", "always": "always", "unless-stopped": "always", "on-failure": "on-failure"}
 _HOLDS_DATA = ("datastores", "caches", "brokers")
 
@@ -56,7 +55,7 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
     bases = {path: part for path, part in bases.items() if _is_configuration(part)}
     destinations = {path: _destinations(repository, path) for path in bases}
     repository.claim((*bases, *(path for paths in destinations.values() for path in paths)))
-    read: set[str | None] = set()
+    found: dict[Application, tuple[str | None, Part]] = {}
     # Of two for one service, that with destinations is the team's own; the other is for those who host it themselves.
     for path in sorted(repository.select(bases, FORM), key=lambda path: not destinations[path]):
         config: Part | None = bases[path]
@@ -67,18 +66,14 @@ def expand(repository: Repository) -> Iterator[SourceFile]:
             config = over and merged(bases[path], over)
         if config is None or not (config["servers"] or config["accessories"]):
             repository.unread(chosen or path, FORM, "the servers of production are not known", "choose with --env")
-        elif not repository.sets_aside(path, FORM, *_rules_for(config, read)):
-            read.add(config["service"].text() or path)
-            for layer in filter(None, (path, chosen)):
-                repository.deploys(layer, FORM)
-            yield ExpandedFile(bases[path].file, [config])
-
-
-def _rules_for(config: Part, read: set[str | None]) -> Iterator[str]:
-    if {host for _, role in _roles(config) for host in _hosts(role)} == {_GENERATED_HOST}:
-        yield "kamal-sample"
-    elif config["service"].text() in read:
-        yield "same-application"
+        else:
+            hosts = {host for _, role in _roles(config) for host in _hosts(role)}
+            found[Application(path, FORM, config["service"].text() or path, hosts)] = chosen, config
+    for application in repository.keep(found):
+        chosen, config = found[application]
+        for layer in filter(None, (application.path, chosen)):
+            repository.deploys(layer, FORM)
+        yield ExpandedFile(bases[application.path].file, [config])
 
 
 def _destinations(repository: Repository, base: str) -> list[str]:
