@@ -200,6 +200,13 @@ def test_a_part_that_no_longer_parses_is_an_error_and_fixes_nothing(gate):
     assert gate.report["since"]["fixed"] == []
 
 
+@pytest.mark.parametrize("action", ["{{ .Values.image.tag }}", "{{ range list 1 }}{{ .Values.image }}{{ end }}"])
+def test_a_key_of_a_value_without_keys_stops_helm(gate, action):
+    commit(CHART)
+    edit("chart/templates/web.yaml", "{{ .Values.image }}", action)
+    assert [(own["code"], own["severity"]) for own in gate(*FILES)] == [("CHG090", "error")]
+
+
 @pytest.mark.parametrize("template", ["web", "service"])
 def test_the_repair_of_a_part_brings_no_old_finding(gate, template):
     name = f"chart/templates/{template}.yaml"

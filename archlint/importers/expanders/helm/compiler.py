@@ -296,6 +296,8 @@ def _selecting(start: Expression, fields: Sequence[str], arguments: Sequence[Exp
             if value is None and is_of_values and fields[at - 2] != "global":
                 frame.host.stop(f"reads below `.{'.'.join(fields[: at - 1])}`, which has no value")
             if not isinstance(value, dict):
+                if (is_of_values or field == "Values") and value and not is_unknown(value):
+                    frame.host.stop(f"reads `.{'.'.join(fields[:at])}` of a value that has no keys")
                 return value if is_unknown(value) else MISSING
             is_of_values = place_of(value) is not None
             if isinstance(value, Table) and field in value.methods:

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 from archlint.importers.expanders.kustomize.editing import put, with_entry, with_items
-from archlint.importers.expanders.kustomize.merging import json_patch, strategic_merge
+from archlint.importers.expanders.kustomize.merging import json_patch, misses_path, strategic_merge
 from archlint.importers.expanders.kustomize.resources import Resource, is_plain, named_like
 from archlint.importers.reading.expanded import placed
 from archlint.production.objects import DEFAULT
@@ -85,7 +85,7 @@ class Build:
     def patch(self, patch: Part, entry: Part) -> bool:
         """Apply a patch of either kind, to the target of its entry or else to the object that it names.
 
-        False where Kustomize stops, because that object is not there.
+        False where Kustomize stops, because that object is not there, or a path in it.
         """
         target = entry["target"]
         if target.is_mapping:
@@ -96,6 +96,8 @@ class Build:
             chosen = self._assume(patch, target)
         patched = {resource: self._patched(resource, patch, entry["options"]) for resource in chosen}
         self.resources = [kept for resource in self.resources if (kept := patched.get(resource, resource))]
+        if patch.is_list and any(misses_path(resource.part, patch) for resource in chosen):
+            return False
         return bool(chosen) or target.is_mapping
 
     def _patched(self, resource: Resource, patch: Part, options: Part) -> Resource | None:

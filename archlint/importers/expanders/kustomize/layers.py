@@ -219,9 +219,8 @@ class Layer:
             inline = entry["patch"] or entry["jsonOp"]
             for patch in self._documents(entry["path"], inline) if is_entry else self._either(entry):
                 if not self._build.patch(patch, entry):
-                    self._misses(
-                        patch, f"the patch of line {entry.origin.place.line} is for an object that is not there"
-                    )
+                    line = entry.origin.place.line
+                    self._misses(patch, f"the patch of line {line} is for a path or an object that is not there")
             if _has_variable(entry["target"]):
                 self._build.doubt(replicas=True)
 

@@ -11,6 +11,7 @@ from archlint.importers.expanders.kustomize.editing import (
     with_entry,
     with_items,
 )
+from archlint.production.certainty import is_certain
 from archlint.production.parts import UNKNOWN, Part
 
 _MERGE_KEYS = {
@@ -78,6 +79,19 @@ def json_patch(document: Part, operations: Part) -> Part:
         if name in ("add", "copy", "move", "replace", "remove"):
             document = _applied(document, name, steps, value)
     return document
+
+
+def misses_path(document: Part, operations: Part) -> bool:
+    """Whether a JSON patch goes into a key that is surely not there. Kustomize gives each object annotations."""
+    for operation in operations.each():
+        steps, holder = _steps(operation["path"]), document
+        is_sure = is_certain(operation["path"]) and steps[:2] != ["metadata", "annotations"]
+        for step in steps[:-1] if is_sure else ():
+            if holder.is_mapping and not is_open(holder) and step not in holder.value:
+                return True
+            holder = found(holder, [step])
+        document = json_patch(document, with_items(operations, [operation]))
+    return False
 
 
 def _steps(pointer: Part) -> list[str]:
