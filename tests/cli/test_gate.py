@@ -120,6 +120,13 @@ def test_a_new_finding_names_the_edit_and_its_old_value(gate, end):
     assert finding["edits"] == [{"file": "chart/values.yaml", "line": 2, "name": "replicaCount", "before": "6"}]
 
 
+def test_a_deleted_line_is_an_edit(gate):
+    count = "  count                   = local.off ? 0 : 1\n"
+    commit({"main.tf": DATABASE.replace("  engine", f"{count}  engine") + "locals { off = true }\n"} | CHART)
+    edit("main.tf", count, "")
+    assert gate(*FILES)[0]["edits"] == [{"file": "main.tf", "line": 2, "name": "count", "before": "there"}]
+
+
 def test_annotations_stand_at_the_changed_line(archlint):
     commit(CHART | {"archlint.yaml": LIVE})
     edit("archlint.yaml", "800/s", "2000/s")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Container, Iterable, Iterator
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import Any
 
@@ -63,9 +63,10 @@ class Edits:
         others = self._distinct(edits.values())
         return tuple(nearest or self._distinct(named) or (others if len(others) <= MOST else ()))[:MOST]
 
-    def in_files(self, names: Iterable[str], derived: Iterable[Edit] = ()) -> tuple[Edit, ...]:
+    def in_files(self, names: Sequence[str], derived: Iterable[Edit] = ()) -> tuple[Edit, ...]:
         """The changed values of some files, if few: all, or else those that were what a derived value was."""
-        edits = tuple(self._on_lines((name, line) for name in names for line in self._file(name).replaced))
+        written = self._on_lines((name, line) for name in names for line in self._file(name).replaced)
+        edits = (*(edit for name in names for edit in self._deleted_in(name)), *written)
         figures = {edit.before for edit in derived} - {""}
         same = tuple(edit for edit in edits if edit.before in figures)
         return next((few for few in (same, edits) if 0 < len(few) <= MOST), ())
@@ -102,6 +103,14 @@ class Edits:
                 old = {key: value for at in file.replaced[line] for key, value in stated_on(file.old, at).items()}
                 for key in (key for key, value in stated_on(file.new, line).items() if value != old.get(key)):
                     yield Edit(name, line, key, (shown(key, old[key]) or "different") if key in old else "")
+
+    def _deleted_in(self, name: str) -> Iterator[Edit]:
+        """The values of a file that stays, in whose place nothing is written."""
+        file = self._file(name)
+        rewritten = {line for old in set(file.replaced.values()) for line in old}
+        for line in (line for line in file.deleted if file.new and line not in rewritten):
+            for key, value in stated_on(file.old, line).items():
+                yield Edit(name, file.deleted[line], key, shown(key, value) or "there")
 
     def _edit(self, route: Route, value: str, old: tuple[str, int] | None, new: tuple[str, int] | None) -> Edit | None:
         """In the words of the file where one figure of its line differs, else in those of a manifest."""
