@@ -6,9 +6,23 @@ from math import inf
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.measures.consumers import stated_batch
-from archlint.analysis.primitives.deliveries import deliveries_of
+from archlint.analysis.primitives.deliveries import deliveries_of, hides_deliveries
 from archlint.checks.summaries import fitting
-from archlint.plugin import INFO, NONE, WARNING, Consume, Finding, Iterator, Unknown, check, show, stated
+from archlint.plugin import (
+    INFO,
+    NONE,
+    WARNING,
+    Cache,
+    Call,
+    Consume,
+    Datastore,
+    Finding,
+    Iterator,
+    Unknown,
+    check,
+    show,
+    stated,
+)
 
 LONG_WAIT = 60.0
 """Seconds. Who waits so long for a batch to fill wants the batch, as for one file or one insert."""
@@ -89,5 +103,10 @@ def _may_be_harmless(consume: Consume) -> bool:
     batch, consumer = consume.spec.batch, consume.consumer
     if not isinstance(batch, int) and (stated(batch, "delay") or 0) >= LONG_WAIT:
         return True
-    has_effect = bool(consumer.publishes) or any(call.access != "read" for call in consumer.calls)
-    return deliveries_of(consume) not in (None, inf) and not has_effect
+    has_effect = bool(consumer.publishes) or any(map(_may_have_effect, consumer.calls))
+    return (deliveries_of(consume) not in (None, inf) or hides_deliveries(consume)) and not has_effect
+
+
+def _may_have_effect(call: Call) -> bool:
+    """Most calls of a store read, so there only a stated write counts."""
+    return call.access == "write" or (call.access is None and not isinstance(call.target, Datastore | Cache))

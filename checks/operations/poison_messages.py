@@ -27,6 +27,7 @@ from archlint.plugin import (
     Known,
     NotApplicable,
     Related,
+    Service,
     Topic,
     Unknown,
     check,
@@ -231,8 +232,10 @@ def _only_moves(consume: Consume) -> bool:
 
 
 def _may_only_keep(topic: Topic) -> bool:
-    """Whether the system fills it, and has the consumers of its other queues: then this one may have none at all."""
+    """Whether the system may fill it, and has the consumers of its other queues: then this one may have none at all."""
+    needs = topic.broker.incoming if len(topic.broker.topics) == 1 else ()
     is_filled = any(edge.kind == "publish" for edge in topic.incoming)
+    is_filled |= any(edge.kind == "depends_on" and isinstance(edge.source, Service) for edge in needs)
     return is_filled and any(other.consumers for other in topic.system.topics.values())
 
 

@@ -11,7 +11,7 @@ import pytest
 
 from archlint.engine.session import Request
 from archlint.importers.checking.joining import check_from
-from archlint.importers.importing import Asked
+from archlint.importers.importing import Asked, import_sources
 from archlint.importers.reading.files import ParsedFile
 from archlint.plugin import ERROR, WARNING
 
@@ -116,3 +116,113 @@ def test_what_is_guessed_from_a_chart_elsewhere_is_no_error(tmp_path):
     values = "replicaCount: 2\nimage: {repository: a}\nresources: {requests: {memory: 2Gi}, limits: {memory: 1Gi}}"
     (tmp_path / "values-prod.yaml").write_text(values)
     assert {level for _, level in severe(tmp_path)} == {WARNING}
+
+
+QUEUES = """\
+resource "aws_sqs_queue" "failed" {
+  message_retention_seconds = 1209600
+}
+resource "aws_sqs_queue" "orders" {
+  visibility_timeout_seconds = 720
+  message_retention_seconds  = 86400
+  redrive_policy = jsonencode({
+    deadLetterTargetArn = aws_sqs_queue.failed.arn
+    maxReceiveCount     = 5
+  })
+}
+resource "aws_sqs_queue" "mails" {
+  visibility_timeout_seconds = 720
+}
+resource "aws_sqs_queue" "unsent" {}
+resource "aws_sqs_queue_redrive_policy" "mails" {
+  queue_url      = aws_sqs_queue.mails.id
+  redrive_policy = jsonencode({ deadLetterTargetArn = aws_sqs_queue.unsent.arn, maxReceiveCount = 5 })
+}
+resource "aws_sqs_queue" "leftovers" {
+  fifo_queue = true
+}
+resource "aws_sqs_queue" "jobs" {
+  fifo_queue     = true
+  redrive_policy = jsonencode({ deadLetterTargetArn = aws_sqs_queue.leftovers.arn, maxReceiveCount = 5 })
+}
+resource "aws_sqs_queue" "archive" {}
+resource "aws_dynamodb_table" "sent" {
+  point_in_time_recovery {
+    enabled = true
+  }
+}
+resource "aws_iam_role" "worker" {}
+resource "aws_iam_role_policy" "worker" {
+  role = aws_iam_role.worker.id
+  policy = jsonencode({ Statement = [
+    {
+      Effect   = "Allow"
+      Action   = ["dynamodb:GetItem"]
+      Resource = aws_dynamodb_table.sent.arn
+    },
+    {
+      Action   = ["sqs:SendMessage"]
+      Resource = aws_sqs_queue.archive.arn
+    },
+  ] })
+}
+resource "aws_lambda_function" "worker" {
+  role    = aws_iam_role.worker.arn
+  timeout = 120
+  environment {
+    variables = { TABLE = aws_dynamodb_table.sent.name }
+  }
+}
+resource "aws_lambda_event_source_mapping" "orders" {
+  event_source_arn = aws_sqs_queue.orders.arn
+  function_name    = aws_lambda_function.worker.arn
+  batch_size       = 10
+}
+resource "aws_lambda_event_source_mapping" "mails" {
+  event_source_arn = aws_sqs_queue.mails.arn
+  function_name    = aws_lambda_function.worker.arn
+}
+resource "aws_lambda_event_source_mapping" "jobs" {
+  event_source_arn        = aws_sqs_queue.jobs.arn
+  function_name           = aws_lambda_function.worker.arn
+  function_response_types = ["ReportBatchItemFailures"]
+}
+"""
+HIDDEN = r"(?m)^ *(?:redrive_policy|maxReceiveCount|deadLetterTargetArn|queue_url|Action|Resource|role) *= *(.*[^{\n])$"
+
+
+def test_an_unknown_redrive_policy_or_permission_adds_no_warning(tmp_path):
+    path = tmp_path / "main.tf"
+    path.write_text(QUEUES + 'variable "unset" {}\n')
+    values = [(path, *value.span(1), "var.unset") for value in re.finditer(HIDDEN, QUEUES)]
+    assert len(values) == 11
+    assert list(added(tmp_path, values)) == []
+
+
+def test_an_unknown_action_of_a_stack_adds_no_warning(tmp_path):
+    values = values_of("fixtures/imports/cloudformation/orders.yaml", tmp_path)
+    chosen = [value for value in values if value[0].read_text()[: value[1]].endswith(("Action: [", "ReceiveCount: "))]
+    assert len(chosen) > 1
+    assert list(added(tmp_path, chosen)) == []
+
+
+@pytest.mark.parametrize(
+    ("text", "name", "key"),
+    [
+        ('resource "aws_sqs_queue" "jobs" { message_retention_seconds = X }', "jobs", "MessageRetentionPeriod"),
+        ('resource "aws_kinesis_stream" "clicks" { retention_period = X }', "clicks", "RetentionPeriodHours"),
+        (
+            'resource "aws_lb" "front" {}\nresource "aws_lb_target_group" "web" {\nhealth_check { interval = X }\n}\n'
+            'resource "aws_lb_listener" "all" {\nload_balancer_arn = aws_lb.front.arn\n'
+            "default_action { target_group_arn = aws_lb_target_group.web.arn }\n}\n"
+            'resource "aws_ecs_service" "web" {\nload_balancer { target_group_arn = aws_lb_target_group.web.arn }\n}',
+            "front",
+            "HealthCheckIntervalSeconds",
+        ),
+    ],
+)
+@pytest.mark.parametrize(("value", "expected"), [("var.unset", "unknown"), ("null", None)])
+def test_a_hidden_value_stops_the_default(tmp_path, text, name, key, value, expected):
+    (tmp_path / "main.tf").write_text(text.replace("= X", f"= {value}") + '\nvariable "unset" {}\n')
+    data = import_sources([Asked("auto", (str(tmp_path),))]).finished.data
+    assert (data.get("brokers", {}) | data.get("networks", {}))[name].get("settings", {}).get(key) == expected

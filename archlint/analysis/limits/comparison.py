@@ -238,7 +238,12 @@ class Measures:
                 yield self._under(component, limits, protocol), limits
 
     def _under(self, component: Component, limits: TechnologyLimits, protocol: str = "") -> Subject:
-        return Subject(component, limits.technology, limits.fields, limits.defaults, self, protocol)
+        """A default no longer counts once its key is set, even to a value that is not known."""
+        owners, defaults = (component, component.host), limits.defaults
+        if made := {key for owner in owners for key in self.settings_by_key(owner, limits.technology)}:
+            replaced = {default.field for default in limits.technology.defaults if default.key in made}
+            defaults = {field: value for field, value in defaults.items() if field not in replaced}
+        return Subject(component, limits.technology, limits.fields, defaults, self, protocol)
 
     @once
     def _limits_of(self, component: Component) -> TechnologyLimits | None:

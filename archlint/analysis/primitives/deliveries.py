@@ -36,7 +36,12 @@ def deliveries_of(consume: Consume) -> float | None:
 def has_a_policy(consume: Consume) -> bool:
     """Whether a setting takes a message away that fails again and again."""
     found = (*_settings(consume, "ends-redelivery"), *_settings(consume, "deliveries"))
-    return any(str(one.value).lower() not in ("", "0", "-1", "none", "false") for one in found)
+    return any(str(one.value).lower() not in ("", "0", "-1", "none", "false", "unknown") for one in found)
+
+
+def hides_deliveries(consume: Consume) -> bool:
+    """Whether a setting limits them to a number that is not known."""
+    return any(setting.value == "unknown" for setting in _settings(consume, "deliveries"))
 
 
 def lease_of(consume: Consume) -> float | None:

@@ -88,8 +88,10 @@ class Remark:
 class Statement:
     """A mapping of the draft that can be added to: a component, or an item of one of its lists."""
 
-    def __init__(self, draft: Draft, branch: Branch, route: str) -> None:
+    def __init__(self, draft: Draft, branch: Branch, route: str, owner: str = "", below: str = "") -> None:
+        """The technology of the component `owner` has the defaults for its fields, and writes `below` before them."""
         self._draft, self._branch, self.route = draft, branch, route
+        self._owner, self._below = owner, below
 
     @property
     def origin(self) -> Origin:
@@ -123,6 +125,10 @@ class Statement:
             branch.fields[name] = stated
         elif not default and (not isinstance(known, Leaf) or known.value != value):
             self._draft.differs(self.route, field, known, value, origin)
+
+    def hide(self, field: str, origin: Origin) -> None:
+        """A field is set to what the sources do not show, so its default does not hold."""
+        self._draft.hidden_fields.setdefault((self._owner, self._below + field), origin)
 
     def retract(self, field: str) -> None:
         """Take back a field that is stated, to state it in another way."""
@@ -182,7 +188,7 @@ class Statement:
         key = without_credentials(key)
         branch = self._inner(field, origin).fields.setdefault(key, Branch(origin))
         assert isinstance(branch, Branch)
-        return Statement(self._draft, branch, ".".join(filter(None, (self.route, field, key))))
+        return Statement(self._draft, branch, ".".join(filter(None, (self.route, field, key))), self._owner)
 
     def _inner(self, field: str, origin: Origin) -> Branch:
         branch = self._branch.fields.setdefault(field, Branch(origin))
@@ -201,7 +207,7 @@ class Component(Statement):
     """A service, store, broker... of the draft."""
 
     def __init__(self, draft: Draft, section: Section, name: str, branch: Branch) -> None:
-        super().__init__(draft, branch, f"{section}.{name}")
+        super().__init__(draft, branch, f"{section}.{name}", name)
         self.section, self.name = section, name
 
     def item(self, field: str, name: str, origin: Origin, **stated: Any) -> Statement:
@@ -222,7 +228,8 @@ class Component(Statement):
             listing.items.append(branch)
         elif _is_guess(branch.fields[_NAMING[field]].origin) and not _is_guess(origin):
             branch.fields[_NAMING[field]] = Leaf(name, origin)
-        statement = Statement(self._draft, branch, f"{self.route}.{field}[{name}]")
+        owner = (name.partition("/")[0], "") if field == "consumes" else (self.name, f"{field}.")
+        statement = Statement(self._draft, branch, f"{self.route}.{field}[{name}]", *owner)
         for key, value in stated.items():
             statement.state(key.removesuffix("_"), value, origin)
         return statement
@@ -294,6 +301,8 @@ class Draft:
         """By the name of a component: what it was first drafted from."""
         self.given_addresses: dict[tuple[str, str], list[Origin]] = {}
         """By two components: where the first is given the address of the second."""
+        self.hidden_fields: dict[tuple[str, str], Origin] = {}
+        """By a component and a field: where it is set to what is not known."""
         self.offers: dict[str, str] = {}
         """By route: the default of a library, where it is no fact. A question about the field names it."""
         self.library_keys: dict[str, str] = {}

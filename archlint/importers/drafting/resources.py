@@ -79,6 +79,10 @@ class Cloud:
         self._users: dict[str, list[Resource]] | None = None
         self.leads: dict[str, list[Lead]] = {}
         self.dead_letters: set[str] = set()
+        self.hidden_dead_letters: set[str] = set()
+        """Scopes in which a dead letter queue is not known: it may be any that nothing else uses."""
+        self.hidden_sources: set[str] = set()
+        """Scopes with a redrive policy for a queue that is not known."""
         self.may_hide_alarms = False
         """Whether a module or stack that was not read may hold alarms on these resources, or policies of queues."""
         self.integrations: list[tuple[Resource, Value]] = []

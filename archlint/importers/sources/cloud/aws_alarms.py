@@ -6,19 +6,13 @@ import re
 from collections.abc import Iterator, Mapping
 
 from archlint.importers.drafting.resources import Cloud, Resource
-from archlint.importers.sources.cloud.topics import dead_letter, has_managed_key
+from archlint.importers.sources.cloud.topics import ALARMS, ONLY_NAME_QUEUES, dead_letter, has_managed_key
 from archlint.manifest.fast_path.specs import spec_of
 from archlint.production.monitoring import Alarm, Monitoring, Series
 from archlint.production.values import Value
 
-ALARMS = ("aws_cloudwatch_metric_alarm", "AWS::CloudWatch::Alarm")
 _FILTERS = ("aws_cloudwatch_log_metric_filter", "AWS::Logs::MetricFilter")
 _SCALING = ("aws_autoscaling_policy", "aws_appautoscaling_policy")
-_ONLY_NAME_IT = (
-    "aws_sqs_queue", "aws_iam_", "aws_cloudwatch_dashboard", "AWS::SQS::", "AWS::IAM::", "AWS::CloudWatch::Dashboard",
-    *ALARMS,
-)  # fmt: skip
-"""Starts of types that name a dead letter queue, and neither send to it nor take from it."""
 _FIRES = {
     "GreaterThanThreshold": "above", "GreaterThanOrEqualToThreshold": "at-or-above",
     "LessThanThreshold": "below", "LessThanOrEqualToThreshold": "at-or-below",
@@ -45,7 +39,7 @@ def monitoring_of(cloud: Cloud) -> Monitoring[Resource] | None:
     if not (alarms := list(cloud.of(*ALARMS))):
         return None
     filters = _filters(cloud)
-    users = (other for other in cloud if not other.type.startswith((*_ONLY_NAME_IT, "aws_sns_topic_subscription")))
+    users = (other for other in cloud if not other.type.startswith((*ONLY_NAME_QUEUES, "aws_sns_topic_subscription")))
     unread = cloud.dead_letters - {id for other in users for id in other.body.targets()}
     return Monitoring(
         alarms=tuple(_alarm(resource, filters, cloud) for resource in alarms),
@@ -176,4 +170,4 @@ def _is_only_redriven(queue: Resource, cloud: Cloud) -> bool:
     """Functions, topics and rules send their dead letters, and that is counted. So may whoever has its address."""
     others = cloud.users_of(queue)
     is_redriven = any(dead_letter(source, cloud)[0] is queue for source in cloud.of("aws_sqs_queue"))
-    return is_redriven and all(other.type.startswith(_ONLY_NAME_IT) for other in others)
+    return is_redriven and all(other.type.startswith(ONLY_NAME_QUEUES) for other in others)

@@ -20,6 +20,7 @@ from archlint.importers.sources.cloud.facts import (
     state_tier,
 )
 from archlint.importers.sources.cloud.topics import (
+    ONLY_NAME_QUEUES,
     TOPICS,
     consume,
     dead_letter,
@@ -51,9 +52,14 @@ def prepare(cloud: Cloud) -> None:
         queue = cloud.single(policy.get("queue_url"), "aws_sqs_queue")
         if queue is not None:
             cloud.attach(queue, policy)
+        elif policy.get("queue_url").is_hidden:
+            cloud.hidden_sources.add(policy.address.scope)
     for resource in cloud:
         for value in _dead_letter_targets(resource):
             cloud.dead_letters.update(id for id in value.targets() if id != resource.id)
+            is_hidden = value.is_hidden or value.get("deadLetterTargetArn", "target_arn").is_hidden
+            if is_hidden and not value.targets() and resource.guess is None:  # an unread module names what it is given
+                cloud.hidden_dead_letters.add(resource.address.scope)
         if resource.get("redrive_allow_policy"):
             cloud.dead_letters.add(resource.id)
 
@@ -80,7 +86,7 @@ def _queue(resource: Resource, component: Component, cloud: Cloud) -> None:
     topic = _topic(resource, component)
     state_seconds(topic, "retention", resource.get("message_retention_seconds", "message_retention_period"))
     if (lease := resource.get("visibility_timeout_seconds", "visibility_timeout")).is_hidden:
-        topic.entry("settings", "VisibilityTimeout", "unknown", lease.origin)  # so that no check takes the default
+        topic.hide("lease", lease.origin)  # also for consumers that a manifest adds
     fifo = resource.get("fifo_queue")
     if fifo.flag():
         fast = resource.get("fifo_throughput_limit").text() == "perMessageGroupId"
@@ -90,6 +96,8 @@ def _queue(resource: Resource, component: Component, cloud: Cloud) -> None:
         component.state("mode", "standard", fifo.origin if fifo else resource.origin)
     if (most := deliveries(resource, cloud)) is not None and most.integer() == 1:  # its consumer may be elsewhere
         state_setting(topic, "maxReceiveCount", most)
+    elif most is None and _may_be_redriven(resource, cloud):
+        topic.entry("settings", "maxReceiveCount", "unknown", (resource.get("redrive_policy") or resource).origin)
     target, origin = dead_letter(resource, cloud)
     if target is not None:
         topic.state("dead_letter", topic_of(target), origin)
@@ -97,11 +105,18 @@ def _queue(resource: Resource, component: Component, cloud: Cloud) -> None:
         topic.state("dead_letter", "none", origin.noted("no redrive policy"))
 
 
+def _may_be_redriven(queue: Resource, cloud: Cloud) -> bool:
+    is_told = cloud.attached(queue, "aws_sqs_queue_redrive_policy") or queue.address.scope in cloud.hidden_sources
+    return bool(is_told) or not queue.is_unset("redrive_policy")
+
+
 def _is_last(queue: Resource, cloud: Cloud) -> bool:
     """Whether nothing takes what a queue cannot deliver, and it is not itself where that goes."""
-    told = cloud.attached(queue, "aws_sqs_queue_redrive_policy")
     takes_failures = queue.id in cloud.dead_letters or _FOR_FAILURES.search(f"{queue.label} {queue.physical}")
-    return queue.is_unset("redrive_policy") and not told and not takes_failures
+    if takes_failures or _may_be_redriven(queue, cloud):
+        return False
+    is_hidden = queue.address.scope in cloud.hidden_dead_letters
+    return not (is_hidden and all(other.type.startswith(ONLY_NAME_QUEUES) for other in cloud.users_of(queue)))
 
 
 def _plain_topic(resource: Resource, component: Component, cloud: Cloud) -> None:

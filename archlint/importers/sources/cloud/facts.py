@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from decimal import Decimal
 
 from archlint.analysis.operations.support import support_of_runtime
 from archlint.importers.drafting.configuration import known_keys
-from archlint.importers.drafting.draft import INSTANCES, Component, Statement
+from archlint.importers.drafting.draft import INSTANCES, Component, Draft, Statement
 from archlint.importers.drafting.names import as_name
 from archlint.importers.drafting.quantities import duration, size
 from archlint.importers.drafting.resources import Cloud, Resource
+from archlint.knowledge.catalogue import Catalogue
 from archlint.production.parts import Origin
 from archlint.production.values import Value
 
@@ -27,6 +28,8 @@ def state_seconds(statement: Statement, field: str, value: Value, unit: float = 
     number = value.number()
     if number is not None and number > 0:
         statement.state(field, duration(number * unit if unit != 1 else value.integer() or number), value.origin)
+    elif value.is_hidden:
+        statement.hide(field, value.origin)
 
 
 def state_milliseconds(statement: Statement, field: str, value: Value) -> None:
@@ -45,17 +48,39 @@ def state_count(statement: Statement, field: str, value: Value, least: int = 0) 
     number = value.integer()
     if number is not None and number >= least:
         statement.state(field, number, value.origin)
+    elif value.is_hidden:
+        statement.hide(field, value.origin)
 
 
 def state_setting(component: Statement, key: str, value: Value) -> None:
     """What its own configuration says: a number, a flag, or a plain word."""
     text = value.text()
+    if value.is_hidden:
+        component.hide(key, value.origin)
     if text is None or not _SETTING.fullmatch(text):
         return
     whole = value.integer()
     component.entry(
         "settings", key, text if whole is None or str(whole) != text.removesuffix(".0") else whole, value.origin
     )
+
+
+def stop_defaults(draft: Draft) -> None:
+    """The key of a default is stated as unknown where a value is hidden. A balancer has those for probes of targets."""
+    for (name, field), origin in draft.hidden_fields.items():
+        names = (name, *(_networks_before(name, draft) if field.startswith("health_check.") else ()))
+        for owner in filter(None, map(draft.find, names)):
+            technology = Catalogue().technology(str(owner.stated("technology")).partition("@")[0])
+            for default in technology.defaults if technology else ():
+                if default.field and field in (default.field, default.key):
+                    owner.entry("settings", default.key, "unknown", origin)
+    draft.hidden_fields.clear()
+
+
+def _networks_before(name: str, draft: Draft) -> Iterator[str]:
+    for other in draft:
+        yield from [other.name] if other.section == "networks" and other.holds("depends_on", name) else ()
+        yield from (hop for to, call in other.items("calls") if to == name for hop in call.stated("through") or ())
 
 
 def state_machine(component: Statement, key: str, values: Iterable[Value]) -> None:

@@ -26,6 +26,12 @@ TOPICS = frozenset(
         "azurerm_eventgrid_system_topic", "azurerm_storage_queue",
     }
 )  # fmt: skip
+ALARMS = ("aws_cloudwatch_metric_alarm", "AWS::CloudWatch::Alarm")
+ONLY_NAME_QUEUES = (
+    "aws_sqs_queue", "aws_iam_", "aws_cloudwatch_dashboard", "AWS::SQS::", "AWS::IAM::", "AWS::CloudWatch::Dashboard",
+    *ALARMS,
+)  # fmt: skip
+"""Starts of types that name a dead letter queue, and neither send to it nor take from it."""
 
 
 def dead_letter(queue: Resource, cloud: Cloud) -> tuple[Resource | None, Origin]:

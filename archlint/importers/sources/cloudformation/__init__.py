@@ -14,8 +14,8 @@ from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.expanded import LABEL
 from archlint.importers.selection.evidence import Member
 from archlint.importers.selection.repository import Repository
-from archlint.importers.sources.cloud.aws_alarms import ALARMS
 from archlint.importers.sources.cloud.drafting import draft_resources
+from archlint.importers.sources.cloud.topics import ALARMS
 from archlint.importers.sources.cloudformation import sam
 from archlint.importers.sources.cloudformation.elsewhere import tell_other_stacks
 from archlint.importers.sources.cloudformation.template import Template, is_template, without
