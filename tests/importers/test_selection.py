@@ -147,6 +147,57 @@ def test_what_the_configuration_sets_aside_is_not_read(check, files, path):
     assert {entry["rule"] for entry in entries if entry["role"] == "unused"} == {"configured"}
 
 
+TEMPLATE = "Resources:\n  {}: {{Type: AWS::SQS::Queue}}\n"
+FLY = 'app = "{}"\n'
+SERVERLESS = "service: billing\nprovider: {name: aws}\nfunctions:\n  billing: {handler: a.b}\n"
+KAMAL = "service: {}\nimage: acme/a\nservers: [{}]\n"
+FOUNDRY = "applications:\n- {{name: {}, memory: 1G, instances: 2}}\n"
+
+
+@pytest.mark.parametrize(
+    ("source", "files", "path"),
+    [
+        ("kubernetes", {"a.yaml": A, ".deploy/b.yaml": B}, ".deploy"),
+        ("helm", {**chart("a", "api"), **chart("examples/b", "billing")}, "examples/b"),
+        ("kustomize", {"a/kustomization.yaml": overlay("a.yaml"), "a/a.yaml": A, "a/b.yaml": B}, "a/b.yaml"),
+        ("compose", {"compose.yml": compose("api"), "compose.berlin.yml": compose("billing")}, "compose.berlin.yml"),
+        ("compose", {"compose.yml": compose("api"), "b/compose.yml": compose("billing")}, "b"),
+        ("cloudformation", {"a.yaml": TEMPLATE.format("api"), "b.template": TEMPLATE.format("billing")}, "b.template"),
+        ("terraform", {"main.tf": ROOT, "modules/b/main.tf": queue("billing")}, "modules/b"),
+        ("terraform", {"main.tf": ROOT, "environment-dev.tf": queue("billing")}, "environment-dev.tf"),
+        ("serverless", {"docs/serverless.yml": SERVERLESS,
+                        "a/serverless.yml": SERVERLESS.replace("billing", "api")}, "docs"),
+        ("fly", {"fly.toml": FLY.format("api"), "b/fly.staging.toml": FLY.format("billing")}, "b/fly.staging.toml"),
+        ("kamal", {"a/deploy.yml": KAMAL.format("api", "10.0.0.1"),
+                   "b/deploy.yml": KAMAL.format("billing", "192.168.0.1")}, "b"),
+        ("cloud-foundry", {"manifest.yml": FOUNDRY.format("api"),
+                           "old/manifest.yml": FOUNDRY.format("billing")}, "old"),
+    ],
+)  # fmt: skip
+@pytest.mark.parametrize("is_named", [True, False])
+def test_roles_win_both_ways_in_each_source(check, source, files, path, is_named):
+    def is_drafted(roles):
+        return any(
+            "billing" in name for name in drafted(check, files, roles, source=(source if is_named else "auto", "."))
+        )
+
+    assert is_drafted({path: "deploys"})
+    assert not is_drafted({path: "unused"})
+
+
+def test_a_role_for_another_source_leaves_a_named_source_as_it_is(check):
+    files = {"a.yaml": A, "staging/b.yaml": B, "compose.yml": compose("cart")}
+    assert list(drafted(check, files, {"compose.yml": "deploys"}, source=("kubernetes", "."))) == ["api", "billing"]
+
+
+@pytest.mark.parametrize("path", ["apps.yaml", "apps/web-beta"])
+def test_an_application_of_another_environment(check, path):
+    files = {"apps.yaml": application("apps/web-prod") + "---\n" + application("apps/web-beta")}
+    files |= {"apps/web-prod/a.yaml": A, "apps/web-beta/b.yaml": B}
+    assert list(drafted(check, files, {})) == ["api"]
+    assert list(drafted(check, files, {path: "deploys"})) == ["api", "billing"]
+
+
 def test_what_production_uses_is_not_listed_as_set_aside(check):
     files = {"app.yaml": application("smoke-tests"), "smoke-tests/a.yaml": A}
     assert rules_of(check(files))["smoke-tests/a.yaml"] == "used-by-production"

@@ -19,6 +19,7 @@ from archlint.importers.drafting.sources import Sources, report
 from archlint.importers.reading.files import TemplateError
 from archlint.importers.selection.evidence import ComposeTemplate
 from archlint.importers.selection.files import EncryptedError, Files, NoTextError
+from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.record import Inventory, Role
 from archlint.importers.selection.repository import Repository
 from archlint.importers.selection.unreadable import record_pipeline, record_unreadable
@@ -125,6 +126,7 @@ class Search:
 
     def _repository(self, folder: str, importer: Importer, is_auto: bool) -> Repository:
         chooses = is_auto or importer.expand is not None or self.inventory.choice.environment is not None
+        chooses = chooses or self._has_stated_file(folder, importer)
         key = self.tree.real(folder), chooses
         if key not in self._repositories:
             refuse_link_out(folder, self.tree)
@@ -132,6 +134,15 @@ class Search:
         if is_auto:
             self._whole[self._repositories[key]] = None
         return self._repositories[key]
+
+    def _has_stated_file(self, folder: str, importer: Importer) -> bool:
+        """Whether `roles` say that a file of this source deploys. As it is, the source may not even look there."""
+        if all(stated.role != "deploys" for stated in self.inventory.choice.roles):
+            return False
+        refuse_link_out(folder, self.tree)
+        layout = Layout(folder, self.opened, self.inventory, self._exclude)
+        files = map(layout.file, filter(layout.lies_in_stated, layout.named(*importer.reads)))
+        return any(self._recognises(importer, file) for file in files if file)
 
     def _found(self, importer: Importer, repository: Repository, role: Role) -> Iterator[SourceFile]:
         for files in repository.expanded.values():

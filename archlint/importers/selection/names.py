@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 
 from archlint.importers.selection.candidates import Candidates, Condition, Found, each
 from archlint.importers.selection.environments import PRODUCTION, is_holder, read_path
-from archlint.importers.selection.evidence import Named, Root
+from archlint.importers.selection.evidence import Named, Root, Template
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.purposes import purpose_of
 from archlint.importers.selection.record import Role
@@ -23,6 +23,10 @@ def named_for(role: Role) -> Condition:
 def is_generated(layout: Layout, file: Named) -> bool:
     """Of all names, only this one counts where an overlay includes the file."""
     return file.by == "overlay" and purpose_of(posixpath.basename(file.path)) == "generated"
+
+
+def is_of_cdk_bootstrap(layout: Layout, template: Template) -> bool:
+    return not word_set("template of cdk bootstrap").isdisjoint(template.names)
 
 
 def runs_nothing(words: Collection[str]) -> bool:

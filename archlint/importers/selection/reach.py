@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import posixpath
+from collections import Counter
 from collections.abc import Iterator
+from functools import lru_cache
 
-from archlint.importers.selection.evidence import UncalledModule, Unreached, UnreachedLeader
+from archlint.importers.selection.environments import Wanted
+from archlint.importers.selection.evidence import Reach, UncalledModule, Unreached, UnreachedLeader
 from archlint.importers.selection.layout import Layout
 from archlint.knowledge.words import word_set
 
@@ -19,9 +22,7 @@ def is_spare(layout: Layout, module: UncalledModule) -> bool:
 
 def is_left_by_flux(layout: Layout, root: Unreached | UnreachedLeader) -> bool:
     """Where Flux manages itself, it applies all that runs from its folders, but for that of the environment."""
-    managed = root.reach.managed
-    tops = {path.partition("/")[0] for paths in managed.values() for path in paths}
-    homes = {parent for own in managed for parent in _parents(own) if layout.wanted.matches(parent)}
+    tops, homes = _of_flux(root.reach, layout.wanted)
     return not tops.isdisjoint((root.path.partition("/")[0], "")) and homes.isdisjoint(_parents(root.path))
 
 
@@ -39,9 +40,21 @@ def is_beside_kustomization(layout: Layout, root: Unreached) -> bool:
 
 
 def is_among_targets(layout: Layout, root: Unreached) -> bool:
-    parents, targets = list(_parents(root.path)), root.reach.targets
-    holders = list(map(posixpath.dirname, targets))
-    return not targets.isdisjoint(parents) or any(holders.count(parent) > 1 for parent in parents[:2] if parent)
+    parents = list(_parents(root.path))
+    return not (root.reach.targets.isdisjoint(parents) and _holders(root.reach).isdisjoint(parents[:2]))
+
+
+@lru_cache(maxsize=1)
+def _of_flux(reach: Reach, wanted: Wanted) -> tuple[set[str], set[str]]:
+    """The outermost folders of its targets, and those of the environment around its roots."""
+    tops = {path.partition("/")[0] for paths in reach.managed.values() for path in paths}
+    return tops, {parent for root in reach.managed for parent in _parents(root) if wanted.matches(parent)}
+
+
+@lru_cache(maxsize=1)
+def _holders(reach: Reach) -> set[str]:
+    """The folders with several targets."""
+    return {folder for folder, count in Counter(map(posixpath.dirname, reach.targets)).items() if folder and count > 1}
 
 
 def _lies_in(path: str, words: str) -> bool:

@@ -42,9 +42,8 @@ class Expansion:
         """First what applies other folders, the outermost first; then whatever that has not reached."""
         repository, roots, charts = self._repository, self._roots, self._workspace.charts
         chosen = sorted((*roots.overlays(), *repository.select(roots.files, MANIFEST)), key=self._order)
-        kept = repository.keep(
-            Root(root, self._form(root), roots.leads_on(root)) for root in self._without_links(chosen)
-        )
+        found = (Root(root, self._form(root), roots.leads_on(root)) for root in self._without_links(chosen))
+        kept = repository.keep(found)
         chosen, leading = [root.path for root in kept], dict.fromkeys(root.path for root in kept if root.leads_on)
         for root in (root for root in leading if root not in self._reached):
             self._apply(root)
@@ -182,9 +181,8 @@ class Expansion:
         overlays = [root for root in roots if self._form(root) == OVERLAY]
 
         def is_needed(root: str) -> bool:
-            return root not in self._reached and self._repository.keeps(
-                Unreached(root, self._form(root), reach, overlays)
-            )
+            candidate = Unreached(root, self._form(root), reach, overlays)
+            return root not in self._reached and self._repository.keeps(candidate)
 
         for root in filter(is_needed, overlays):
             self._apply(root)

@@ -58,9 +58,9 @@ def _holds_services(services: Part) -> bool:
 def choose(repository: Repository, files: Mapping[str, SourceFile], draft: Draft) -> list[Stack]:
     if not files:
         return []
-    from archlint.importers.sources.compose.selection import Selection
+    from archlint.importers.sources.compose.stacks import Projects
 
-    return Selection(repository, files, draft).stacks()
+    return Projects(repository, files, draft).stacks()
 
 
 def draft_from(sources: Sources, draft: Draft) -> None:

@@ -35,7 +35,7 @@ _ASSIGNMENT = re.compile(r"(?:export )?(\w{1,100}) {0,40}([:?+]?)=")
 _OPEN_BRACKET = re.compile(r"\(\r?\n[^()]{1,2000}\)")
 
 
-class Selection:
+class Projects:
     """`files` are all Compose files of a repository, by their paths."""
 
     def __init__(self, repository: Repository, files: Mapping[str, SourceFile], draft: Draft) -> None:
@@ -54,7 +54,7 @@ class Selection:
         repository = self._repository
         projects = [self._project(layers) for layers in found if layers[-1] not in parts]
         others = repository.judge(projects)
-        for project, verdict in others.items():
+        for project, verdict in others.items():  # the files of one that is only less likely are spare layers
             self._verdicts.update(dict.fromkeys(project.layers if verdict.role == "development" else (), verdict))
         chosen = [project for project in projects if project not in others]
         chosen.sort(key=lambda own: (not repository.lies_in_stated(own.path), not is_of_the_whole(repository, own)))
@@ -102,11 +102,8 @@ class Selection:
         if stated := sorted(filter(self._repository.is_stated, paths), key=lambda path: len(own_words(path))):
             return list(dict.fromkeys((*self._below(stated[0]), *stated)))
         paths.sort(key=lambda path: self._wanted.rank(self._repository.name_of(path)))
-        named = [
-            path
-            for path in paths
-            if self._wanted.matches(posixpath.basename(path)) and is_wanted(self._repository, path)
-        ]
+        named = [path for path in paths if self._wanted.matches(posixpath.basename(path))]
+        named = [path for path in named if is_wanted(self._repository, path)]
         if (env_file := self._variables_in(folder)) and (listed := self._listed_in(env_file)):
             return listed
         if named := named or [path for path in paths if self._is_a_stack(path)]:
