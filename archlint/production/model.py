@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Literal
 
 from archlint.production.certainty import GUESS, Guess
 from archlint.production.charts import RenderedChart
 from archlint.production.identity import Address, Move
 from archlint.production.monitoring import Monitoring
 from archlint.production.objects import Object, Objects
-from archlint.production.parts import Origin
+from archlint.production.parts import Origin, Part
 from archlint.production.programs import Program
 from archlint.production.resources import Resource
 from archlint.production.workloads import Selecting, Workload, services_of
@@ -46,19 +45,6 @@ class Deletion:
     attributes: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class ChartValue:
-    """A key of the values of a release, as far down as the templates of its chart tell keys apart."""
-
-    path: tuple[str, ...]
-    origin: Origin
-    read: Literal["all", "some", "nothing", "unknown"]
-    """Of itself and the keys below it."""
-    leaves: tuple[str, ...] = ()
-    """Of one that is not read: the keys below it, with dots."""
-    has_switch: bool = False
-
-
 @dataclass(slots=True)
 class Production:
     """Expanders and importers fill it; checks only read it."""
@@ -83,7 +69,8 @@ class Production:
     """The paths of what is taken for another environment, an example or a test."""
     hosts: list[Reference] = field(default_factory=list)
     planned: list[Deletion] = field(default_factory=list)
-    values: list[ChartValue] = field(default_factory=list)
+    unrendered: list[Part] = field(default_factory=list)
+    """The values of releases whose templates are not all known."""
     charts: dict[str, RenderedChart] = field(default_factory=dict)
     impact: Callable[[Address], Impact] | None = None
     """None until the system is drafted."""
@@ -101,7 +88,7 @@ class Production:
         self.moves += other.moves
         self.hidden += other.hidden
         self.hosts += other.hosts
-        self.values += other.values
+        self.unrendered += other.unrendered
 
     def in_all_clusters(self) -> list[Object]:
         """`objects`, and then their twins in further clusters."""

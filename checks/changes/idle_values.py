@@ -8,9 +8,10 @@ from collections.abc import Iterator
 from archlint.checks.changes.losses import listed
 from archlint.plugin import INFO, WARNING, check
 from archlint.production.changes import Revisions
+from archlint.production.charts import ChartValue, maybe_read
 from archlint.production.findings import Finding
 from archlint.production.identity import Address
-from archlint.production.model import ChartValue, Production
+from archlint.production.model import Production
 from archlint.production.objects import Object
 from archlint.production.parts import Part
 
@@ -74,10 +75,11 @@ def value_without_effect(revisions: Revisions) -> Iterator[Finding]:
 
 def _without_reader(revisions: Revisions) -> Iterator[Finding]:
     """A section that nothing read before is no news, wherever it has moved, nor one of which that was not known."""
-    old = {value.path for value in _unread(revisions.before)}
-    old.update(value.path for value in revisions.before.values if value.read == "unknown")
-    stood = {(value.origin.file.name, value.path) for value in revisions.before.values}
-    for value in _unread(revisions.after):
+    before = _values(revisions.before)
+    old = {value.path for value in _unread(before)}
+    old.update(value.path for value in before if value.read == "unknown")
+    stood = {(value.origin.file.name, value.path) for value in before}
+    for value in _unread(_values(revisions.after)):
         file, prefixes = value.origin.file.name, [value.path[:end] for end in range(1, len(value.path) + 1)]
         if not old.isdisjoint(prefixes):
             continue
@@ -95,21 +97,26 @@ def _without_reader(revisions: Revisions) -> Iterator[Finding]:
         )
 
 
-def _unread(production: Production) -> list[ChartValue]:
+def _values(production: Production) -> list[ChartValue]:
+    rendered = (value for chart in production.charts.values() for value in chart.stated_values())
+    return [*rendered, *maybe_read(production.unrendered)]
+
+
+def _unread(values: list[ChartValue]) -> list[ChartValue]:
     """By no release that is given their file."""
-    read = {(value.origin.file.name, value.path, value.read) for value in production.values}
+    read = {(value.origin.file.name, value.path, value.read) for value in values}
 
     def is_read(value: ChartValue) -> bool:
         file, path = value.origin.file.name, value.path
         above = ((file, path[: end + 1], how) for end in range(len(path)) for how in ("all", "unknown"))
         return (file, path, "some") in read or not read.isdisjoint(above)
 
-    return [value for value in production.values if value.read == "nothing" and not is_read(value)]
+    return [value for value in values if value.read == "nothing" and not is_read(value)]
 
 
 def _unevaluated(production: Production) -> Iterator[tuple[tuple[Address, str], Part]]:
     """A template that prints such a text itself means it."""
-    for item in production.objects if production.values else ():
+    for item in production.objects if production.charts or production.unrendered else ():
         if not _hands_on(item):
             for part in _texts(item.part):
                 if (found := _OF_HELM.search(part.value)) and "/templates/" not in f"/{part.file.name}":

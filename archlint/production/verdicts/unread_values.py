@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from archlint.knowledge.words import words_by_kind
-from archlint.production.charts import RELEASE, Path, RenderedChart
+from archlint.production.charts import RELEASE, Path, RenderedChart, sections_of
 from archlint.production.parts import Part
 from archlint.production.verdicts import NoEffect
 from archlint.production.workloads import Workload
@@ -30,7 +30,7 @@ def unread_values(charts: Mapping[str, RenderedChart], workloads: Iterable[Workl
 
 
 def _of_release(chart: RenderedChart, workloads: Sequence[Workload]) -> Iterator[tuple[Workload, NoEffect]]:
-    entered = {path[: end + 1] for path in chart.read for end in range(len(path))}
+    entered = sections_of(chart.read) | chart.read
     for layer in chart.layers:
         for path, part, because in _unread(layer, (), chart.read, entered):
             workload = _owner(path, chart, workloads)

@@ -6,7 +6,7 @@ Their texts decide, not one rendering: a value under a condition that is off tod
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 
 from archlint.importers.expanders.helm.chart import Chart
@@ -22,6 +22,20 @@ def paths_read(chart: Chart, layers: Iterable[Part]) -> set[Path]:
     charts = (chart, *(library for library in libraries if library.is_library))
     files = (own.file(name) for own in charts for name in own.names if name.startswith(("templates/", "files/")))
     return {path for file in (*files, *(layer.file for layer in layers)) if file for path in _paths_in(file.text)}
+
+
+def paths_passed_on(chart: Chart, layers: Sequence[Part], above: tuple[Chart, ...] = ()) -> Iterator[Path]:
+    """Those that its dependencies read. A library that is not there, such as `common`, may read any."""
+    yield from (("global",), ("tags",))
+    for dependency in chart.dependencies:
+        conditions = (dependency.declared["condition"].text() or "").split(",")
+        yield from (tuple(condition.strip().split(".")) for condition in conditions)
+        if (inner := dependency.chart) is None or inner in above or dependency.declared["import-values"]:
+            yield () if dependency.name == "common" else (dependency.key,)
+        else:
+            own = [inner.values, *layers]
+            paths = (*paths_read(inner, own), *paths_passed_on(inner, own, (*above, chart)))
+            yield from ((dependency.key, *path) for path in paths)
 
 
 @lru_cache(maxsize=1024)

@@ -10,11 +10,10 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.activity import Activity
 from archlint.importers.expanders.helm.chart import CHART, VALUES, Chart, Shelf
-from archlint.importers.expanders.helm.chart_values import chart_values, maybe_read
 from archlint.importers.expanders.helm.elsewhere import objects_from, sections_of
 from archlint.importers.expanders.helm.known_charts import objects_of_known, objects_of_subcharts, with_withdrawn_image
 from archlint.importers.expanders.helm.pulled import PULL_IT
-from archlint.importers.expanders.helm.read_values import paths_read
+from archlint.importers.expanders.helm.read_values import paths_passed_on, paths_read
 from archlint.importers.expanders.helm.release import Release
 from archlint.importers.expanders.helm.values import hidden_layer, is_off, layered, mapping_in, stated
 from archlint.importers.expanders.helm.values_files import ValuesFile, ValuesFiles
@@ -83,7 +82,7 @@ class Charts:
         self._repository.claim(self._repository.path_of(part.file) for part in release.values if part.file.path)
         chart, Activity.file = self._chart_of(release), release.origin.file.name
         if chart is None or chart.hides_values:
-            self._repository.production.values += maybe_read(release.values)
+            self._repository.production.unrendered += release.values
         if chart is None:
             values = layered(placed({}, release.origin), release.values)
             values = self._overridden(values, release, release.chart_name)
@@ -217,9 +216,8 @@ class Charts:
         written = layers if chart.anchor else [chart.values, *layers]
         if not (outcome.lost or outcome.misses_helper):
             self._report(chart, written, values, objects)
-            self._repository.production.values += chart_values(chart, written, values)
         else:
-            self._repository.production.values += maybe_read(written)
+            self._repository.production.unrendered += written
         if outcome.lacks_library and not _serves(objects):
             objects += map(as_guessed, objects_from(release.name, values, release.origin))
         objects += self._from_absent(release, rendering.absent, is_wrapper=not _serves(objects))
@@ -233,7 +231,8 @@ class Charts:
         charts = self._repository.production.charts
         release = f"{self._repository.shown(chart.path)}#{len(charts)}"
         foreign = frozenset({"global", *(dependency.key for dependency in chart.dependencies)})
-        charts[release] = RenderedChart(chart.values, tuple(layers), values, paths_read(chart, layers), foreign, is_off)
+        read, passed_on = paths_read(chart, [chart.values, *layers]), set(paths_passed_on(chart, layers))
+        charts[release] = RenderedChart(chart.values, tuple(layers), values, read, passed_on, foreign, is_off)
         for document in (own for own in objects if own["kind"].text() in (*_SERVING, "CronJob")):
             document.value.put(RELEASE, placed(release, document.origin))
 
