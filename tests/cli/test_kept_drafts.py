@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import random
 import re
@@ -16,8 +17,10 @@ import pytest
 from archlint.engine import session
 from archlint.importers import importing
 from archlint.importers.checking import comparable
+from archlint.importers.expanders.hcl import expanding
 from archlint.importers.expanders.helm import budget
 from archlint.importers.expanders.helm.rendering import Rendering
+from archlint.importers.expanders.kustomize.building import Builder
 
 GATE = ("--new-since", "HEAD")
 SOURCES = ("--from", "auto", "--objective", "99.9%")
@@ -82,6 +85,55 @@ resource "aws_db_instance" "orders" {{
 }}
 """,
 }
+WORKER = """\
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: worker}
+spec:
+  replicas: 2
+  selector: {matchLabels: {app: worker}}
+  template:
+    metadata: {labels: {app: worker}}
+    spec: {containers: [{name: app, image: "shop/worker:1", envFrom: [{configMapRef: {name: settings}}]}]}
+"""
+OVERLAY = """\
+namespace: %s
+resources: [../../../base]
+replicas: [{name: worker, count: 3}]
+configMapGenerator: [{name: settings, envs: [settings.env]}]
+"""
+FILES |= {
+    "base/kustomization.yaml": "resources: [worker.yaml]\n",
+    "base/worker.yaml": WORKER,
+    **{f"apps/{name}/production/kustomization.yaml": OVERLAY % name for name in ("mail", "billing")},
+    **{f"apps/{name}/production/settings.env": f"WORD={SECRET}\nURL=http://web.shop\n" for name in ("mail", "billing")},
+    "modules/queue/main.tf": 'variable "name" {}\nresource "aws_sqs_queue" "this" {\n  name = var.name\n}\n',
+    "queues/main.tf": """\
+terraform {
+  backend "s3" { key = "queues" }
+}
+variable "name" {}
+module "jobs" {
+  source = "../modules/queue"
+  name   = "${var.name}-${trimspace(file("suffix.txt"))}"
+}
+resource "aws_sqs_queue" "events" { visibility_timeout_seconds = 30 }
+output "events" { value = aws_sqs_queue.events.arn }
+""",
+    "queues/production.tfvars": 'name = "jobs"\n',
+    "queues/suffix.txt": "one\n",
+    "functions/main.tf": """\
+data "terraform_remote_state" "queues" { config = { key = "queues" } }
+resource "aws_lambda_function" "reader" {
+  function_name = "reader"
+  timeout       = 5
+}
+resource "aws_lambda_event_source_mapping" "reader" {
+  event_source_arn = data.terraform_remote_state.queues.outputs.events
+  function_name    = aws_lambda_function.reader.arn
+}
+""",
+}
 LIVE = f"archlint: 1\nfrom: auto\nsystem: {{name: shop, slo: 99.9%}}\n# {SECRET}\n"
 EDITS = [
     ("README.md", r"\Z", "More.\n"),
@@ -106,6 +158,27 @@ EDITS = [
     ("terraform/archlint.toml", r"(?s)\A.*", 'ignore = ["OPS", "PRM"]\n'),
     (".gitignore", r"(?s)\A.*", "extra.tf\n"),
     ("terraform/extra.tf", r"(?s)\A.*", 'resource "aws_sqs_queue" "mails" {}\n'),
+]
+EDITS_OF_PARTS = {
+    ("apps/mail/production/kustomization.yaml", r"count: 3", "count: 1"): ["apps/mail/production"],
+    ("apps/mail/production/settings.env", r"web", "cart"): ["apps/mail/production"],
+    ("base/worker.yaml", r"worker:1", "worker:latest"): ["apps/billing/production", "apps/mail/production"],
+    ("base/kustomization.yaml", r"\Z", "nameSuffix: -old\n"): ["apps/billing/production", "apps/mail/production"],
+    ("terraform/main.tf", r"= 7", "= 1"): ["terraform"],
+    ("functions/main.tf", r"= 5", "= 10"): ["functions"],
+    ("modules/queue/main.tf", r"var.name", '"${var.name}s"'): ["queues"],
+    ("queues/suffix.txt", r"one", "two"): ["queues"],
+    ("queues/production.tfvars", r"jobs", "tasks"): ["functions", "queues"],
+    ("queues/main.tf", r"events\.arn", "gone.arn"): ["functions", "queues"],
+    ("queues/more.tf", r"\A", 'resource "aws_sqs_queue" "more" {}\n'): ["functions", "queues"],
+    ("README.md", r"\Z", "More.\n"): [],
+}
+"""Each with the overlays and root modules that read it. `functions` reads the outputs of `queues`."""
+EDITS += [
+    *EDITS_OF_PARTS,
+    ("queues/terraform.tfvars", r"(?s)\A.*", "name = \n"),
+    ("base/worker.yaml", r"kind: ", "kind: [ "),
+    ("archlint.toml", r"(?s)\A.*", 'roles = {"base/worker.yaml" = "example", "modules" = "example"}\n'),
 ]
 
 
@@ -183,6 +256,27 @@ def test_an_edit_renders_only_its_release_though_the_others_move(work):
     assert work(*GATE) == (0, 0)
 
 
+@pytest.mark.parametrize("step", EDITS_OF_PARTS, ids=lambda step: step[0])
+def test_an_edit_expands_only_the_overlays_and_roots_that_read_it(work, archlint, monkeypatch, step):
+    work(*SOURCES)
+    edit(*step)
+    expanded, build, evaluate = [], Builder._alone, expanding._outcome
+    with monkeypatch.context() as counting:
+        counting.setattr(Builder, "_alone", lambda _, *given: expanded.append(given[0]) or build(*given))
+        counting.setattr(expanding, "_outcome", lambda *given: expanded.append(given[0]) or evaluate(*given))
+        archlint("check", *SOURCES, *GATE)
+    assert sorted(expanded) == EDITS_OF_PARTS[step]
+    work(*SOURCES, *GATE)
+
+
+def test_a_kept_root_module_is_still_linked_to_one_that_is_evaluated_again(work, archlint):
+    work(*SOURCES)
+    edit("functions/main.tf", r"= 5", "= 900")
+    findings = json.loads(archlint("check", *SOURCES, *GATE, "--format", "json").out)["findings"]
+    new = [finding["message"] for finding in findings if not finding.get("suppressed")]
+    assert any("events" in message and "15m" in message for message in new), new
+
+
 def test_the_older_revision_is_not_judged_again_and_its_ignores_still_count(work, monkeypatch):
     edit("releases.yaml", r"replicas: 2", "replicas: 1  # archlint: ignore[LAW120] a tool")
     commit()
@@ -243,7 +337,7 @@ def test_no_secret_is_in_the_cache_whatever_its_name(work, cache):
     Path("archlint.yaml").write_text(LIVE)
     work()
     contents = [entry.read_bytes().partition(b"\n")[2] for entry in cache.iterdir()]
-    assert len(contents) == 5
+    assert len(contents) == 3 + 2 * (2 + 3 + 1)  # releases; overlays, root modules and the report
     for content, start in [(content, start) for content in contents for start in range(40)]:
         with suppress(zlib.error):
             contents.append(zlib.decompress(content[start:]))

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from archlint.importers.expanders.hcl.language.values import is_known, plain
+from archlint.importers.expanders.hcl.root_scopes import RootScopes
 from archlint.importers.expanders.hcl.roots import Roots
 from archlint.importers.selection.files import Files
 from archlint.importers.selection.record import Inventory
@@ -19,7 +20,8 @@ RECORDED = json.loads((LANGUAGE / "expected.json").read_text(encoding="utf-8"))
 
 def locals_of(folder: Path):
     repository = Repository(str(folder), Files(), Inventory())
-    return Roots(repository).scope(repository.folder).name("local").data
+    roots = Roots(repository)
+    return RootScopes(roots.modules, roots.survey, roots.budget).scope(repository.folder).name("local").data
 
 
 @pytest.fixture(scope="module")

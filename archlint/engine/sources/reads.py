@@ -49,6 +49,8 @@ class Recording(Tree):
         return f"{self.real(folder).rstrip('/')}/{name}"
 
     def entries(self, folder: str) -> dict[str, bool]:
+        if isinstance(known := self.answers.get(("entries", folder, 0)), dict):
+            return known
         return self._noted(("entries", folder, 0), lambda: self.tree.entries(folder))
 
     def content(self, path: str, at_most: int = -1) -> bytes:
@@ -86,6 +88,8 @@ def gives_the_same(tree: Tree, other: Tree, answers: Sequence[tuple[Read, object
 
 
 def _answer(tree: Tree, read: Read) -> object:
+    if isinstance(tree, Recording):
+        return tree.answer(read)
     method, path, at_most = read
     try:
         if method != "content":

@@ -11,6 +11,7 @@ import posixpath
 import re
 from collections.abc import Iterator, Sequence
 from fnmatch import translate
+from functools import cached_property
 from pathlib import Path
 
 from archlint.engine.sources.boundary import root_of, why_outside
@@ -35,7 +36,7 @@ def _is_link_as_text(path: str, text: str) -> bool:
 
 
 class Folder:
-    """`files` are all files below the folder, sorted. Hidden folders count only `with_hidden`."""
+    """`named_as` is its path as it was given. Hidden folders count only `with_hidden`."""
 
     def __init__(self, folder: str, opened: Files, exclude: Sequence[Rules], *, with_hidden: bool) -> None:
         self.tree, self.memory = opened.tree, opened.memory
@@ -44,12 +45,16 @@ class Folder:
         """A line for each link that leads out of the repository."""
         self.closed: list[SourceError] = []
         """Folders that cannot be read."""
-        self._given, self._opened, self._exclude, self._with_hidden = folder, opened, exclude, with_hidden
+        self.named_as, self.opened, self.exclude, self._with_hidden = folder, opened, exclude, with_hidden
         self._listings: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {}
         self._outside: dict[str, str | None] = {}
         self._read: dict[str, SourceFile] = {}
         self.folder = self._relative(self.tree.real(folder))
-        self.files = tuple(self.below(self.folder))
+
+    @cached_property
+    def files(self) -> tuple[str, ...]:
+        """All below the folder, sorted."""
+        return tuple(self.below(self.folder))
 
     def named(self, *patterns: str) -> list[str]:
         """The files whose own name fits one of these patterns of a shell."""
@@ -113,7 +118,7 @@ class Folder:
             self.left_out[f"{self.shown(path)} {reason}; left out"] = None
             raise SourceError(self.shown(path), reason)
         if path not in self._read:
-            self._read[path] = file = self._opened.regular(self._on_disk(path))
+            self._read[path] = file = self.opened.regular(self._on_disk(path))
             if _is_link_as_text(path, file.text):
                 del self._read[path]
                 self._read[path] = self._followed(path, file.text)
@@ -122,7 +127,7 @@ class Folder:
     def _followed(self, path: str, link: str) -> SourceFile:
         """Without `core.symlinks`, as on Windows, git writes the target of a link into a file."""
         target = self.resolve(posixpath.dirname(path), link)
-        file = self._opened.regular(self._on_disk(target)) if target and self.is_file(target) else None
+        file = self.opened.regular(self._on_disk(target)) if target and self.is_file(target) else None
         if target is None or file is None or _is_link_as_text(target, file.text):
             raise NoTextError(self.shown(path), "it is a link that git checked out as text: set `core.symlinks`")
         return file
@@ -145,11 +150,11 @@ class Folder:
 
     def path_of(self, file: SourceFile) -> str:
         """The path of a file that `file` or `open` gave."""
-        return self._relative(self.tree.real(file.path or self._given))
+        return self._relative(self.tree.real(file.path or self.named_as))
 
     def given(self, names: Sequence[str]) -> list[SourceFile]:
         """The files of `--values` or `--var-file`, which a person names and may lie anywhere. Raises SourceError."""
-        return [self._opened.open(Path(name)) for name in names]
+        return [self.opened.open(Path(name)) for name in names]
 
     def shown(self, path: str) -> str:
         """A path as reports show it."""
@@ -186,7 +191,7 @@ class Folder:
 
     def _excludes(self, folder: str, name: str, is_folder: bool) -> bool:
         """By the configuration or `--exclude`. Not by `.gitignore`: what is generated to be deployed is often in it."""
-        return any(rules.verdict(os.path.join(folder, name), is_folder) for rules in self._exclude)
+        return any(rules.verdict(os.path.join(folder, name), is_folder) for rules in self.exclude)
 
     def _why_outside(self, path: str) -> str | None:
         if path not in self._outside:
@@ -199,7 +204,7 @@ class Folder:
     def _on_disk(self, path: str) -> Path:
         """Spelled from the folder as it was given, which is how people know it."""
         if path == self.folder or not self.folder or path.startswith(f"{self.folder}/"):
-            return Path(self._given, self.searched(path))
+            return Path(self.named_as, self.searched(path))
         return Path(self._absolute(path))
 
     def _relative(self, real: str) -> str:

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import os
 import posixpath
 from collections.abc import Callable, Iterable, Sequence
-from typing import TypeVar
+from functools import cached_property
+from typing import Any, TypeVar
 
+from archlint.engine.caching.keys import exclusion_key
+from archlint.engine.caching.store import digest
 from archlint.engine.sources.discovery import Source, is_discovered
 from archlint.engine.sources.gitignore import Rules
 from archlint.engine.texts import is_live
@@ -51,6 +55,25 @@ class Repository(Layout):
         found = [ManifestFolder(folder, "folder", self._relative(own)) for folder in sorted(folders - {self.folder})]
         others = tuple(f"{folder.path}/" for folder in found if not self.keeps(folder))
         self.files = tuple(path for path in self.files if not path.startswith(others))
+
+    @cached_property
+    def question(self) -> str:
+        """A key of all that decides its answers, but for the files."""
+        return digest(
+            (os.getcwd(), self.named_as, self.root, self.chooses, self.inventory.choice, exclusion_key(self.exclude))
+        )
+
+    @property
+    def reports(self) -> tuple[dict[Any, Any] | set[str], ...]:
+        """All that readers have told it."""
+        inventory = self.inventory
+        own = self._recorded, self._selected, self._used, self._doubted, self._claimed, self._no_text
+        return *own, self.notes, self.left_out, inventory.entries, inventory.taken, inventory.passed_over
+
+    def add_reports(self, reports: Iterable[Any]) -> None:
+        """Those of another repository for the same folder."""
+        for own, other in zip(self.reports, reports, strict=True):
+            own.update(other)
 
     def expand(self, expander: Callable[[Repository], Iterable[SourceFile]]) -> list[SourceFile]:
         """Each expander runs once, whoever asks first."""

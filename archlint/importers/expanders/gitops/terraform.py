@@ -10,9 +10,10 @@ from archlint.importers.expanders.gitops.roots import TERRAFORM
 from archlint.importers.expanders.gitops.substitution import typed, with_name
 from archlint.importers.expanders.gitops.values import assignments
 from archlint.importers.expanders.gitops.workspace import Workspace
+from archlint.importers.expanders.hcl.disk import path_among
 from archlint.importers.expanders.hcl.evaluated import take_for_cluster
 from archlint.importers.expanders.hcl.kubernetes import RELEASE, documents_in, objects_of, plain
-from archlint.importers.expanders.hcl.resources import Evaluated, ignored_attributes
+from archlint.importers.expanders.hcl.resources import Evaluated
 from archlint.importers.expanders.helm.releases import Release
 from archlint.importers.expanders.kustomize.build import Build
 from archlint.importers.expanders.kustomize.manifests import objects_in
@@ -25,16 +26,16 @@ def clusters(workspace: Workspace) -> Iterator[Cluster]:
     """One for each root module. Its root is a file, for the folder may also be a chart or a kustomization."""
     found: dict[str, Cluster] = {}
     for item in take_for_cluster(workspace.repository):
-        path = workspace.repository.path_of(item.instance.origin.file)
+        path = workspace.repository.path_of(item.origin.file)
         cluster = found.setdefault(item.root, Cluster(workspace, path, TERRAFORM))
         cluster.add(cluster.rendered(_release(item, workspace)) if item.type == RELEASE else _objects(item, cluster))
     yield from found.values()
 
 
 def _objects(item: Evaluated, cluster: Cluster) -> Build:
-    objects = list(objects_in(objects_of(item.type, item.body, ignored_attributes(item.instance))))
+    objects = list(objects_in(objects_of(item.type, item.body, item.ignored_anywhere)))
     if not objects:
-        reason = f"the object of `{item.instance.copy.label}` is not known"
+        reason = f"the object of `{item.label}` is not known"
         cluster.unread(item.body, TERRAFORM, reason, "describe it in a manifest")
     resources = [Resource(with_name(part, _label(item))) for part in objects]
     return Build(resources, dict.fromkeys(map(cluster.path_of, objects)))
@@ -44,7 +45,9 @@ def _release(item: Evaluated, workspace: Workspace) -> Release:
     body = plain(item.body)
     keys = ("name", "namespace", "chart", "repository", "version")
     name, namespace, chart, source, version = ((is_certain(body[key]) and body[key].text()) or "" for key in keys)
-    paths = (item.instance.scope.path(path) for path in (posixpath.join(source, chart), chart) if path)
+    paths = (
+        path_among(workspace.repository, item.folders, path) for path in (posixpath.join(source, chart), chart) if path
+    )
     folder = next((path for path in paths if chart and path in workspace.charts.folders), None)
     if "://" in chart:
         source, _, chart = chart.rpartition("/")
@@ -78,5 +81,4 @@ def _items(part: Part) -> list[Part]:
 
 def _label(item: Evaluated) -> str:
     """For what has no known name. That of its module says more than `this`."""
-    copies = (*item.instance.scope.calls[-1:], item.instance.copy)
-    return "-".join(copy.label for copy in copies if copy.label != "this").replace("_", "-") or "app"
+    return "-".join(label for label, _ in item.steps[-2:] if label != "this").replace("_", "-") or "app"

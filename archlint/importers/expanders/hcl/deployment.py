@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
+from hashlib import sha256
 
 from archlint.importers.expanders.hcl.environment import Environment
 from archlint.importers.expanders.hcl.language.limits import Budget
@@ -26,9 +27,13 @@ class Deployment:
     budget: Budget
     folders: tuple[str, ...]
     environment: Environment
-    ids: Iterator[str]
     remote_state: Callable[[Value], Value]
     """From the configuration of a backend to the outputs of the root module that keeps its state there."""
+
+    def id_of(self, address: object) -> str:
+        """The same whichever root module asks for the instance, and whenever."""
+        known = ascii((self.repository.named_as, self.folders[-1], address))
+        return f"id:hcl:{sha256(known.encode()).hexdigest()[:16]}"
 
     def module(self, name: str, folder: str, source: Value, path: str) -> Module | None:
         """The module that a file calls. One that is elsewhere is recorded."""

@@ -48,8 +48,14 @@ def path_from(repository: Repository, folder: str, path: str) -> str | None:
     return repository.resolve("", whole[len(TOP) + 1 :])
 
 
+def path_among(repository: Repository, folders: Sequence[str], text: str) -> str | None:
+    """From the first of the folders that has such a file, else from the first."""
+    paths = [path_from(repository, folder, text) for folder in folders]
+    return next((path for path in paths if path is not None and repository.is_file(path)), paths[0])
+
+
 class FileReader(Evaluator):
-    """An evaluator with the functions of files. Relative paths start in the first of `folders` that has the file."""
+    """An evaluator with the functions of files. Relative paths start in its `folders`."""
 
     def __init__(self, budget: Budget, repository: Repository, folders: Sequence[str]) -> None:
         super().__init__(budget)
@@ -80,8 +86,7 @@ class FileReader(Evaluator):
         return self.file(text)
 
     def path(self, text: str) -> str | None:
-        paths = [path_from(self.repository, folder, text) for folder in self.folders]
-        return next((path for path in paths if path is not None and self.repository.is_file(path)), paths[0])
+        return path_among(self.repository, self.folders, text)
 
     def file(self, text: str) -> Value:
         """What lies outside, or cannot be read, is unknown."""

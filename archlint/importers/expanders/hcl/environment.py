@@ -66,6 +66,7 @@ def _text(repository: Repository, paths: Iterable[str]) -> str:
 
 
 def _mentions(word: str, text: str) -> tuple[int, int]:
-    """As a key or in a comparison; and as any text."""
+    """As a key or in a comparison; and as any text. A pattern that begins with its word is found many times as fast."""
     name = re.escape(word)
-    return len(re.findall(rf'"{name}" ?[:=]|(?<![\w-]){name} *+=|[!=]= ?"{name}"', text)), text.count(f'"{word}"')
+    key, compared = rf'(?<="{name})" ?[:=]|(?<![\w-]{name}) *+=', rf'(?:(?<=[!=]="{name})|(?<=[!=]= "{name}))"'
+    return len(re.findall(rf"{name}(?:{key}|{compared})", text)), text.count(f'"{word}"')

@@ -35,7 +35,7 @@ def expand(repository: Repository) -> list[SourceFile]:
 
     repository.claim([*paths, *repository.named("*.tfvars.json")])
     resources = evaluate(repository, _planned(repository))
-    return [EvaluatedFile(resources[0].instance.origin.file, resources)] if resources else []
+    return [EvaluatedFile(resources[0].origin.file, resources)] if resources else []
 
 
 def take_for_cluster(repository: Repository) -> list[Evaluated]:

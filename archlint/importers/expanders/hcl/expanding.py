@@ -7,24 +7,41 @@ import sys
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
+from functools import partial
 
+from archlint.engine.caching.store import digest
 from archlint.importers.expanders.hcl import MODULE_FILES, STACK_FILE, UNIT_FILES
 from archlint.importers.expanders.hcl.addresses import hidden_in, moves_in
 from archlint.importers.expanders.hcl.deployment import PLAN_ADVICE
 from archlint.importers.expanders.hcl.instances import Instance
-from archlint.importers.expanders.hcl.language.limits import LimitError
+from archlint.importers.expanders.hcl.language.limits import Budget, LimitError, Share
+from archlint.importers.expanders.hcl.modules import Modules
 from archlint.importers.expanders.hcl.providers import least_major, regions_in
 from archlint.importers.expanders.hcl.resources import Evaluated, evaluated, is_needed
-from archlint.importers.expanders.hcl.roots import UNIT, Roots
+from archlint.importers.expanders.hcl.root_scopes import UNIT, RootScopes, Survey
+from archlint.importers.expanders.hcl.roots import Roots
 from archlint.importers.expanders.hcl.scope import Scope
 from archlint.importers.expanders.hcl.side_by_side import wanted_members
 from archlint.importers.expanders.hcl.undrafted import is_undrafted
 from archlint.importers.selection.evidence import RootModule
+from archlint.importers.selection.isolation import in_isolation
 from archlint.importers.selection.repository import Repository
-from archlint.production.identity import TERRAFORM, Address
+from archlint.production.identity import TERRAFORM, Address, Move
+from archlint.records import dataclass, field
 
 _FRAMES = 6_000
 """Enough for `MAX_DEPTH` expressions."""
+
+
+@dataclass(slots=True)
+class _Outcome:
+    """All that one root module gives. `exceeded` has the limits that it reached, in so many `steps`."""
+
+    resources: list[Evaluated] = field(default_factory=list)
+    moves: list[Move] = field(default_factory=list)
+    hidden: list[Address] = field(default_factory=list)
+    exceeded: list[str] = field(default_factory=list)
+    steps: int = 0
 
 
 def evaluate(repository: Repository, planned: Mapping[str, Collection[str]]) -> list[Evaluated]:
@@ -34,21 +51,23 @@ def evaluate(repository: Repository, planned: Mapping[str, Collection[str]]) -> 
         for path in repository.named(STACK_FILE):
             repository.unread(path, "Terragrunt stack", "its units are generated", "run `terragrunt stack generate`")
         found = (
-            RootModule(own, roots.form_of(own), roots.modules.module(own).addresses, planned) for own in roots.wanted
+            RootModule(own, roots.survey.form_of(own), roots.modules.module(own).addresses, planned)
+            for own in roots.survey.wanted
         )
         folders = [root.path for root in repository.keep(found)]
         others = set(map(posixpath.dirname, repository.named(*MODULE_FILES, *UNIT_FILES))).difference(folders)
         repository.production.hidden += (
             Address(TERRAFORM, folder) for folder in sorted(others) if _may_deploy(folder, roots)
         )
-        return [item for folder in folders for item in _of_root(folder, roots)]
+        survey_key = digest(roots.survey)
+        return [item for folder in folders for item in _of_root(folder, roots, survey_key)]
 
 
 def _may_deploy(folder: str, roots: Roots) -> bool:
     """False for a folder whose last resource was taken out."""
     module = roots.modules.module(folder)
     has_blocks = any(block.type in ("resource", "module", "removed") for body in module.bodies for block in body.blocks)
-    return has_blocks or bool(module.faults) or roots.form_of(folder) == UNIT
+    return has_blocks or bool(module.faults) or roots.survey.form_of(folder) == UNIT
 
 
 @contextmanager
@@ -61,32 +80,48 @@ def _deep_stack() -> Iterator[None]:
         sys.setrecursionlimit(before)
 
 
-def _of_root(folder: str, roots: Roots) -> list[Evaluated]:
-    repository, budget, form = roots.repository, roots.budget, roots.form_of(folder)
-    budget.start()
-    found: list[Evaluated] = []
-    scope = None
+def _of_root(folder: str, roots: Roots, survey_key: str) -> list[Evaluated]:
+    repository, budget, share = roots.repository, roots.budget, roots.budget.next_share()
+    expand = partial(_outcome, folder, roots.survey, share)
+    kinds = _Outcome, Evaluated, Move, Address
+    outcome = in_isolation(repository, ("root", folder, survey_key, share), expand, kinds) or expand(repository)
+    budget.spend(outcome.steps)
+    repository.production.moves += outcome.moves
+    repository.production.hidden += outcome.hidden
+    if exceeded := dict.fromkeys((*budget.exceeded, *outcome.exceeded)):
+        repository.production.hidden.append(Address(TERRAFORM, folder))
+    for reason in exceeded:
+        repository.unread(folder, roots.survey.form_of(folder), f"it is read only in part: {reason}", PLAN_ADVICE)
+    budget.exceeded.clear()
+    return outcome.resources
+
+
+def _outcome(folder: str, survey: Survey, share: Share, repository: Repository) -> _Outcome:
+    budget, outcome = Budget(share), _Outcome()
     try:
-        scope = roots.scope(folder)
-        instances = list(_wanted_instances(scope)) if scope is not None else []
-        regions = dict(regions_in(scope, {})) if scope is not None else {}
-        root, major = roots.searched(folder), least_major(scope, "aws") if scope is not None else 0
-        found += (evaluated(one, folder, root, regions.get(one.id), major) for one in instances if is_needed(one))
-        _tell_undrafted(instances, repository)
-        if scope is not None:
-            repository.deploys(folder, form)
-            repository.production.moves += moves_in(scope, folder)
-            repository.production.hidden += hidden_in(scope, folder, set(instances))
+        if (scope := RootScopes(Modules(repository), survey, budget).scope(folder)) is None:
+            outcome.hidden.append(Address(TERRAFORM, folder))
+        else:
+            _add_scope(outcome, scope, folder)
+            repository.deploys(folder, survey.form_of(folder))
     except LimitError as error:
         budget.exceeded[str(error)] = None
     except RecursionError:
         budget.exceeded["values are nested too deeply"] = None
-    if budget.exceeded or scope is None:
-        repository.production.hidden.append(Address(TERRAFORM, folder))
-    for reason in budget.exceeded:
-        repository.unread(folder, form, f"it is read only in part: {reason}", PLAN_ADVICE)
-    budget.exceeded.clear()
-    return found
+    outcome.exceeded, outcome.steps = list(budget.exceeded), budget.spent
+    return outcome
+
+
+def _add_scope(outcome: _Outcome, scope: Scope, folder: str) -> None:
+    """What is added before a limit is reached stays."""
+    instances, regions = list(_wanted_instances(scope)), dict(regions_in(scope, {}))
+    root, major = posixpath.relpath(f"/{folder}", f"/{scope.repository.folder}"), least_major(scope, "aws")
+    outcome.resources += (
+        evaluated(own, folder, root, regions.get(own.id), major) for own in instances if is_needed(own)
+    )
+    _tell_undrafted(instances, scope.repository)
+    outcome.moves += moves_in(scope, folder)
+    outcome.hidden += hidden_in(scope, folder, set(instances))
 
 
 def _wanted_instances(root: Scope) -> Iterator[Instance]:

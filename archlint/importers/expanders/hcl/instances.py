@@ -120,7 +120,8 @@ class Instance(Lazy):
 
     def __init__(self, scope: ModuleEvaluator, block: Block, copy: Copy) -> None:
         self.scope, self.block, self.copy = scope, block, copy
-        self.type, self.id = block.labels[0], next(scope.deployment.ids)
+        steps = [(own.label, own.key) for own in (*scope.calls, copy)]
+        self.type, self.id = block.labels[0], scope.deployment.id_of((block.type, block.labels[0], steps))
         self.origin = block.origin or scope.origin
         self.value = Value(self, None, (self.id,))
         self.body = Body(scope, block, copy.names)

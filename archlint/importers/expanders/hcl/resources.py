@@ -18,7 +18,7 @@ from archlint.importers.expanders.hcl.naming import Named, names_of
 from archlint.importers.expanders.hcl.providers import dotted
 from archlint.production import values as cloud_values
 from archlint.production.certainty import Guess
-from archlint.production.identity import NOWHERE, Address
+from archlint.production.identity import NOWHERE, Address, Step
 from archlint.production.parts import UNKNOWN, Fields, Items, Origin, Part
 from archlint.production.values import Link
 from archlint.records import dataclass
@@ -41,18 +41,37 @@ _NUMBERED = re.compile(r"\d+|(?<![a-z])[a-f]$")
 
 @dataclass(frozen=True, slots=True)
 class Evaluated:
-    """An instance with its values. `root` is the folder that is applied."""
+    """An instance with its values, as plain data. `root` is the folder that is applied.
 
-    instance: Instance
+    `written_type` is as its block has it. `steps` are the calls that lead to it, and itself. Relative paths start in
+    the first of `folders` that has the file. `ignored_anywhere` has `replicas` for `spec[0].replicas`.
+    """
+
+    id: str
+    written_type: str
+    is_data: bool
+    origin: Origin
     body: Part
     root: str
     address: Address
-    region: str | None = None
-    aws_major: int = 0
+    steps: tuple[Step, ...]
+    folders: tuple[str, ...]
+    region: str | None
+    aws_major: int
+    guess: Guess | None
+    is_installed: bool
+    ignored: tuple[str, ...]
+    ignored_anywhere: set[str]
+    prevents_destroy: bool | None
+    creates_first: bool
 
     @property
     def type(self) -> str:
-        return canonical(self.instance.type)
+        return canonical(self.written_type)
+
+    @property
+    def label(self) -> str:
+        return self.steps[-1][0]
 
 
 def is_needed(instance: Instance) -> bool:
@@ -74,7 +93,25 @@ def evaluated(instance: Instance, folder: str, root: str, region: str | None, aw
         body = Value(OpenMap())
     part = _part(body, instance.origin, 0)
     _add_defaults(part, instance)
-    return Evaluated(instance, part, root, address_of(instance, folder), region, aws_major)
+    return Evaluated(
+        id=instance.id,
+        written_type=instance.type,
+        is_data=instance.block.type == "data",
+        origin=instance.origin,
+        body=part,
+        root=root,
+        address=address_of(instance, folder),
+        steps=tuple((copy.label, copy.key) for copy in (*instance.scope.calls, instance.copy)),
+        folders=tuple(instance.scope.folders),
+        region=region,
+        aws_major=aws_major,
+        guess=_guess(instance),
+        is_installed=instance.block.origin is None and not instance.scope.is_stand_in,  # it is parsed without places
+        ignored=_ignored(instance),
+        ignored_anywhere={dotted(item).rpartition(".")[2] for item in _ignore_changes(instance)},
+        prevents_destroy=_lifecycle(instance, "prevent_destroy"),
+        creates_first=bool(_lifecycle(instance, "create_before_destroy")),
+    )
 
 
 def _part(value: Value, outer: Origin, depth: int) -> Part:
@@ -121,11 +158,6 @@ def _ignored(instance: Instance) -> tuple[str, ...]:
     return tuple(item.name if isinstance(item, Name) else "all" for item in _ignore_changes(instance))
 
 
-def ignored_attributes(instance: Instance) -> set[str]:
-    """At any depth: `replicas` for `spec[0].replicas`."""
-    return {dotted(item).rpartition(".")[2] for item in _ignore_changes(instance)}
-
-
 def _ignore_changes(instance: Instance) -> list[Expression]:
     lists = [block.attributes.get("ignore_changes") for block in instance.block.of("lifecycle")]
     expressions = [listed.expression for listed in lists if listed is not None]
@@ -135,7 +167,7 @@ def _ignore_changes(instance: Instance) -> list[Expression]:
 def _is_kept(item: Evaluated) -> bool:
     """Other data sources only stand for a resource. The public parameters of AWS name images."""
     is_public = item.type == "aws_ssm_parameter" and (item.body["name"].text() or "").startswith("/aws/service/")
-    return item.instance.block.type == "resource" or item.type in _DESCRIBING or is_public
+    return not item.is_data or item.type in _DESCRIBING or is_public
 
 
 def add_resources(found: Sequence[Evaluated], cloud: Cloud) -> None:
@@ -148,7 +180,7 @@ def add_resources(found: Sequence[Evaluated], cloud: Cloud) -> None:
     for item in found:
         if not _is_kept(item):
             meant = cloud.named(item.type, _physical(cloud_values.Value(item.body, cloud)) or "")
-            cloud.stand_for(item.instance.id, meant.id if meant is not None else item.instance.id)
+            cloud.stand_for(item.id, meant.id if meant is not None else item.id)
 
 
 def _guess(instance: Instance) -> Guess | None:
@@ -159,20 +191,18 @@ def _guess(instance: Instance) -> Guess | None:
 
 def _resource(group: Sequence[Evaluated], cloud: Cloud) -> Resource:
     first, *others = group
-    instance, body = first.instance, cloud_values.Value(first.body, cloud)
-    resource = Resource(instance.id, first.type, instance.copy.label, "", body, instance.origin, is_complete=True)
-    resource.address = first.address if instance.block.type == "resource" else NOWHERE
-    resource.guess = _guess(instance)
-    resource.ignored = _ignored(instance)
-    resource.prevents_destroy = _lifecycle(instance, "prevent_destroy")
-    resource.creates_first = bool(_lifecycle(instance, "create_before_destroy"))
+    body = cloud_values.Value(first.body, cloud)
+    resource = Resource(first.id, first.type, first.label, "", body, first.origin, is_complete=True)
+    resource.address = NOWHERE if first.is_data else first.address
+    resource.guess, resource.ignored = first.guess, first.ignored
+    resource.prevents_destroy, resource.creates_first = first.prevents_destroy, first.creates_first
     resource.physical, resource.count, resource.region = _physical(body), len(group), first.region
     resource.aws_major = first.aws_major
-    resource.is_counted = all(item.instance.is_certain for item in group)
+    resource.is_counted = all(item.guess is not Guess.UNDECIDED for item in group)
     cloud.add(resource)
     for other in others:
         cloud.also(resource, cloud_values.Value(other.body, cloud))
-        cloud.stand_for(other.instance.id, resource.id)
+        cloud.stand_for(other.id, resource.id)
     return resource
 
 
@@ -189,26 +219,22 @@ def _physical(body: cloud_values.Value) -> str | None:
 
 
 def _named(group: Sequence[Evaluated], resource: Resource) -> Named:
-    instance = group[0].instance
-    copies = (*instance.scope.calls, instance.copy)
-    keys = [str(copy.key) for copy in copies if copy.key] if len(group) == 1 else []
+    first = group[0]
+    keys = [str(key) for _, key in first.steps if key] if len(group) == 1 else []
     texts = [resource.get(name).template() for name in (*PHYSICAL_NAMES, "name_prefix", "identifier_prefix")]
     texts.append(resource.get("tags").get("Name").template())
     physical = next((text for text in texts if text), "") if len(group) == 1 else ""
-    modules = tuple(copy.label for copy in instance.scope.calls)
-    is_installed = instance.block.origin is None and not instance.scope.is_stand_in  # it is parsed without places
-    return Named(resource.type, instance.copy.label, tuple(keys), physical, modules, group[0].root, is_installed)
+    modules = tuple(label for label, _ in first.steps[:-1])
+    return Named(resource.type, first.label, tuple(keys), physical, modules, first.root, first.is_installed)
 
 
 def _grouped(found: Iterable[Evaluated]) -> Iterator[list[Evaluated]]:
     """Machines of one block that differ only in a number or a zone stand in for each other: they are one component."""
     groups: dict[object, list[Evaluated]] = {}
     for item in found:
-        instance, kind = item.instance, KINDS.get(item.type)
-        key: object = instance.id
-        if kind is not None and kind.are_alike:
-            copies = (*instance.scope.calls, instance.copy)
-            path = tuple((copy.label, _NUMBERED.sub("", str(copy.key))) for copy in copies)
+        key: object = item.id
+        if (kind := KINDS.get(item.type)) is not None and kind.are_alike:
+            path = tuple((label, _NUMBERED.sub("", str(own))) for label, own in item.steps)
             key = item.root, item.type, path, tuple(item.body[name].text() for name in ALIKE_BY)
         groups.setdefault(key, []).append(item)
     yield from groups.values()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from archlint.importers.expanders.hcl.language.expressions import Evaluator
 from archlint.importers.expanders.hcl.language.limits import Budget, LimitError
@@ -11,8 +11,10 @@ from archlint.importers.expanders.hcl.language.values import NOT_KNOWN, OpenMap,
 from archlint.importers.expanders.hcl.modules import Module, Modules, is_refused
 from archlint.importers.selection.environments import read_path, words_of
 from archlint.importers.selection.purposes import purpose_of
+from archlint.importers.selection.repository import Repository
 from archlint.knowledge.words import word_set
 from archlint.production.parts import SourceError, SourceFile
+from archlint.records import dataclass
 
 VARIABLE_FILES = ("*.tfvars", "*.tfvars.json")
 _AUTOMATIC = (".auto.tfvars", ".auto.tfvars.json")
@@ -26,17 +28,25 @@ class _Constants(Evaluator):
         return NOT_KNOWN
 
 
-class VariableFiles:
-    """`folders` are those of all modules and units: a file below one of them is for that one."""
+@dataclass(frozen=True, slots=True)
+class Owners:
+    """`of` has each variable file, with the nearest module or unit above it. `names` are the words of these folders."""
 
-    def __init__(self, modules: Modules, folders: Collection[str], budget: Budget) -> None:
+    of: Mapping[str, str | None]
+    names: Collection[tuple[str, ...]]
+
+    @classmethod
+    def among(cls, repository: Repository, folders: Collection[str]) -> Owners:
+        paths = (path for path in repository.named(*VARIABLE_FILES) if _NOT_VALUES.isdisjoint(_words(path)[-3:]))
+        owners = {path: next((at for at in _above(path) if at in folders), None) for path in paths}
+        return cls(owners, dict.fromkeys(sorted(words_of(posixpath.basename(folder)) for folder in folders)))
+
+
+class VariableFiles:
+    def __init__(self, modules: Modules, owners: Owners, budget: Budget) -> None:
         self._modules, self._repository = modules, modules.repository
-        self._names = {words_of(posixpath.basename(folder)) for folder in folders}
+        self._owners, self._names = owners.of, owners.names
         self._constants = _Constants(budget)
-        self._paths = [
-            path for path in self._repository.named(*VARIABLE_FILES) if _NOT_VALUES.isdisjoint(_words(path)[-3:])
-        ]
-        self._owners = {path: next((at for at in _above(path) if at in folders), None) for path in self._paths}
 
     def automatic(self, folder: str) -> list[str]:
         """Those that Terraform reads without being told, in its order."""
@@ -47,15 +57,11 @@ class VariableFiles:
     def chosen(self, folder: str, module: Module) -> list[str]:
         """Those of the wanted environment, after those for all environments. The nearest folder that has any wins."""
         automatic = self.automatic(folder)
-        own = [path for path in self._paths if self._owners[path] == folder and path not in automatic]
-        nearby = [
-            [
-                path
-                for path in self._paths
-                if self._owners[path] in (None, above) and f"/{path}".startswith(_as_top(above))
-            ]
+        own = [path for path, owner in self._owners.items() if owner == folder and path not in automatic]
+        nearby = (
+            [path for path, owner in self._owners.items() if owner in (None, above) and _lies_in(path, above)]
             for above in list(_above(folder))[:_LEVELS_UP]
-        ]
+        )
         shared: dict[str, None] = {}
         for paths in (own, *nearby):
             fitting = [path for path in paths if self._is_for(path, folder, module, is_own=paths is own)]
@@ -121,8 +127,8 @@ def _above(path: str) -> Iterator[str]:
         yield path
 
 
-def _as_top(folder: str) -> str:
-    return f"/{folder}/" if folder else "/"
+def _lies_in(path: str, folder: str) -> bool:
+    return not folder or path.startswith(f"{folder}/")
 
 
 def _words(path: str) -> list[str]:

@@ -42,7 +42,9 @@ _REMOTE = ("git@", "git::", "github.com", "gitlab.com", "bitbucket.org")
 
 class Builder(Protocol):
     manifests: Manifests
-    charts: Charts
+
+    @property
+    def charts(self) -> Charts: ...
 
     def kustomization(self, folder: str) -> str | None: ...
 

@@ -16,6 +16,8 @@ MAX_MODULE_DEPTH = 16
 MAX_ROOT_STEPS = 1_500_000
 MAX_STEPS = 8_000_000
 """Of all root modules together."""
+Share = tuple[int, int]
+"""The steps that one root module may take, and the limit that a message names."""
 
 
 class LimitError(Exception):
@@ -25,22 +27,23 @@ class LimitError(Exception):
 class Budget:
     """Counts steps. `exceeded` has the message of each limit that was reached and is not yet reported."""
 
-    def __init__(self) -> None:
+    def __init__(self, share: Share | None = None) -> None:
         self.depth = self.spent = 0
-        self._end = self._granted = MAX_ROOT_STEPS
+        self._end, self._most = share or (MAX_ROOT_STEPS, MAX_ROOT_STEPS)
+        self._granted = MAX_ROOT_STEPS
         self.exceeded: dict[str, None] = {}
 
-    def start(self) -> None:
-        """Begin another root module. Each that took too much leaves less for the next, and starves none."""
+    def next_share(self) -> Share:
+        """For another root module. Each that took too much leaves less for the next, and starves none."""
         if self.spent == self._end:
             self._granted = max(self._granted // 4, MAX_ROOT_STEPS // 100)
         self._end = min(self.spent + self._granted, MAX_STEPS)
+        return self._end - self.spent, MAX_STEPS if self._end == MAX_STEPS else self._granted
 
     def spend(self, steps: int = 1) -> None:
         if self.spent + steps > self._end:
             self.spent = self._end
-            most = MAX_STEPS if self._end == MAX_STEPS else self._granted
-            raise LimitError(f"evaluation takes more than {most:,} steps")
+            raise LimitError(f"evaluation takes more than {self._most:,} steps")
         self.spent += steps
 
     def spend_on_turn(self, start: int, done: int, turns: int) -> None:

@@ -1,0 +1,75 @@
+"""Records that hold parts and each other, as JSON and back. An entry names a class only by its place in a list."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from itertools import chain
+from typing import Any
+
+from archlint.importers.reading.packing import SCALARS, Packer
+from archlint.production.certainty import Guess
+from archlint.production.parts import Part, SourceFile
+
+_LIST, _TUPLE, _SET, _DICT, _PART, _FILE, _GUESS, _SAME = range(-8, 0)
+_COLLECTIONS: dict[type, int] = {list: _LIST, tuple: _TUPLE, set: _SET, dict: _DICT}
+_MAKERS: dict[int, Callable[[list[Any]], object]] = {
+    _LIST: list,
+    _TUPLE: tuple,
+    _SET: set,
+    _DICT: lambda values: dict(zip(values[::2], values[1::2], strict=True)),
+    _GUESS: lambda values: Guess(*values),
+}
+
+
+class RecordPacker(Packer):
+    """For one value, whose places are in `files`. `kinds` are the classes that it may hold; each has `__slots__`."""
+
+    def __init__(self, files: Iterable[SourceFile], kinds: Sequence[type]) -> None:
+        super().__init__(files)
+        self._kinds = kinds
+        self._objects: list[object] = []
+        self._object_numbers: dict[int, int] = {}
+
+    def pack(self, value: object) -> Any:
+        """Raises LookupError for another file or class."""
+        packed = self._any(value)
+        return [(self._file_numbers[file], *span) for file, span in self._places], packed
+
+    def unpack(self, data: Any) -> Any:
+        self._places = [(self._files[number], (start, end)) for number, start, end in data[0]]
+        return self._made(data[1])
+
+    def _any(self, value: Any) -> Any:
+        kind = type(value)
+        if kind in SCALARS:
+            return value
+        if kind in _COLLECTIONS:
+            items = chain.from_iterable(value.items()) if kind is dict else value
+            return [_COLLECTIONS[kind], *map(self._any, items)]
+        if kind is Part:
+            return [_PART, *self._entry(*value.entry)]
+        if kind is Guess or isinstance(value, SourceFile):
+            return [_GUESS, value] if kind is Guess else [_FILE, self._file_numbers[value]]
+        if id(value) in self._object_numbers:
+            return [_SAME, self._object_numbers[id(value)]]
+        if kind not in self._kinds:
+            raise LookupError(kind)
+        self._object_numbers[id(value)] = len(self._objects)
+        self._objects.append(value)
+        return [self._kinds.index(kind), *(self._any(getattr(value, name)) for name in kind.__slots__)]
+
+    def _made(self, packed: Any) -> Any:
+        if type(packed) is not list:
+            return packed
+        number, *values = packed
+        if number == _PART:
+            return self._part(*values)
+        if number in (_SAME, _FILE):
+            return (self._objects if number == _SAME else self._files)[values[0]]
+        if number < 0:
+            return _MAKERS[number](list(map(self._made, values)))
+        kind: Any = self._kinds[number]
+        self._objects.append(record := object.__new__(kind))
+        for name, value in zip(kind.__slots__, values, strict=True):
+            object.__setattr__(record, name, self._made(value))
+        return record

@@ -1,0 +1,77 @@
+"""One overlay or root module is expanded in isolation, so that its result can be kept under what it alone has read."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import NoReturn, TypeVar, cast
+
+from archlint.engine.sources.reads import Recording
+from archlint.importers.reading.files import MAX_BYTES
+from archlint.importers.reading.packed_records import RecordPacker
+from archlint.importers.selection.files import Files
+from archlint.importers.selection.record import Entry, Inventory
+from archlint.importers.selection.repository import Repository
+from archlint.production.parts import Origin, SourceFile
+from archlint.records import replace
+
+T = TypeVar("T")
+
+
+class NotIsolatedError(Exception):
+    """The work needs what only the whole repository knows."""
+
+
+class _Files(Files):
+    """Those of the whole import. `tree` notes each as read, also if something else has opened it before."""
+
+    def __init__(self, whole: Files) -> None:
+        super().__init__(tree=Recording(whole.tree))
+        self._whole = whole
+
+    def _read(self, path: Path) -> SourceFile:
+        try:
+            return self._whole.open(path)
+        finally:
+            self.tree.answer(("content", self.tree.real(str(path)), MAX_BYTES + 1))
+
+
+class _Isolated(Repository):
+    """It remembers nothing from other work, so all that decides a result passes through its own tree."""
+
+    def __init__(self, whole: Repository) -> None:
+        inventory = Inventory(replace(whole.inventory.choice, manifest_folder=None))
+        super().__init__(whole.named_as, _Files(whole.opened), inventory, whole.exclude, chooses=whole.chooses)
+
+    @property
+    def files(self) -> NoReturn:
+        raise NotIsolatedError
+
+
+def in_isolation(
+    whole: Repository, facts: object, expand: Callable[[Repository], T], kinds: Sequence[type]
+) -> T | None:
+    """What `expand` gives, now or from the cache; what it reports is passed on. None where it needs the whole.
+
+    `facts` are all that it knows besides its repository. `kinds` are the classes of its result.
+    """
+    memory, question, kinds = whole.memory, (whole.question, facts), (Origin, Entry, *kinds)
+    if memory is not None and (entry := memory.get_under(question, whole.tree)) is not None:
+        paths, packed = entry
+        result, reports = RecordPacker([whole.opened.open(Path(path)) for path in paths], kinds).unpack(packed)
+        whole.add_reports(reports)
+        return cast("T", result)
+    repository = _Isolated(whole)
+    try:
+        fresh = expand(repository)
+    except NotIsolatedError:
+        return None
+    if memory is not None and whole.tree.is_repeatable and not repository.closed:
+        files = list(repository.opened)
+        with suppress(LookupError, ValueError, RecursionError):  # ValueError: a number too long for JSON
+            packed = RecordPacker(files, kinds).pack((fresh, repository.reports))
+            memory.put_under(question, repository.tree.answers, [[file.path for file in files], packed])
+    whole.add_reports(repository.reports)
+    whole.closed += repository.closed
+    return fresh
