@@ -44,3 +44,8 @@ def test_a_wait_without_a_timeout_names_the_limit_that_ends_it(service, end):
 def test_a_function_outlasts_its_lease_however_its_limit_is_stated(limit, lease, count):
     found = messages("PRM074", f"technology: lambda, {limit}, consumes: [{{from: work/tasks, lease: {lease}}}]")
     assert [message.startswith("web may work for 45s") for message in found] == [True] * count
+
+
+def test_a_timeout_of_the_most_that_lambda_allows_is_stated_too():
+    function = "technology: lambda, settings: {Timeout: 900}, consumes: [{from: work/tasks, lease: 30s}]"
+    assert "may work for 15m" in str(messages("PRM074", function))

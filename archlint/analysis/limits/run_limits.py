@@ -21,4 +21,6 @@ def run_limit(component: Component, measures: Measures) -> RunLimit | None:
         return None
     ends = [end for end in measures.limits_on(component, "execution_time") if end.limit.kind != "recommended"]
     limits = [RunLimit(end.amount, bool(end.said)) for end in ends]
-    return min((limit for limit in limits if limit.seconds < math.inf), key=lambda limit: limit.seconds, default=None)
+    finite = (limit for limit in limits if limit.seconds < math.inf)
+    # Many state the most that the platform allows.
+    return min(finite, key=lambda limit: (limit.seconds, not limit.is_stated), default=None)
