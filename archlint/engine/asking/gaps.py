@@ -111,6 +111,7 @@ class GapFinder:
         self._system, self._unknown, self._analyses, self._codes = system, unknown, analyses, codes
         self._unused = [one for one in unused if isinstance(one, Component) and not isinstance(one, Topic)]
         self._reach = cache(lambda element: reach(element, analyses.objectives))
+        self._importance = cache(lambda element: (self._reach(element), _keeps_data(element)))
 
     def gaps(self) -> Gaps:
         with remembering():
@@ -158,9 +159,6 @@ class GapFinder:
                 one = asked[route] = _Asked(_path(element, name), far, *((one.codes, one.count) if one else ()))
             one.codes.add(code)
             one.count = max(one.count, len(alike))
-
-    def _importance(self, element: Element) -> tuple[int, bool]:
-        return self._reach(element), _keeps_data(element)
 
     def _opening(self, position: int, answer: OrdinaryAnswer) -> Opening | None:
         if not any(code in self._codes for code in answer.codes):
