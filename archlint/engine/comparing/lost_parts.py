@@ -105,10 +105,11 @@ class LostParts:
             return True
         if _count(name, aside.path):
             return all(entry.path != aside.path for entry in self._before.entries) and not self._file(aside.path).old
-        before, after = (
-            _count(name, "\n".join(lines)) for lines in (self._file(aside.path).old, self._file(aside.path).new)
-        )
-        return not before or after > before
+        return self._is_named_more(aside) or not _count(name, "\n".join(self._file(aside.path).old))
+
+    def _is_named_more(self, aside: Entry) -> bool:
+        file = self._file(aside.path)
+        return _count(aside.environment, "\n".join(file.new)) > _count(aside.environment, "\n".join(file.old))
 
     def _moved_aside(self) -> Iterator[Entry]:
         """The parts of other environments, examples and tests into which files of production have moved."""
@@ -125,12 +126,11 @@ class LostParts:
         revisions = self._pair.revisions
         gone = {own: self._files_of_gone[own] for own in self._components.values() if own in self._files_of_gone}
         hidden = [file for own, file in gone.items() if revisions and revisions.after.hides(revisions.moved(own))]
-        named = (entry for entry in self._after.entries if entry.environment)
-        aside = [own for own in named if own.path in gone.values() or (hidden and own in self._newly_aside)]
-        if news := [_worded(entry) for entry in aside if self._is_news(entry)]:
-            return news
-        is_explained = any(entry in self._newly_aside for entry in aside)
-        unknown = () if is_explained else dict.fromkeys(hidden)
+        fresh = [entry for entry in self._newly_aside if entry.environment and (hidden or entry.path in gone.values())]
+        named = (entry for entry in self._after.entries if entry.environment and entry.path in gone.values())
+        if news := [*filter(self._is_news, fresh), *filter(self._is_named_more, named)]:
+            return list(map(_worded, news))
+        unknown = () if fresh else dict.fromkeys(hidden)
         return [Entry(name, "unread", reason="what it deploys is not known") for name in unknown]
 
 
