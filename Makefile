@@ -60,9 +60,10 @@ bench: $(VENV)/.dev ## measure against other tools; BENCH=--check fails where an
 	$(BIN)/python -m benchmarks.workloads $(BENCH)
 	$(BIN)/python -m benchmarks.waiting $(BENCH)
 
-lab: $(VENV)/.run ## compare predictions with real servers on loopback (40 minutes); LAB=04b runs one experiment
+lab: $(VENV)/.run ## compare predictions with real servers on loopback (50 minutes); LAB=04b runs one experiment
 	$(PIP) install --editable ".[lab]"
-	-npm install --silent --no-audit --no-fund --ignore-scripts --prefix build/lab express@5 express-prom-bundle@8 prom-client@15
+	$(PIP) install --no-deps prometheus-pgbouncer-exporter==2.1.2  # it pins libraries of 2020
+	-npm install --silent --no-audit --no-fund --ignore-scripts --prefix build/lab --legacy-peer-deps express@5 express-prom-bundle@8 express-prometheus-middleware@1 prom-client@15
 	$(BIN)/python -m lab.run $(LAB)
 
 clean: ## remove the environment and all caches

@@ -16,6 +16,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from glob import glob
 from pathlib import Path
+from urllib.parse import parse_qs
 
 from archlint.records import NamedTuple
 
@@ -60,8 +61,9 @@ class Pool(NamedTuple):
 
 def program(name: str) -> str:
     """Debian keeps servers outside the PATH of users."""
-    # Its `rabbitmq-server` on the PATH would start the broker of the machine.
-    folders = ["/usr/lib/rabbitmq/bin", os.environ.get("PATH", ""), "/usr/sbin"]
+    # Its `rabbitmq-server` in sbin would start the broker of the machine.
+    folders = [*(folder for folder in os.get_exec_path() if "sbin" not in folder), "/usr/lib/rabbitmq/bin"]
+    folders += [*os.get_exec_path(), "/usr/sbin"]
     folders += sorted(glob("/usr/lib/postgresql/*/bin"), reverse=True)
     found = shutil.which(name, path=os.pathsep.join(folders))
     if found is None:
@@ -113,7 +115,7 @@ class Servers:
         self.folder = folder
         self._started: list[Server] = []
         self._password = secrets.token_hex(16)
-        self._database = 0
+        self.database = 0
         self._user = "nobody" if os.getuid() == 0 else None  # PostgreSQL and PgBouncer refuse to run as root
         if self._user:
             shutil.chown(folder, self._user)
@@ -178,7 +180,7 @@ class Servers:
         ]
         if self.start(create, user=self._user).process.wait():
             raise self._failure("initdb")
-        self._database = port = free_port()
+        self.database = port = free_port()
         command = [program("postgres"), "-D", "pg", "-h", HOST, "-p", str(port), "-k", str(self.folder), "-F"]
         command += ["-N", str(max_connections), "-B", "16MB"]
         server = self.start(command, port, user=self._user, stop=signal.SIGINT)
@@ -189,8 +191,35 @@ class Servers:
         return port
 
     def sql(self, query: str, database: str = "shop") -> str:
-        command = [program("psql"), "-XAtq", "-h", str(self.folder), "-p", str(self._database), "-U", "admin", database]
+        command = [program("psql"), "-XAtq", "-h", str(self.folder), "-p", str(self.database), "-U", "admin", database]
         return subprocess.run(command, input=query, capture_output=True, text=True, timeout=STARTUP).stdout.strip()
+
+    def dsn(self, port: int, database: str = "shop") -> str:
+        return f"host={HOST} port={port} user=shop dbname={database} password={self._password}"
+
+    def mariadb(self, name: str) -> int:
+        """With a binary log. Its data and its socket are in the folder `name`."""
+        port, data = free_port(), self.folder / name
+        options = ["--no-defaults", f"--datadir={data}", "--innodb-log-file-size=4M"]
+        create = [program("mariadb-install-db"), *options, "--skip-test-db", "--auth-root-authentication-method=normal"]
+        if self.start(create, user=self._user).process.wait():
+            raise self._failure("mariadb-install-db")
+        options += [f"--socket={data}/socket", f"--port={port}", f"--bind-address={HOST}", f"--server-id={port}"]
+        server = self.start([program("mariadbd"), *options, "--log-bin=log"], port, user=self._user)
+        self.wait(server, lambda: self.mariadb_sql(name, "select 1") == "1")
+        return port
+
+    def mariadb_sql(self, name: str, query: str) -> str:
+        command = [
+            program("mariadb"),
+            "--no-defaults",
+            "-S",
+            str(self.folder / name / "socket"),
+            "-uroot",
+            "-Ne",
+            query,
+        ]
+        return subprocess.run(command, capture_output=True, text=True, timeout=STARTUP).stdout.strip()
 
     def pgbouncer(self, *settings: str) -> int:
         """Before a new PostgreSQL. `warehouse` is a second name of the database, and so has a pool of its own."""
@@ -207,7 +236,8 @@ class Servers:
         port, names = free_port(), free_port()
         self.start([program("epmd"), "-address", HOST, "-port", str(names)], names)
         lines = [f"listeners.tcp.1 = {HOST}:{port}", f"prometheus.tcp.ip = {HOST}", f"prometheus.tcp.port = {metrics}"]
-        (self.folder / "rabbitmq.conf").write_text("\n".join([*lines, "collect_statistics_interval = 1000\n"]))
+        lines += ["cluster_name = lab", "collect_statistics_interval = 1000"]
+        (self.folder / "rabbitmq.conf").write_text("\n".join(lines) + "\n")
         (self.folder / "plugins").write_text("[rabbitmq_prometheus].")
         files = {
             "CONFIG_FILE": "rabbitmq.conf",
@@ -225,18 +255,19 @@ class Servers:
         }
         return self.start([program("rabbitmq-server")], port, environment=environment).port
 
-    def exporter(self, name: str, option: str, **environment: str) -> int:
+    def exporter(self, name: str, *options: str, **environment: str) -> int:
         port = free_port()
-        command = [program(f"prometheus-{name}-exporter"), f"--web.listen-address={HOST}:{port}", option]
+        command = [program(f"prometheus-{name}-exporter"), f"--web.listen-address={HOST}:{port}", *options]
         return self.start(command, port, environment=environment).port
 
     def prometheus(self, jobs: Mapping[str, Sequence[str]], interval: int = 1, rules: Sequence[Path] = ()) -> int:
-        """Each job has targets, as `PORT/PATH`; its path is that of the first."""
+        """Each job has targets, as `PORT/PATH?PARAMETERS`; its path is that of the first."""
         port = free_port()
         scraped = [
             {
                 "job_name": job,
-                "metrics_path": "/" + targets[0].partition("/")[2],
+                "metrics_path": "/" + targets[0].partition("/")[2].partition("?")[0],
+                "params": parse_qs(targets[0].partition("?")[2]),
                 "static_configs": [{"targets": [f"{HOST}:{target.partition('/')[0]}" for target in targets]}],
             }
             for job, targets in jobs.items()

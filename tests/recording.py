@@ -1,19 +1,63 @@
-"""Series that experiment 23 of the lab recorded of real programs, with the true figures from their logs.
+"""Series that the lab recorded of real programs, with their versions, and the true figures from their logs.
 
-Each part was stopped after the measurement, and none was started again.
+Each part was stopped after the measurement, and none was started again. A test that needs other values takes the
+labels from here, by `as_exported`.
 """
 
 import gzip
 import json
+import re
+from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).parents[1]
-MANIFEST = (ROOT / "lab/manifests/23.yaml").read_text().partition("system: {name: shop}\n")[2]
-_RECORDING = json.loads(gzip.decompress((ROOT / "fixtures/monitoring/programs.json.gz").read_bytes()))
-SERIES, INTERVAL, TRUTH, STOPPED = (_RECORDING[key] for key in ("series", "interval", "truth", "stopped"))
-END = _RECORDING["end"]
-STOPS_FROM = END - 20
-WINDOW = ("--window", f"{_RECORDING['window']}s", "--until", str(END))
+NOT_RUN = re.compile(
+    # Meshes and collectors; Kubernetes and AWS; libraries of Java and gRPC; other stores and brokers
+    "(istio|response|envoy|nginx_ingress|traces|calls|duration|kube|container|aws|probe|push|process"
+    "|http_(server|client)_requests|hikaricp|grpc|rpc|db_client_(operation|connections)"
+    "|kafka|cassandra|consul|elasticsearch|etcd|memcached|mongodb|zk)_.*"
+    # The exporter of PgBouncer by prometheus-community, as collector.go of 0.3.0, 0.10.2 and 0.12.1 has the names
+    "|pgbouncer_(stats_(totals_)?(sql_trans|server_in|client_wait).*|databases_pool_size|config_max_client_connections)"
+    # Newer releases than those that were run
+    "|pg_replication_lag_seconds|mysql_slave_status_seconds_behind_source|redis_stream_group_(lag|entries_read)"
+    # A team's own
+    "|(shop|hits)_.*"
+)
+"""The only metrics that tests may make up: the lab does not run their programs.
+
+So are the native histograms and the names with dots in tests/real/test_prometheus_forms.py.
+"""
+ADDED = {"job", "instance", "exported_job", "service_name", "pod", "namespace", "cluster", "env", "prometheus_replica"}
+"""Labels that Prometheus or a collector adds to any series."""
+
+
+class Recording:
+    """Each of `series` is its labels, the time of its first sample, and a value or None for each scrape."""
+
+    def __init__(self, experiment):
+        facts = json.loads(gzip.decompress((ROOT / f"fixtures/monitoring/{experiment}.json.gz").read_bytes()))
+        self.series, self.interval, self.end = facts["series"], facts["interval"], facts["end"]
+        self.truth, self.stopped, self.seconds = facts["truth"], facts["stopped"], facts["window"]
+        self.manifest = (ROOT / f"lab/manifests/{experiment}.yaml").read_text().partition("system: {name: shop}\n")[2]
+
+    def openmetrics(self, change, end):
+        """Moved so that the measurement ends at `end`. `change` gives other labels, or nothing to drop a series."""
+        for labels, first, values in self.series:
+            if changed := change(labels):
+                name, start = selector(changed), first + end - self.end
+                yield from (
+                    f"{name} {v} {start + at * self.interval}\n" for at, v in enumerate(values) if v is not None
+                )
+
+    def for_promtool(self, start):
+        """As in Prometheus, a series is stale from the first scrape that does not have it."""
+        for labels, first, values in self.series:
+            words = ["stale" if value is None else f"{value:f}" for value in (*values, None)]
+            late = round((first - start) / self.interval)
+            yield {"series": selector(labels), "values": " ".join(["_"] * late + words[max(0, -late) :])}
+
+
+WITH_PROXIES, WITH_A_POOLER = Recording(23), Recording(24)
 
 
 def selector(labels):
@@ -21,16 +65,22 @@ def selector(labels):
     return f"{labels['__name__']}{{{others}}}"
 
 
-def openmetrics(series=SERIES, earlier=0):
-    for labels, first, values in series:
-        for at, value in enumerate(values):
-            if value is not None:
-                yield f"{selector(labels)} {value} {first + at * INTERVAL - earlier}\n"
+@cache
+def _busiest_first(metric):
+    found = [row for row in (*WITH_PROXIES.series, *WITH_A_POOLER.series) if row[0]["__name__"] == metric]
+    return [labels for labels, _, _ in sorted(found, key=lambda row: -max(filter(None, row[2]), default=0))]
 
 
-def for_promtool():
-    """From `STOPS_FROM` on. As in Prometheus, a series is stale from the first scrape that does not have it."""
-    for labels, first, values in SERIES:
-        words = ["stale" if value is None else f"{value:f}" for value in (*values, None)]
-        late = round((first - STOPS_FROM) / INTERVAL)
-        yield {"series": selector(labels), "values": " ".join(["_"] * late + words[max(0, -late) :])}
+def as_exported(metric, **changes):
+    """The labels of the recorded series that is nearest to `changes`, with these values. An empty one drops its label.
+
+    Fails for a metric or a label that no real program has exported.
+    """
+    recorded = {}
+    if not NOT_RUN.fullmatch(metric):
+        own = {label: value for label, value in changes.items() if label not in ADDED}
+        fitting = [labels for labels in _busiest_first(metric) if own.keys() <= labels.keys()]
+        assert fitting, f"no recording has {metric} with the labels {sorted(own)}"
+        nearest = max(fitting, key=lambda labels: sum(labels[key] == own[key] for key in own if key != "le"))
+        recorded = {label: value for label, value in nearest.items() if label not in ADDED}
+    return {label: value for label, value in {"__name__": metric, **recorded, **changes}.items() if value}

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import gzip
 import json
-import os
+import re
 import shutil
-import statistics
+import subprocess
 import sys
 import time
-from collections.abc import Mapping
-from functools import reduce
+from collections.abc import Callable, Mapping
+from functools import partial, reduce
+from importlib import metadata
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
@@ -19,106 +20,43 @@ from urllib.request import ProxyHandler, build_opener
 import yaml
 
 from archlint.manifest.units import parse_bytes, parse_duration, parse_fraction, parse_rate
-from archlint.records import NamedTuple
 from lab.claims import at_least, none_of, printed
-from lab.experiment import Measured, experiment
-from lab.load import Run, fault, repair, send
-from lab.servers import HOST, ROOT, Server, Servers, free_port, program
+from lab.experiment import Experiment, Measured, experiment
+from lab.load import send
+from lab.servers import HOST, ROOT, Server, Servers, program
+from lab.shop.setups import NODE_MODULES, WINDOW, Shop, with_a_pooler, with_proxies
 
-MANIFEST, RECORDING = ROOT / "lab" / "manifests" / "23.yaml", ROOT / "build" / "lab" / "programs.json.gz"
-INTERVAL, WINDOW, WARM_UP = 5, 180, 20
-"""Seconds between two scrapes, of the measurement, and of load before it."""
+INTERVAL, WARM_UP = 5, 20
+"""Seconds between two scrapes, and of load before the measurement."""
 BETWEEN_STOPS, UNTIL_FIRING = 20, 150
 _RECORDED = (
-    "up|http_.*|django_http_.*|nginx_.*|haproxy_(process_uptime|(backend|frontend)_(http_re|active_s|current_q)).*"
+    "up|target_info|(flask_|django_)?http_.*|db_client_.*|nginx_.*|pgbouncer_.*"
+    "|haproxy_(process_uptime|(backend|frontend)_(http_re|active_s|current_q)).*"
     "|pg_(up|database_size.*|settings_(max|superuser_reserved)_connections|stat_(database_(numb|tup_|xact)|activity).*)"
     "|redis_(up|keyspace.*|commands_total|config_maxclients|connected_clients|memory_used_bytes|evicted_keys_total)"
-    "|rabbitmq_(identity_info|alarms.*|queue_(consumers|messages(_ready|_unacked|_published_total)?))"
-    "|rabbitmq_channel_messages.*"
+    "|redis_stream_.*|rabbitmq_(detailed_.*|identity_info|alarms.*|channel_messages.*)"
+    "|rabbitmq_queue_(consumers|messages(_ready|_unacked|_published_total)?)"
+    "|mysql_(up|global_variables_max_connections|global_status_(threads|commands).*|slave_status_(seconds|sql_d).*)"
+    "|mysql_info_schema_table_size"
 )
+_LEFT_OUT = '__name__!~".*_created|.*_bytes_bucket", schema!="sys", command=~"|select|insert.*|update|show_status"'
 
 
-class Shop(NamedTuple):
-    """`parts` are in the order in which they are stopped. `jobs` are named after the programs, as teams do."""
-
-    parts: dict[str, Server]
-    jobs: dict[str, list[str]]
-    probes: dict[int, str]
-
-
-def _shop(servers: Servers) -> Shop:
-    bus_metrics, balancer_metrics, front, stock, price = (free_port() for _ in range(5))
-    db, cache, bus = servers.postgres(), servers.redis(), servers.rabbitmq(bus_metrics)
-    database = f"host={servers.folder} port={db} user=admin dbname=shop sslmode=disable"
-    modules = os.environ.get("NODE_PATH", str(ROOT / "build" / "lab" / "node_modules"))
-    environment = {"PYTHONPATH": str(ROOT), "NODE_PATH": modules, "DATABASE": database, "BUS": str(bus)}
-    servers.start([program("node"), str(ROOT / "lab/shop/price.js"), str(price)], price, environment=environment)
-    python = [sys.executable, "-m"]
-    gunicorn = ["gunicorn", "--bind", f"{HOST}:{stock}", "--threads", "8", "--no-control-socket", "lab.shop.stock:app"]
-    servers.start([*python, *gunicorn], stock, environment=environment)
-    exporting = (
-        f"\nfrontend stats\nmode http\nbind {HOST}:{balancer_metrics}\nhttp-request use-service prometheus-exporter"
-    )
-    balancer = servers.haproxy(
-        [servers.on(stock)], "option httpchk GET /health", server="check" + exporting, name="stock"
-    )
-    environment |= {"STOCK": str(balancer), "PRICE": str(price)}
-    uvicorn = ["uvicorn", "--host", HOST, "--port", str(front), "--no-access-log", "lab.shop.front:app"]
-    edge = servers.nginx([servers.start([*python, *uvicorn], front, environment=environment)])
-    mailer = servers.start([*python, "lab.shop.mailer"], environment=environment)
-    scraped = {
-        "front": front, "stock": stock, "price": price, "haproxy": balancer_metrics,
-        "postgres": servers.exporter("postgres", "--log.level=error", DATA_SOURCE_NAME=database),
-        "redis": servers.exporter("redis", f"--redis.addr=unix://{servers.folder}/redis.sock"),
-        "nginx": servers.exporter("nginx", f"--nginx.scrape-uri=http://{HOST}:{edge}/stub_status"),
-    }  # fmt: skip
-    jobs = {job: [f"{port}/metrics"] for job, port in scraped.items()}
-    ports = {"db": db, "price": price, "stock": stock, "balancer": balancer, "front": front, "edge": edge, "bus": bus}
-    parts = {"mailer": mailer, "cache": cache} | {name: servers.on(port) for name, port in ports.items()}
-    probes = {front: "healthz", stock: "health", price: "health"}
-    return Shop(parts, jobs | {"rabbitmq": [f"{bus_metrics}/metrics/per-object"]}, probes)
-
-
-def _true_figures(run: Run, servers: Servers) -> dict[str, float]:
-    """By their routes. The load is even, so its peak is its mean. An availability is given as the share that fails."""
-
-    def times(who: str, what: str = "done") -> list[float]:
-        return [event.seconds for event in run.events(who, what, WARM_UP, WARM_UP + WINDOW)]
-
-    rates = {f"services.{name}.load.": times(name) for name in ("front", "stock", "price")}
-    rates |= {"networks.edge.load.": times("front"), "networks.balancer.load.": times("stock")}
-    rates |= {"brokers.bus.topics.mails.load.": times("mails")}
-    truth = {prefix + field: len(events) / WINDOW for prefix, events in rates.items() for field in ("peak", "mean")}
-    truth |= {f"flows.{flow}.peak": len(times(flow)) / WINDOW for flow in ("browse", "buy")}
-    for store, what in (("datastores.db", "write"), ("caches.cache", "read"), ("caches.cache", "write")):
-        rate = len(times(store.partition(".")[2], what)) / WINDOW
-        truth |= {f"{store}.load.{what}s": rate, f"{store}.load.{what}s_mean": rate}
-    for name in ("front", "stock", "price"):
-        truth[f"services.{name}.replicas"] = 1
-        truth[f"services.{name}.capacity.service_time"] = statistics.mean(times(name))
-        truth[f"services.{name}.measured.availability"] = len(times(name, "failed")) / len(times(name))
-    size = servers.sql("select sum(pg_database_size(datname)) from pg_database where not datistemplate")
-    return truth | {
-        "datastores.db.size": float(size),
-        "datastores.db.connections.max": float(servers.sql("show max_connections")),
-        "caches.cache.connections.max": float(servers.redis_command("config", "get", "maxclients").split()[1]),
-        "caches.cache.hit_ratio": 1 - len(times("cache", "write")) / len(times("cache", "read")),
-        "services.mailer.consumes.0.instances": 1,
-        "services.mailer.consumes.0.peak_lag": max(times("mailer")),
-    }
+def _inside(value: Any, key: str) -> Any:
+    return value.get(key) if isinstance(value, dict) else value[int(key)] if isinstance(value, list) else None
 
 
 def judged(manifest: Any, notes: str, truth: Mapping[str, float]) -> dict[str, str]:
     """By route: `right` within 10%, `wrong`, `named` where a note explains that it is missing, or `silent`."""
     parsers = {"availability": lambda text: 1 - parse_fraction(text), "hit_ratio": parse_fraction, "size": parse_bytes}
-    parsers |= dict.fromkeys(("service_time", "peak_lag"), parse_duration)
+    parsers |= dict.fromkeys(("service_time", "peak_lag", "hold", "lag_p99"), parse_duration)
     verdicts = {}
     for route, true in truth.items():
         keys = route.split(".")
-        value = reduce(lambda at, key: at and (at[int(key)] if key.isdigit() else at.get(key)), keys, manifest)
+        value = reduce(_inside, keys, manifest)
         if value is None or value == {}:
-            subject = "availability" if keys[-1] == "availability" else ""
-            is_named = any(keys[1] in note and subject in note for note in notes.splitlines())
+            reasons = (f"{keys[-1]}`", "are mixed with", "no known metrics")
+            is_named = any(keys[1] in note and reason in note for note in notes.splitlines() for reason in reasons)
             verdicts[route] = "named" if is_named else "silent"
         else:
             number = parsers.get(keys[-1], parse_rate)(value) if isinstance(value, str) else value
@@ -154,29 +92,63 @@ def _alerted(url: str, stopped: Mapping[str, float]) -> list[str]:
     ]
 
 
-def _record(url: str, facts: Mapping[str, object]) -> None:
+def _version(name: str) -> str:
+    command, *options = name.split()
+    if options:
+        output = subprocess.run([program(command), *options], capture_output=True, text=True)
+        return str(re.findall(r"\d+(?:\.\d+)+", output.stdout + output.stderr)[0])
+    package = NODE_MODULES / name / "package.json"
+    return str(json.loads(package.read_text())["version"]) if package.exists() else metadata.version(name)
+
+
+def _versions(url: str, shop: Shop) -> dict[str, str]:
+    rabbitmq = _ask(url, "rabbitmq_build_info")[0]["metric"]["rabbitmq_version"]
+    return {name.split()[0]: _version(name) for name in (*shop.programs, "prometheus --version")} | {
+        "rabbitmq": rabbitmq
+    }
+
+
+def _record(url: str, servers: Servers, name: str, facts: Mapping[str, object]) -> None:
     """For the tests. Each series has the time of its first sample, and a value for each scrape from then on."""
     series = []
-    for row in _ask(url, f'{{__name__=~"{_RECORDED}", __name__!~".*_created|.*_bytes_bucket"}}[1h]'):
+    for row in _ask(url, f'{{__name__=~"{_RECORDED}", {_LEFT_OUT}}}[1h]'):
         first = row["values"][0][0]
-        values = {round((at - first) / INTERVAL): float(f"{float(text):.7g}") for at, text in row["values"]}
+        values = {round((at - first) / INTERVAL): round(float(text), 4) for at, text in row["values"]}
         series.append([row["metric"], round(first), [values.get(at) for at in range(max(values) + 1)]])
-    RECORDING.parent.mkdir(parents=True, exist_ok=True)
-    text = json.dumps({**facts, "interval": INTERVAL, "series": series}, separators=(",", ":"))
-    RECORDING.write_bytes(gzip.compress(text.encode(), mtime=0))
+    recording = {"command": f"make lab LAB={name}", **facts, "interval": INTERVAL, "series": series}
+    text = json.dumps(recording, separators=(",", ":")).replace(str(servers.folder), "/lab")
+    (ROOT / "build" / "lab").mkdir(parents=True, exist_ok=True)
+    (ROOT / "build" / "lab" / f"{name}.json.gz").write_bytes(gzip.compress(text.encode(), mtime=0))
 
 
-def monitored(servers: Servers) -> Measured:
-    shop, manifest = _shop(servers), Path(shutil.copy(MANIFEST, servers.folder / "archlint.yaml"))
-    printed("runbook", str(manifest), "-o", str(servers.folder / "runbook"))
-    url = f"http://{HOST}:{servers.prometheus(shop.jobs, INTERVAL, [servers.folder / 'runbook' / 'alerts.yaml'])}"
+def _loaded(shop: Shop, servers: Servers) -> tuple[int, dict[str, float]]:
+    """The end of the window, and the true figures. The consumers stand still for 70 seconds of it."""
+
+    def each_consumer(action: Callable[[Path], None]) -> None:
+        for consumer in ("mailer", "worker"):
+            action(servers.folder / f"{consumer}.down")
+
     for port, route in shop.probes.items():
         servers.start([sys.executable, str(ROOT / "lab/shop/prober.py"), str(port), route])
-    pause = {WARM_UP + 30.0: fault(servers, "mailer.down"), WARM_UP + 100.0: repair(servers, "mailer.down")}
-    run = send(servers, shop.parts["edge"].port, {"browse": 5, "buy": 2}, WARM_UP + WINDOW + 10, even=True, at=pause)
-    end, truth = round(run.began + WARM_UP + WINDOW), _true_figures(run, servers)
-    stopped = _stop_each(shop.parts)
-    _record(url, {"end": end, "window": WINDOW, "truth": truth, "stopped": stopped})
+    pause = {WARM_UP + 30.0: lambda: each_consumer(Path.touch), WARM_UP + 100.0: lambda: each_consumer(Path.unlink)}
+    run = send(servers, shop.entry, shop.rates, WARM_UP + WINDOW + 10, even=True, at=pause)
+
+    def times(who: str, what: str) -> list[float]:
+        return [event.seconds for event in run.events(who, what, WARM_UP, WARM_UP + WINDOW)]
+
+    return round(run.began + WARM_UP + WINDOW), shop.truth(times, servers)
+
+
+def monitored(name: str, set_up: Callable[[Servers], Shop], servers: Servers) -> Measured:
+    shop = set_up(servers)
+    manifest = Path(shutil.copy(ROOT / "lab" / "manifests" / f"{name}.yaml", servers.folder / "archlint.yaml"))
+    printed("runbook", str(manifest), "-o", str(servers.folder / "runbook"))
+    url = f"http://{HOST}:{servers.prometheus(shop.jobs, INTERVAL, [servers.folder / 'runbook' / 'alerts.yaml'])}"
+    end, truth = _loaded(shop, servers)
+    versions, stopped = _versions(url, shop), _stop_each(shop.parts)
+    _record(
+        url, servers, name, {"versions": versions, "end": end, "window": WINDOW, "truth": truth, "stopped": stopped}
+    )
     window = ("--window", f"{WINDOW}s", "--until", str(end))
     notes = printed("import", "prometheus", url, "--into", str(manifest), "--write", *window)
     verdicts, alerted = judged(yaml.safe_load(manifest.read_text()), notes, truth), _alerted(url, stopped)
@@ -190,13 +162,18 @@ def monitored(servers: Servers) -> Measured:
     }
 
 
-EXPERIMENTS = (
-    experiment(
-        "23",
-        "FastAPI, Django, Express, PostgreSQL, Redis, RabbitMQ, nginx, HAProxy; no configuration; each part is stopped",
-        monitored,
+def _experiment(name: str, programs: str, set_up: Callable[[Servers], Shop]) -> Experiment:
+    return experiment(
+        name,
+        f"{programs}; no configuration; each part is stopped",
+        partial(monitored, name, set_up),
         at_least("figures within 10%", 0.8),
         none_of("wrong or missing without a note"),
         none_of("stops without an alert"),
-    ),
+    )
+
+
+EXPERIMENTS = (
+    _experiment("23", "FastAPI, Django, Express, PostgreSQL, Redis, RabbitMQ, nginx, HAProxy", with_proxies),
+    _experiment("24", "Flask, OpenTelemetry, Express, PgBouncer, MariaDB, Redis streams, RabbitMQ 4", with_a_pooler),
 )

@@ -7,61 +7,97 @@ import pytest
 from archlint.importers.sources.prometheus.exporters import longest_wait
 from archlint.importers.sources.prometheus.history import Backlog
 from archlint.knowledge.catalogue import Catalogue
+from archlint.knowledge.metrics.figures import figure_rules
 from archlint.knowledge.metrics.mapping import built_in_mapping
 from archlint.manifest.loading import load
 from archlint.queries.monitoring.series import Series
 from archlint.system.workspace import link
-from tests.recording import END, INTERVAL, MANIFEST, SERIES, TRUTH
+from tests.recording import NOT_RUN, WITH_A_POOLER, WITH_PROXIES, as_exported
 
 SECONDS = 150
+MATCHERS = re.compile(r'(\w+)(=~|!~|!=|=)"([^"]*)"')
 
 
-def series_of(name):
-    workspace = link([load(f"archlint: 1\nsystem: {{name: shop}}\n{MANIFEST}".encode(), "a")], Catalogue())
+def of_each(first, second):
+    return [(WITH_PROXIES, name) for name in first.split()] + [(WITH_A_POOLER, name) for name in second.split()]
+
+
+def series_of(recording, name):
+    workspace = link([load(f"archlint: 1\nsystem: {{name: shop}}\n{recording.manifest}".encode(), "a")], Catalogue())
     return Series(workspace.systems["shop"].components[name], built_in_mapping())
 
 
-def selected(selector):
+def selected(recording, selector):
     """The values of each series that matches, by their times."""
     metric, _, rest = selector.partition("{")
-    matchers = re.findall(r'(\w+)(=~|!~|!=|=)"([^"]*)"', rest)
+    matchers = MATCHERS.findall(rest)
 
     def holds(value, operator, text):
         return bool(re.fullmatch(text if "~" in operator else re.escape(text), value)) != ("!" in operator)
 
     return [
-        {first + at * INTERVAL: value for at, value in enumerate(values)}
-        for labels, first, values in SERIES
+        {first + at * recording.interval: value for at, value in enumerate(values)}
+        for labels, first, values in recording.series
         if labels["__name__"] == metric and all(holds(labels.get(label, ""), *rest) for label, *rest in matchers)
     ]
 
 
-def rate(selector):
-    ends = [(points, max(at for at in points if at <= END)) for points in selected(selector)]
-    return sum(points[end] - points[end - SECONDS] for points, end in ends) / SECONDS
+def rate(recording, selector):
+    ends = [(points, max(at for at in points if at <= recording.end)) for points in selected(recording, selector)]
+    return sum(points[end] - points.get(end - SECONDS, 0) for points, end in ends) / SECONDS
 
 
-@pytest.mark.parametrize("name", ["front", "stock", "price"])
-def test_the_first_selectors_with_data_count_requests_failures_and_time(name):
-    series, true = series_of(name), lambda field: pytest.approx(TRUTH[f"services.{name}.{field}"], rel=0.1)
-    counted = next(requests for requests in series.served() if selected(requests.with_status()))
-    assert rate(counted.counted) == true("load.mean")
-    assert rate(counted.failed) / rate(counted.counted) == true("measured.availability")
-    timed = next(requests.timed for requests in series.timed() if selected(requests.timed))
-    assert rate(timed.replace("_count{", "_sum{")) / rate(timed) == true("capacity.service_time")
+@pytest.mark.parametrize(("recording", "name"), of_each("front stock price", "cart orders tax"))
+def test_the_first_selectors_with_data_count_requests_failures_and_time(recording, name):
+    def true(field):
+        return pytest.approx(recording.truth[f"services.{name}.{field}"], rel=0.1)
+
+    series = series_of(recording, name)
+    counted = next(requests for requests in series.served() if selected(recording, requests.with_status()))
+    assert rate(recording, counted.counted) == true("load.mean")
+    assert rate(recording, counted.failed) / rate(recording, counted.counted) == true("measured.availability")
+    timed = next(requests.timed for requests in series.timed() if selected(recording, requests.timed))
+    assert rate(recording, timed.replace("_count{", "_sum{")) / rate(recording, timed) == true("capacity.service_time")
 
 
-@pytest.mark.parametrize("name", ["db", "cache", "bus", "edge", "balancer"])
-def test_the_metric_of_each_exporter_is_0_or_gone_after_the_stop(name):
-    [points] = selected(series_of(name).exporter.metric + "{}")
-    last = max(first + INTERVAL * len(values) for _, first, values in SERIES)
-    assert points[max(at for at in points if at <= END)] > 0
-    assert points[max(points)] == 0 or max(points) < last - 60
+@pytest.mark.parametrize(("recording", "name"), of_each("db cache bus edge balancer", "maria pooler bus"))
+def test_the_metric_of_each_exporter_is_0_or_gone_after_the_stop(recording, name):
+    nodes = selected(recording, series_of(recording, name).exporter.metric + "{}")
+    assert {points[max(at for at in points if at <= recording.end)] for points in nodes} == {1}
+    assert any(points[max(points)] == 0 or max(points) < recording.stopped[name] + 10 for points in nodes)
 
 
-def test_the_longest_wait_is_that_of_the_log():
-    [waiting], [acked] = selected("rabbitmq_queue_messages{}"), selected("rabbitmq_channel_messages_acked_total{}")
-    near = {at: min(acked, key=lambda other: abs(other - at)) for at in waiting}
-    rates = {at: (acked[own] - acked.get(own - INTERVAL, 0)) / INTERVAL for at, own in near.items()}
-    wait = longest_wait(Backlog({at: count for at, count in waiting.items() if at <= END}, rates, INTERVAL, True))
-    assert wait == pytest.approx(TRUTH["services.mailer.consumes.0.peak_lag"], rel=0.1)
+@pytest.mark.parametrize("every", [5, 15])
+@pytest.mark.parametrize(
+    ("recording", "queue", "channel"),
+    [(WITH_PROXIES, "queue", "channel"), (WITH_A_POOLER, "detailed_queue", "detailed_queue")],
+)
+def test_the_longest_wait_is_that_of_the_log_within_one_scrape(recording, queue, channel, every):
+    [waiting] = selected(recording, f'rabbitmq_{queue}_messages{{queue="mails"}}')
+    [acked] = selected(recording, f'rabbitmq_{channel}_messages_acked_total{{queue="mails"}}')
+    for first in range(min(waiting), min(waiting) + every, recording.interval):
+        times = range(first + 30, recording.end, every)
+        rates = {at: (acked[at] - acked[at - every]) / every for at in times}
+        wait = longest_wait(Backlog({at: waiting[at] for at in times}, rates, every, True))
+        assert wait == pytest.approx(recording.truth["services.mailer.consumes.0.peak_lag"], abs=every)
+
+
+def test_a_burst_that_leaves_before_the_next_scrape_is_no_standstill():
+    assert longest_wait(Backlog({0: 0, 15: 100, 30: 0}, {0: 0, 15: 0, 30: 10}, 15, True)) == pytest.approx(10)
+
+
+def test_each_built_in_query_has_names_and_labels_that_its_program_exports():
+    mapping, rules, catalogue = built_in_mapping(), figure_rules(), Catalogue()
+    queries = [text for rule in rules.figures for text in (rule.query, rule.per, rule.unless)]
+    queries += [text for exporter in rules.exporters for text in (exporter.metric + "{}", *exporter.queues)]
+    queries += [text for texts in mapping.queries.values() for text in texts]
+    for name in (name for exporter in rules.exporters for name in exporter.runs):
+        queries += [signal.query for signal in catalogue.technology(name).signals]
+    for convention in (each for each in mapping.conventions if each.name != "prom-client"):  # that is written by hand
+        queries.append(f"{convention.requests}{{{convention.failed}, {convention.service[0]}}}")
+        queries.append(f'{convention.histogram}_bucket{{le=""}}' * bool(convention.histogram))
+    selectors = re.findall(r"(?<![$\w])(\w+)\{(.*?)\}", "\n".join(queries))
+    recorded = [(metric, MATCHERS.findall(rest)) for metric, rest in selectors if not NOT_RUN.fullmatch(metric)]
+    assert len(recorded) > 100
+    for metric, matchers in recorded:
+        as_exported(metric, **{label: value for label, _, value in matchers})

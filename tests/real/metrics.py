@@ -1,7 +1,8 @@
-"""Made-up metrics whose true figures are known, of what the lab does not run: meshes, Kafka, MySQL, and weeks."""
+"""Values that the recordings do not have, such as weeks of data. Names and labels are those of `as_exported`."""
 
-import json
 import math
+
+from tests.recording import as_exported, selector
 
 END = 1_793_491_200
 """2026-11-01, 00:00 UTC."""
@@ -11,9 +12,9 @@ SPIKE = END - 23 * DAY + 13 * HOUR + 7 * 60 + 30
 SECONDS, MILLISECONDS = (0.05, 0.1, 0.25, 0.5, 1), (50, 100, 250, 500, 1000)
 
 
-def gauge(name, value, *, start=END - 2 * HOUR, end=END, every=15, **labels):
+def gauge(name, value, /, *, start=END - 2 * HOUR, end=END, every=15, **labels):
     """`value` is a number, or a function of the seconds since `start`."""
-    series = name + "{" + ",".join(f"{key}={json.dumps(text)}" for key, text in labels.items()) + "}"
+    series = selector(as_exported(name, **labels))
     for at in range(start, end + 1, every):
         yield f"{series} {value(at - start) if callable(value) else value} {at}\n"
 
@@ -36,6 +37,7 @@ def month():
 
     `growing` has a tenth more each month, and `young` only the last 15 days.
     """
+    bare = dict.fromkeys(as_exported(f"{HTTP}_count").keys() - {"__name__"}, "")  # long lines load slowly
     for day in range(30):
         start, counts = END - (30 - day) * DAY, [0.0]
         for at in range(start, start + DAY, 15):
@@ -43,10 +45,12 @@ def month():
             counts.append(counts[-1] + rate * 15 / 2)
         for pod in "ab":
             labels = {"start": start, "end": start + DAY - 15, "job": "month", "instance": f"{pod}{day}"}
-            yield from gauge(f"{HTTP}_count", lambda seconds, counts=counts: round(counts[seconds // 15]), **labels)
+            yield from gauge(
+                f"{HTTP}_count", lambda seconds, counts=counts: round(counts[seconds // 15]), **bare | labels
+            )
             yield from gauge("up", 1, every=240, **labels)
     each_second = math.log(1.1) / (30.4375 * DAY)
-    slowly = {"start": END - 30 * DAY, "every": 120}
+    slowly = bare | {"start": END - 30 * DAY, "every": 120}
     yield from gauge(f"{HTTP}_count", lambda s: 50 * math.expm1(each_second * s) / each_second, job="growing", **slowly)
     yield from counter(f"{HTTP}_count", 100, job="young", start=END - 15 * DAY, every=120)
     yield from counter(f"{HTTP}_count", 7, job="retired", start=END - 20 * DAY, end=END - 20 * DAY + HOUR)
@@ -90,8 +94,7 @@ def services():
     yield from histogram(CLIENT, 10, 3, SECONDS, job="front", server_address="api.stripe.com")
     yield from histogram(HTTP, 150, 0.04, SECONDS, job="api")
 
-    for page in range(20):
-        yield from histogram("http_client_duration_milliseconds", 1, 9, job="ledger", http_url=f"http://api/{page}")
+    yield from histogram("http_client_duration_milliseconds", 20, 9, job="ledger", net_peer_name="")  # as of urllib
     yield from histogram(CLIENT, 30, 0.3, job="api", server_address="api.stripe.com")
     yield from histogram(CLIENT, 1, 0.1, job="spring", server_address="blog")
 
@@ -140,26 +143,23 @@ def stores():
     yield from gauge("mysql_global_variables_max_connections", 151, job="maria-exporter")
     yield from gauge("mysql_global_status_threads_connected", 140, job="maria-exporter")
     yield from gauge("mysql_slave_status_seconds_behind_master", 2, job="maria-exporter")
-    for command, rate in (("select", 900), ("insert", 60), ("update", 40), ("show_status", 5)):
-        yield from counter("mysql_global_status_commands_total", rate, command=command, job="maria-exporter")
-    yield from gauge("pg_database_size_bytes", lambda s: 5e10 + 2e4 * s, datname="shop", instance="bulk:9187")
-    yield from counter("pg_stat_database_tup_inserted", 5000, instance="bulk:9187")
-    yield from counter("pg_stat_database_xact_commit", 50, instance="bulk:9187")
+    for node in "ab":  # each is the replica of the other
+        yield from gauge("mysql_slave_status_sql_delay", 0, job="maria-exporter", instance=node)
+        for command, rate in (("insert", 60), ("update", 40), ("show_status", 5)):
+            labels = {"command": command, "job": "maria-exporter", "instance": node}
+            yield from counter("mysql_global_status_commands_total", rate, **labels)
+    bulk = {"datname": "shop", "instance": "bulk:9187"}
+    yield from gauge("pg_database_size_bytes", lambda s: 5e10 + 2e4 * s, **bulk)
+    yield from counter("pg_stat_database_tup_inserted", 5000, **bulk)
+    yield from counter("pg_stat_database_xact_commit", 50, **bulk)
     yield from gauge("pg_replication_lag_seconds", 0, instance="bulk:9187")
 
-    yield from histogram("db_client_connection_use_time_seconds", 10, 0.402, job="queued")
-    yield from counter("pgbouncer_stats_totals_sql_transactions_pooled_total", 10, job="bouncer", database="shop")
-    yield from counter("pgbouncer_stats_totals_server_in_transaction_seconds_total", 1, job="bouncer", database="shop")
-    yield from gauge("pgbouncer_databases_pool_size", 4, job="bouncer", database="shop")
-    yield from gauge("pgbouncer_databases_pool_size", 2, job="bouncer", database="pgbouncer")
-
     yield from histogram("db_client_connection_use_time_seconds", 10, 0.35, job="patient")
-    yield from counter("pgbouncer_stats_totals_sql_transactions_pooled_total", 40, job="shared", database="shop")
-    yield from counter("pgbouncer_stats_totals_client_wait_seconds_total", 12, job="shared", database="shop")
-
-    for job, suffix in (("older", "_total"), ("oldest", "")):
-        yield from counter("pgbouncer_stats_sql_transactions_pooled_total", 40, job=job, database="shop")
-        yield from counter(f"pgbouncer_stats_client_wait_seconds{suffix}", 8, job=job, database="shop")
+    for job, totals, suffix in (("newer", "_totals", "_total"), ("older", "", "_total"), ("oldest", "", "")):
+        yield from counter(f"pgbouncer_stats{totals}_sql_transactions_pooled_total", 40, job=job, database="shop")
+        yield from counter(f"pgbouncer_stats{totals}_client_wait_seconds{suffix}", 8, job=job, database="shop")
+        for name, size in (("shop", 4), ("pgbouncer", 2)):
+            yield from gauge("pgbouncer_databases_pool_size", size, job=job, name=name, database=name)
 
     for job, other in (("pages", "mget"), ("mixed", "lrange")):
         yield from counter("redis_keyspace_hits_total", 750, job=job)
@@ -194,12 +194,9 @@ def backlogs():
             yield from gauge(
                 "kafka_consumergroup_current_offset", lambda s, lag=lag, rate=rate: 9 + int(rate * s) - lag(s), **labels
             )
-    queue = {"queue": "reports", "vhost": "/"}
-    yield from gauge("rabbitmq_detailed_queue_messages_ready", behind, **queue)
-    yield from gauge("rabbitmq_detailed_queue_messages_acked_total", lambda s: 10 * s - behind(s), **queue)
-    yield from counter("rabbitmq_detailed_queue_exchange_messages_published_total", 10, exchange="shop", **queue)
     for vhost, rate in (("prod", 40), ("test", 1)):
-        yield from counter("rabbitmq_queue_messages_published_total", rate, queue="audit", vhost=vhost, channel="1")
+        yield from counter("rabbitmq_queue_messages_published_total", rate, queue="audit", queue_vhost=vhost)
+        yield from gauge("rabbitmq_queue_messages_ready", 2 * rate, queue="audit", vhost=vhost)
 
 
 def clusters():

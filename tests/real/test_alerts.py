@@ -1,13 +1,18 @@
 """Each kind of rule fires in its failure and is quiet otherwise, by `promtool test rules`.
 
 Series have one sample a minute, the default of Prometheus. `0+600x60` counts 10 requests a second for an hour.
+Each has all labels of the nearest recorded series; an empty value drops one.
 """
 
+import json
+import re
 import subprocess
 from pathlib import Path
 
 import pytest
 import yaml
+
+from tests.recording import as_exported, selector
 
 pytestmark = pytest.mark.real
 
@@ -32,10 +37,18 @@ def requests(good, bad=None, labels='job="web"'):
     }
 
 
-def histogram(within, name=HTTP, labels='job="web", http_response_status_code="200"', minutes=90):
+def histogram(within, name=HTTP, labels='job="web"', minutes=90):
     """600 requests a minute; `within` has how many of them lie in each bucket."""
     buckets = {f'{name}_bucket{{{labels}, le="{le}"}}': count for le, count in {**within, "+Inf": 600}.items()}
     return {series: f"0+{count}x{minutes}" for series, count in {**buckets, f"{name}_count{{{labels}}}": 600}.items()}
+
+
+def exported(series):
+    """`code` is a team's own name for the label of the status."""
+    metric, _, rest = series.partition("{")
+    labels = {label: json.loads(value) for label, value in re.findall(r'(\w+)=("(?:\\.|[^"])*")', rest)}
+    renamed = {"code": labels.pop("code")} if "code" in labels else {}
+    return selector(as_exported(metric, **labels) | renamed)
 
 
 @pytest.fixture
@@ -57,7 +70,7 @@ def fires(promtool, archlint):
         tests = [
             {
                 "interval": "1m",
-                "input_series": [{"series": name, "values": values} for name, values in series.items()],
+                "input_series": [{"series": exported(name), "values": values} for name, values in series.items()],
                 "promql_expr_test": [
                     {
                         "expr": 'group by (alertname) (ALERTS{alertstate="firing"})',
@@ -126,20 +139,24 @@ def test_a_latency_is_judged_with_any_buckets(fires):
         shop("{latency_p99: 400ms}"),
         (histogram({"0.25": 597, "0.5": 600}), {60: []}),
         (histogram({"0.25": 300, "0.5": 300, "1.0": 600}), {60: [PAGE, TICKET]}),
-        (histogram({"0.25": 300, "0.5": 600}), {60: [NO_BUCKET]}),
         (histogram({"0.5": 600}), {60: [NO_BUCKET]}),
         (histogram({"0.25": 300, "0.4": 600, "0.5": 600}), {60: []}),
         (histogram({"0.25": 300, "0.4": 300, "0.5": 600}), {60: [PAGE, TICKET]}),
-        (histogram({"250.0": 600, "500.0": 600}, old), {60: []}),
-        (histogram({"250": 300, "500": 300, "1e+06": 600}, old), {60: [PAGE, TICKET]}),
         # During a deploy, only some instances have the new bucket.
         (histogram({"0.25": 600, "0.5": 600}) | histogram({"0.4": 600}, labels='job="web", pod="new"'), {60: []}),
+        configuration=ONE_CONVENTION,
+    )
+    fires(
+        shop("{latency_p99: 400ms}"),
+        (histogram({"0.25": 300, "0.5": 600}), {60: [NO_BUCKET]}),
+        (histogram({"250.0": 600, "500.0": 600}, old), {60: []}),
+        (histogram({"250": 300, "500": 300, "1e+06": 600}, old), {60: [PAGE, TICKET]}),
         (requests("0+600x60"), {60: [UNMEASURED]}),
     )
 
 
 def test_missing_metrics_open_a_ticket_and_wake_nobody(fires):
-    fires(shop(), ({UP: "1x60"}, {20: [], 60: [UNMEASURED]}), ({"other": "1x60"}, {60: [UNMEASURED]}))
+    fires(shop(), ({UP: "1x60"}, {20: [], 60: [UNMEASURED]}), ({"shop_other": "1x60"}, {60: [UNMEASURED]}))
 
 
 @pytest.mark.parametrize("command", ["slo", "runbook"])
@@ -184,7 +201,8 @@ def test_a_service_may_scale_to_zero(fires, web):
     ("web", "configuration", "counter", "failed"),
     [
         ("{}", "", 'http_server_duration_milliseconds_count{job="web"', 'http_status_code="503"'),
-        ("{}", "", 'http_request_duration_seconds_count{job="web"', 'code="500"'),
+        ("{}", "", 'http_request_duration_seconds_count{job="web"', 'status_code="500"'),
+        ("{}", "", 'http_request_duration_seconds_count{job="web", status_code=""', 'code="500"'),
         ("{}", "", 'flask_http_request_duration_seconds_count{job="web"', 'status="500"'),
         ("{}", """failed = 'status="429"'""", 'http_requests_total{job="web"', 'status="429"'),
         ("{technology: spring-boot}", "", 'http_server_requests_seconds_count{application="web"', 'status="500"'),
@@ -201,7 +219,7 @@ def test_a_service_may_scale_to_zero(fires, web):
         ("{}", """requests = "hits_total"\nfailed = 'ok="no"'\nservice = 'app="$name"'""", 'hits_total{app="web"',
          'ok="no"'),
         ("{}", 'components.web.name = "front.v2"\nrename.http_response_status_code = "code"',
-         f'{HTTP}_count{{job="front.v2"', 'code="500"'),
+         f'{HTTP}_count{{job="front.v2", http_response_status_code=""', 'code="500"'),
     ],
 )  # fmt: skip
 def test_other_names_of_metrics(fires, web, configuration, counter, failed):
@@ -211,7 +229,7 @@ def test_other_names_of_metrics(fires, web, configuration, counter, failed):
     fires(
         shop(web=web),
         (healthy, {40: []}),
-        ({f"{counter}}}": "0+600x40"}, {40: [] if only_failures_have_it else [UNMEASURED]}),
+        ({f'{counter}, {label}=""}}': "0+600x40"}, {40: [] if only_failures_have_it else [UNMEASURED]}),
         (healthy | {f"{counter}, {failed}}}": "0+60x40"}, {40: [PAGE, TICKET]}),
         configuration=f"[metrics]\n{configuration}",
     )
@@ -246,7 +264,7 @@ def watched(signals):
         for alert, series, _, bad in signals
         if bad is not None
     ]
-    return [(healthy, {40: []}), *failing, ({"other": "1x40"}, {40: ["x_is_not_measured"]})]
+    return [(healthy, {40: []}), *failing, ({"shop_other": "1x40"}, {40: ["x_is_not_measured"]})]
 
 
 FSYNC = 'etcd_disk_wal_fsync_duration_seconds_bucket{instance="x", le="%s"}'
@@ -303,6 +321,12 @@ SIGNALS = {
         ("connections_in_use", "mysql_global_status_threads_connected", 70, 80),
         ("queries_at_work", "mysql_global_status_threads_running", 5, 60),
         ("replication_lag", "mysql_slave_status_seconds_behind_master", 1, 30),
+        ("replication_lag", 'mysql_slave_status_seconds_behind_source{instance="x2"}', None, 30),
+    ],
+    "datastores: {x: {technology: mariadb, nodes: 2, rpo: 10s}}": [
+        ("connections_in_use", "mysql_global_status_threads_connected", 110, 120),  # of 151
+        ("", "mysql_global_status_threads_running", 5, None),
+        ("replication_lag", "mysql_slave_status_seconds_behind_master", 1, 30),
     ],
     "datastores: {x: {technology: mysql, nodes: 1, rpo: 1h, connections: {max: 100}}}": [
         ("", "mysql_global_status_threads_connected", 70, None),
@@ -351,7 +375,8 @@ SIGNALS = {
     "brokers: {x: {technology: rabbitmq}}": [
         ("nodes_that_block_publishers_because_memory_is_full", "rabbitmq_alarms_memory_used_watermark", 0, 1),
         ("nodes_that_block_publishers_because_the_disk_is_full", "rabbitmq_alarms_free_disk_space_watermark", 0, 1),
-        ("messages_that_wait", "rabbitmq_queue_messages_ready", 50, 20000),
+        ("messages_that_wait", 'rabbitmq_queue_messages_ready{instance="x", job="a", queue="q"}', 6000, 20000),
+        ("", 'rabbitmq_queue_messages_ready{instance="x", job="b", queue="", vhost=""}', 6000, None),  # the same
     ],
     "services: {x: {technology: lambda, replicas: {min: 1, max: 9}}}": [
         ("invocations_that_fail", 'aws_lambda_errors_sum{function_name="x"}', 0, 3),

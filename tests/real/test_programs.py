@@ -8,13 +8,13 @@ import pytest
 import yaml
 
 from lab.experiments.monitoring import judged
-from tests import recording
 from tests.real.test_prometheus import Project, failing, near, serving
-from tests.recording import END, MANIFEST, SERIES, STOPPED, STOPS_FROM, TRUTH, WINDOW
+from tests.recording import WITH_A_POOLER, WITH_PROXIES
 
 pytestmark = pytest.mark.real
 
 DAY = 86_400
+MANIFEST = WITH_PROXIES.manifest
 
 
 def renamed(labels):
@@ -23,31 +23,39 @@ def renamed(labels):
     return labels | {"__name__": "shop_" * is_request + labels["__name__"]}
 
 
-def added_up(labels):
-    """As RabbitMQ's /metrics has them."""
-    return {name: value for name, value in labels.items() if name not in ("queue", "vhost", "queue_vhost")}
-
-
 def without_route(labels):
     """As express-prom-bundle has them by default; of several routes, one is left."""
-    return {name: value for name, value in labels.items() if labels.get("path") != "/price" or name != "path"}
+    return labels.get("path", "/price") == "/price" and {name: labels[name] for name in labels if name != "path"}
 
 
-CHANGED = (renamed, added_up, without_route)
+def without_options(labels):
+    """RabbitMQ is scraped only at /metrics, and the exporter of Redis checks no streams."""
+    return labels["job"] != "rabbitmq-detailed" and "stream" not in labels and labels
 
 
-def window(change):
-    return (*WINDOW[:-1], str(END - DAY * (1 + CHANGED.index(change))))
+DAYS = [
+    (WITH_PROXIES, dict), (WITH_PROXIES, renamed), (WITH_PROXIES, without_route),
+    (WITH_A_POOLER, dict), (WITH_A_POOLER, without_options),
+]  # fmt: skip
+"""Each day of the server has one recording, with one change. The oldest is first."""
+
+
+def end(*day):
+    return WITH_PROXIES.end + DAY * (DAYS.index(day) - len(DAYS))
+
+
+def window(recording=WITH_PROXIES, change=dict):
+    return ("--window", f"{recording.seconds}s", "--until", str(end(recording, change)))
+
+
+WINDOW = window()
 
 
 @pytest.fixture(scope="module")
 def url(program, tmp_path_factory):
-    """The recording; and on each of the days before, the same with one change."""
     folder = tmp_path_factory.mktemp("programs")
-    for days, change in enumerate((dict, *CHANGED)):
-        series = [(change(labels), *rest) for labels, *rest in SERIES]
-        series = [row for row in series if change is not without_route or "path" not in row[0]]
-        (folder / "metrics").write_text("".join(recording.openmetrics(series, days * DAY)) + "# EOF\n")
+    for recording, change in DAYS:
+        (folder / "metrics").write_text("".join(recording.openmetrics(change, end(recording, change))) + "# EOF\n")
         backfill = ["tsdb", "create-blocks-from", "openmetrics", "metrics", "data"]
         subprocess.run([program("promtool"), *backfill], cwd=folder, check=True, capture_output=True)
     with serving(program, folder) as url:
@@ -65,8 +73,9 @@ def offered(project):
     return "\n".join(re.findall(r": (metrics\.(?!components.NAME)\S+ = .*)", project.notes))
 
 
-def not_right(project, shop):
-    return {route: verdict for route, verdict in judged(shop, project.notes, TRUTH).items() if verdict != "right"}
+def not_right(project, shop, recording=WITH_PROXIES):
+    verdicts = judged(shop, project.notes, recording.truth)
+    return {route: verdict for route, verdict in verdicts.items() if verdict != "right"}
 
 
 MIXED = dict.fromkeys(("services.front.measured.availability", "services.stock.measured.availability"), "named")
@@ -81,9 +90,14 @@ def test_each_figure_is_right_or_named_and_the_offered_lines_work(project):
     assert project.run("check", "--select", "LAW100", "--fail-on", "error") == 0, project.output
 
 
+def test_each_figure_behind_a_pooler_and_of_a_store_with_a_replica_is_right(project):
+    shop = project.measure(WITH_A_POOLER.manifest, window(WITH_A_POOLER))
+    assert not_right(project, shop, WITH_A_POOLER) == {}
+
+
 def test_failures_that_all_flows_can_bear_are_written(project):
     services = project.measure(MANIFEST.replace("99%", "80%"), WINDOW)["services"]
-    truth = [TRUTH[f"services.{name}.measured.availability"] for name in ("front", "stock")]
+    truth = [WITH_PROXIES.truth[f"services.{name}.measured.availability"] for name in ("front", "stock")]
     assert [failing(services["front"]), failing(services["stock"])] == pytest.approx(truth, rel=0.1)
 
 
@@ -92,39 +106,47 @@ def test_a_lag_is_the_same_in_the_default_window(project):
         "services: {mailer: {consumes: [bus/mails]}}\nbrokers: {bus: {technology: rabbitmq, topics: {mails: {}}}}"
     )
     shop = project.measure(manifest, WINDOW[2:])
-    assert judged(shop, "", TRUTH)["services.mailer.consumes.0.peak_lag"] == "right"
+    assert judged(shop, "", WITH_PROXIES.truth)["services.mailer.consumes.0.peak_lag"] == "right"
 
 
-def test_a_draft_has_each_program_and_queue(project):
-    assert project.run("import", "prometheus", project.url, "--name", "shop", *WINDOW) == 0
+@pytest.mark.parametrize(
+    ("recording", "names"),
+    [
+        (WITH_PROXIES, ["front price stock", "haproxy nginx", "postgres", "redis", "rabbitmq"]),
+        (WITH_A_POOLER, ["cart orders tax", "pgbouncer", "mysql postgres", "redis", "rabbitmq"]),
+    ],
+)
+def test_a_draft_has_each_program_and_queue(project, recording, names):
+    assert project.run("import", "prometheus", project.url, "--name", "shop", *window(recording)) == 0
     draft = yaml.safe_load(project.output)
     sections = ("services", "networks", "datastores", "caches", "brokers")
-    assert [sorted(draft[section]) for section in sections] == [
-        ["front", "price", "stock"], ["haproxy", "nginx"], ["postgres"], ["redis"], ["rabbitmq"],
-    ]  # fmt: skip
+    assert [" ".join(sorted(draft[section])) for section in sections] == names
     assert list(draft["brokers"]["rabbitmq"]["topics"]) == ["mails"]
+    assert ("name no queue" in project.notes, "jobs that are left out" in project.notes) == (False, False)
 
 
 def test_the_line_for_unknown_names_is_complete(project):
     manifest = "services: {front: {}, stock: {}, price: {}}"
-    project.measure(manifest, window(renamed))
-    shop = project.measure(manifest, window(renamed), offered(project))
+    project.measure(manifest, window(change=renamed))
+    shop = project.measure(manifest, window(change=renamed), offered(project))
     assert [route for route in not_right(project, shop) if re.match("services.(front|stock|price)", route)] == []
-    assert project.run("import", "prometheus", project.url, "--name", "shop", *window(renamed)) == 0
+    assert project.run("import", "prometheus", project.url, "--name", "shop", *window(change=renamed)) == 0
     assert sorted(yaml.safe_load(project.output)["services"]) == ["front", "price", "stock"]
 
 
 def test_queues_that_are_left_out_are_named_with_the_cure(project):
-    project.measure(MANIFEST, window(added_up))
+    plain = window(WITH_A_POOLER, without_options)
+    project.measure(WITH_A_POOLER.manifest, plain)
+    assert re.search("`peak_lag` of worker on queue/jobs is not measured: .* --check-streams", project.notes)
     assert re.search("`peak_lag` of mailer on bus/mails is not measured: .* /metrics/per-object", project.notes)
-    assert project.run("import", "prometheus", project.url, "--name", "shop", *window(added_up)) == 0
+    assert project.run("import", "prometheus", project.url, "--name", "shop", *plain) == 0
     assert "the metrics of rabbitmq name no queue: have Prometheus scrape" in project.notes
     project.measure(MANIFEST.replace("mails", "letters"), WINDOW)
     assert "the `topics` of bus do not have them: mails" in project.notes
 
 
 def test_probes_that_cannot_be_told_apart_are_named(project):
-    project.service("price", window(without_route))
+    project.service("price", window(change=without_route))
     assert "the requests of price have no label for the route: probes count as load" in project.notes
 
 
@@ -136,18 +158,26 @@ def test_one_exporter_is_not_guessed_for_two_stores(project):
     assert ("size" in stores["a"], stores["b"]["connections"]["max"]) == (False, near(100))
 
 
-def test_each_stop_fires_an_alert_that_names_the_part(archlint, program):
-    archlint(MANIFEST, "runbook", "-o", "pages")
+@pytest.mark.parametrize(("recording", "unmeasured"), [(WITH_PROXIES, []), (WITH_A_POOLER, ["worker"])])
+def test_the_alerts_have_data_and_each_stop_names_the_part(archlint, program, recording, unmeasured):
+    """`worker` has no metrics, and no alert reads the streams of Redis."""
+    archlint(recording.manifest, "runbook", "-o", "pages")
+    start, stopped = recording.end - 20, recording.stopped
     losses = 'alertname=~"EntryIsDown|.*(_answers|_is_down|_does_not_consume_.*)"'
 
-    def expect(at, state, parts):
+    def expect(at, alerts, parts):
         samples = [{"labels": f'{{component="{part}"}}', "value": 1} for part in parts]
-        query = f'group by (component) (last_over_time(ALERTS{{{losses}, alertstate="{state}"}}[1h]))'
-        return {"expr": query, "eval_time": f"{round(at - STOPS_FROM)}s", "exp_samples": samples}
+        return {
+            "expr": f"group by (component) ({alerts})",
+            "eval_time": f"{round(at - start)}s",
+            "exp_samples": samples,
+        }
 
-    checks = [expect(at - 5, "pending", list(STOPPED)[:count]) for count, at in enumerate(STOPPED.values())]
-    checks.append(expect(max(STOPPED.values()) + 150, "firing", STOPPED))
-    test = {"interval": "5s", "input_series": list(recording.for_promtool()), "promql_expr_test": checks}
+    began, fired = (f'last_over_time(ALERTS{{{losses}, alertstate="{state}"}}[1h])' for state in ("pending", "firing"))
+    checks = [expect(at - 5, began, list(stopped)[:count]) for count, at in enumerate(stopped.values())]
+    checks.append(expect(max(stopped.values()) + 150, fired, stopped))
+    checks.append(expect(recording.end, 'ALERTS{alertname=~".*(_not_measured|NotMeasured)"}', unmeasured))
+    test = {"interval": "5s", "input_series": list(recording.for_promtool(start)), "promql_expr_test": checks}
     tests = {"rule_files": ["pages/alerts.yaml"], "evaluation_interval": "5s", "tests": [test]}
     Path("test.yaml").write_text(yaml.safe_dump(tests))
     done = subprocess.run([program("promtool"), "test", "rules", "test.yaml"], capture_output=True, text=True)

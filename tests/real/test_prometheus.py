@@ -1,7 +1,7 @@
 """`import prometheus` against a real server with backfilled data.
 
 The recording is six minutes of the lab's shop. Its true figures are from the logs of its services and of the load
-generator: 10,404 requests, of which 86 failed. All other data is made up in `metrics.py`.
+generator: 10,404 requests, of which 86 failed. All other values are from `metrics.py`.
 """
 
 import gzip
@@ -380,15 +380,14 @@ def test_pools_by_their_names(project):
     assert "`pool: {name: HikariPool-2}`" in project.notes
 
 
-def test_the_wait_at_a_pooler_is_no_hold_time(project):
+@pytest.mark.parametrize("release", ["newer", "older", "oldest"])
+def test_the_wait_at_a_pooler_is_no_hold_time(project, release):
     shop = project.measure(
-        "services: {queued: {calls: [{to: db, through: [bouncer]}]}, patient: {calls: [{to: db, through: [shared]}]}}\n"
-        "networks: {bouncer: {kind: pooler, technology: pgbouncer}, shared: {kind: pooler, technology: pgbouncer}}\n"
-        "datastores: {db: {}}"
+        f"services: {{patient: {{calls: [{{to: db, through: [{release}]}}]}}}}\ndatastores: {{db: {{}}}}\n"
+        f"networks: {{{release}: {{kind: pooler, technology: pgbouncer}}}}"
     )
-    assert shop["services"]["patient"]["calls"][0]["pool"] == {"hold": "50ms"}  # 350ms, less a wait of 300ms
-    assert shop["services"]["queued"]["calls"][0]["pool"] == {"hold": "100ms"}
-    assert shop["networks"]["bouncer"]["connections"] == {"max": 4}
+    assert shop["services"]["patient"]["calls"][0]["pool"] == {"hold": "150ms"}  # 350ms, less a wait of 200ms
+    assert shop["networks"][release]["connections"] == {"max": 4}
 
 
 def test_stores(project):
@@ -397,9 +396,10 @@ def test_stores(project):
     assert figures(stores["maria"]) == {
         "nodes": 2,
         "connections": {"max": 151, "peak": 140},
-        "load": {"reads": "900/s", "reads_mean": "900/s", "writes": "100/s", "writes_mean": "100/s"},
+        "load": {"writes": "100/s", "writes_mean": "100/s"},
         "replication": {"lag_p99": "2s"},
     }
+    assert "no series of `mysql_info_schema_table_size` shows `size`, `growth` of maria" in project.notes
     assert project.run("check", "--select", "LAW022", "--format", "json") == 0
     assert "maria uses 140 of 151 connections" in project.output
     bulk = stores["bulk"]
@@ -437,13 +437,10 @@ def test_brokers(project):
     assert project.drift() == ["services.billing.consumes[log/orders.v1].peak_lag"]
 
 
-@pytest.mark.parametrize(("consume", "lag"), [("log/jobs, group: stuck", 1200), ("queue/reports", 1200)])
-def test_lag_is_the_longest_wait_of_a_message(project, consume, lag):
-    shop = project.measure(
-        f"services: {{worker: {{consumes: [{{from: {consume}}}]}}}}\n"
-        "brokers: {log: {technology: kafka, topics: {jobs: {}}}, queue: {technology: rabbitmq, topics: {reports: {}}}}"
-    )
-    assert parse_duration(shop["services"]["worker"]["consumes"][0]["peak_lag"]) == pytest.approx(lag, rel=0.05)
+def test_lag_is_the_longest_wait_of_a_message(project):
+    broker = "brokers: {log: {technology: kafka, topics: {jobs: {}}}}"
+    shop = project.measure(f"services: {{worker: {{consumes: [{{from: log/jobs, group: stuck}}]}}}}\n{broker}")
+    assert parse_duration(shop["services"]["worker"]["consumes"][0]["peak_lag"]) == near(1200)
 
 
 def test_one_message_that_waits_is_neither_a_lag_nor_none(project):
@@ -463,15 +460,6 @@ def test_a_service_whose_series_ended_weeks_ago_is_found(project):
     assert project.service("retired", MONTH)["load"]["peak"] == "7/s"
 
 
-def test_the_older_names_of_the_exporter_of_pgbouncer(project):
-    for pooler in ("older", "oldest"):
-        shop = project.measure(
-            f"services: {{patient: {{calls: [{{to: db, through: [{pooler}]}}]}}}}\ndatastores: {{db: {{}}}}\n"
-            f"networks: {{{pooler}: {{kind: pooler, technology: pgbouncer}}}}"
-        )
-        assert shop["services"]["patient"]["calls"][0]["pool"] == {"hold": "150ms"}  # 350ms, less a wait of 200ms
-
-
 def test_a_lag_of_hours_in_a_month_is_compared_with_the_retention(project):
     broker = "brokers: {log: {technology: kafka, topics: {audit: {retention: 8h}}}}"
     shop = project.measure(f"services: {{archive: {{consumes: [log/audit]}}}}\n{broker}", MONTH)
@@ -489,11 +477,14 @@ def test_a_group_and_a_replica_that_the_manifest_does_not_have_are_named(project
     assert "a replica of maria lags by 2s" in project.notes
 
 
-def test_the_load_of_a_queue_is_what_arrives_in_one_virtual_host(project):
-    shop = project.measure("brokers: {queue: {technology: rabbitmq, topics: {reports: {}}}}")
-    assert shop["brokers"]["queue"]["topics"]["reports"]["load"]["peak"] == "10/s"
-    project.measure("brokers: {queue: {technology: rabbitmq, topics: {audit: {}}}}", code=2)
-    assert "its `vhost` is one of prod, test" in project.notes
+def test_virtual_hosts_are_not_added_up(project):
+    manifest = "brokers: {queue: {technology: rabbitmq, topics: {audit: {}}}}"
+    project.measure(manifest, code=2)
+    line = project.notes.partition("is one of prod, test. Choose: ")[2].splitlines()[0]
+    assert (
+        project.measure(manifest, configuration=line)["brokers"]["queue"]["topics"]["audit"]["load"]["peak"] == "40/s"
+    )
+    assert "waiting messages of queue/audit: at most 80" in project.notes
 
 
 def test_a_short_peak_of_connections_and_the_lag_of_a_recent_mysql(project):

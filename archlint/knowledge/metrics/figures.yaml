@@ -56,11 +56,16 @@ figures:
   - {of: datastore, runs: [postgresql], field: replication.lag_p99, take: p99, unit: duration,
      query: 'max(pg_replication_lag_seconds{$exporter})'}
 
-  # pgbouncer_exporter of prometheus-community. `hold` and `wait` are no fields: they correct the hold times of its clients.
+  # pgbouncer_exporter of prometheus-community, then the one of Spreaker. `wait` is no field: it corrects the hold times of
+  # its clients. PgBouncer's own time of a transaction includes that wait.
   - {of: network, runs: [pgbouncer], field: connections.max, take: last, unit: count,
      query: 'max(sum by (instance) (pgbouncer_databases_pool_size{$exporter, database!="pgbouncer"}))'}
+  - {of: network, runs: [pgbouncer], field: connections.max, take: last, unit: count,
+     query: 'max(sum by (instance) (pgbouncer_databases_database_pool_size{$exporter, database!="pgbouncer"}))'}
   - {of: network, runs: [pgbouncer], field: connections.clients, take: last, unit: count,
      query: 'min(pgbouncer_config_max_client_connections{$exporter})'}
+  - {of: network, runs: [pgbouncer], field: connections.clients, take: last, unit: count,
+     query: 'min(pgbouncer_config_max_client_conn{$exporter})'}
   - of: network
     runs: [pgbouncer]
     field: connections.peak
@@ -69,23 +74,19 @@ figures:
     query: >-
       max(max_over_time(sum by (instance) (pgbouncer_pools_client_active_connections{$exporter}
       + pgbouncer_pools_client_waiting_connections{$exporter})[5m:15s]))
-  - {of: pooler, runs: [pgbouncer], field: hold, take: ratio, unit: duration,
-     query: 'sum(rate(pgbouncer_stats_totals_server_in_transaction_seconds_total{$exporter, database!="pgbouncer"}[5m]))',
-     per: &transactions 'sum(rate(pgbouncer_stats_totals_sql_transactions_pooled_total{$exporter, database!="pgbouncer"}[5m]))'}
-  - {of: pooler, runs: [pgbouncer], field: wait, take: ratio, unit: duration, per: *transactions,
-     query: 'sum(rate(pgbouncer_stats_totals_client_wait_seconds_total{$exporter, database!="pgbouncer"}[5m]))'}
-  # Its older releases have no `totals` in these names, and before 0.4 no `_total` after a time.
-  - {of: pooler, runs: [pgbouncer], field: hold, take: ratio, unit: duration,
-     query: 'sum(rate(pgbouncer_stats_server_in_transaction_seconds_total{$exporter, database!="pgbouncer"}[5m]))',
-     per: &old-transactions 'sum(rate(pgbouncer_stats_sql_transactions_pooled_total{$exporter, database!="pgbouncer"}[5m]))'}
-  - {of: pooler, runs: [pgbouncer], field: wait, take: ratio, unit: duration, per: *old-transactions,
-     query: 'sum(rate(pgbouncer_stats_client_wait_seconds_total{$exporter, database!="pgbouncer"}[5m]))'}
-  - {of: pooler, runs: [pgbouncer], field: hold, take: ratio, unit: duration, per: *old-transactions,
-     query: 'sum(rate(pgbouncer_stats_server_in_transaction_seconds{$exporter, database!="pgbouncer"}[5m]))'}
-  - {of: pooler, runs: [pgbouncer], field: wait, take: ratio, unit: duration, per: *old-transactions,
+  - {of: pooler, runs: [pgbouncer], field: wait, take: ratio, unit: duration,
+     query: 'sum(rate(pgbouncer_stats_totals_client_wait_seconds_total{$exporter, database!="pgbouncer"}[5m]))',
+     per: 'sum(rate(pgbouncer_stats_totals_sql_transactions_pooled_total{$exporter, database!="pgbouncer"}[5m]))'}
+  - {of: pooler, runs: [pgbouncer], field: wait, take: ratio, unit: duration,  # before 0.11
+     query: 'sum(rate(pgbouncer_stats_client_wait_seconds_total{$exporter, database!="pgbouncer"}[5m]))',
+     per: &transactions 'sum(rate(pgbouncer_stats_sql_transactions_pooled_total{$exporter, database!="pgbouncer"}[5m]))'}
+  - {of: pooler, runs: [pgbouncer], field: wait, take: ratio, unit: duration, per: *transactions,  # before 0.4
      query: 'sum(rate(pgbouncer_stats_client_wait_seconds{$exporter, database!="pgbouncer"}[5m]))'}
+  - {of: pooler, runs: [pgbouncer], field: wait, take: ratio, unit: duration,
+     query: 'sum(rate(pgbouncer_stats_waiting_duration_microseconds_total{$exporter, database!="pgbouncer"}[5m])) / 1000000',
+     per: 'sum(rate(pgbouncer_stats_transactions_total{$exporter, database!="pgbouncer"}[5m]))'}
 
-  # mysqld_exporter
+  # mysqld_exporter. A replica counts the writes that it repeats; where each node is one, the busiest has all writes.
   - {of: datastore, runs: &mysql [mysql, mariadb], field: connections.max, take: last, unit: count,
      query: 'min(mysql_global_variables_max_connections{$exporter})'}
   - {of: datastore, runs: *mysql, field: connections.peak, take: highest, unit: count,
@@ -93,8 +94,16 @@ figures:
   - {of: datastore, runs: *mysql, field: load.reads, take: peak, unit: rate,
      query: &mysql-reads 'sum(rate(mysql_global_status_commands_total{$exporter, command="select"}[5m]))'}
   - {of: datastore, runs: *mysql, field: load.reads_mean, take: mean, unit: rate, query: *mysql-reads}
-  - {of: datastore, runs: *mysql, field: load.writes, take: peak, unit: rate,
-     query: &mysql-writes 'sum(rate(mysql_global_status_commands_total{$exporter, command=~"(insert|update|delete|replace)(_select|_multi)?"}[5m]))'}
+  - of: datastore
+    runs: *mysql
+    field: load.writes
+    take: peak
+    unit: rate
+    query: &mysql-writes >-
+      sum(rate(mysql_global_status_commands_total{$exporter, command=~"(insert|update|delete|replace)(_select|_multi)?"}[5m])
+      unless on (instance) mysql_slave_status_sql_delay{$exporter})
+      or max(sum by (instance)
+      (rate(mysql_global_status_commands_total{$exporter, command=~"(insert|update|delete|replace)(_select|_multi)?"}[5m])))
   - {of: datastore, runs: *mysql, field: load.writes_mean, take: mean, unit: rate, query: *mysql-writes}
   - {of: datastore, runs: *mysql, field: size, take: last, unit: bytes,
      query: &mysql-size 'max(sum by (instance) (mysql_info_schema_table_size{$exporter, component!="data_free"}))'}
@@ -165,7 +174,7 @@ figures:
      query: 'max by (partition) (kafka_consumergroup_lag{topic="$topic", consumergroup="$group"} >= 0)',
      per: 'max by (partition) (rate(kafka_consumergroup_current_offset{topic="$topic", consumergroup="$group"}[5m]))'}
 
-  # RabbitMQ, from /metrics/per-object or /metrics/detailed: the usual /metrics adds all queues up.
+  # RabbitMQ, from /metrics/per-object or /metrics/detailed: the usual /metrics adds all queues up, and is needed for the alarms.
   - {of: topic, runs: [rabbitmq], field: load.peak, take: peak, unit: rate,
      query: &rabbitmq-in 'sum(rate(rabbitmq_queue_messages_published_total{queue="$topic"}[5m]))'}
   - {of: topic, runs: [rabbitmq], field: load.mean, take: mean, unit: rate, query: *rabbitmq-in}
@@ -214,7 +223,7 @@ exporters:
   - {runs: [elasticsearch], metric: elasticsearch_cluster_health_number_of_nodes, section: datastores}
   - {runs: [etcd], metric: etcd_server_has_leader, section: datastores}
   - {runs: [zookeeper], metric: zk_up, section: datastores}
-  - {runs: *redis, metric: redis_up, section: caches}
+  - {runs: *redis, metric: redis_up, section: caches, without_queues: start its exporter with --check-streams}
   - {runs: [memcached], metric: memcached_up, section: caches}
   - {runs: [pgbouncer], metric: pgbouncer_up, section: networks}
   - {runs: [nginx], metric: nginx_up, section: networks}
@@ -224,4 +233,4 @@ exporters:
     metric: rabbitmq_identity_info
     section: brokers
     queues: ['rabbitmq_queue_messages_ready{queue!=""}', 'rabbitmq_detailed_queue_messages_ready{queue!=""}']
-    without_queues: have Prometheus scrape RabbitMQ at /metrics/per-object, because /metrics adds all queues up
+    without_queues: have Prometheus scrape RabbitMQ at /metrics/per-object too, because /metrics adds all queues up

@@ -250,7 +250,7 @@ units:
 copies: [job, prometheus_replica, prometheus, __replica__, replica]
 environments:
   [namespace, exported_namespace, k8s_namespace_name, kubernetes_namespace, service_namespace, destination_workload_namespace,
-   deployment_environment, deployment_environment_name, environment, env, cluster, k8s_cluster_name, vhost]
+   deployment_environment, deployment_environment_name, environment, env, cluster, k8s_cluster_name, vhost, queue_vhost]
 
 # Of Prometheus itself, kube-state-metrics, cAdvisor, the Pushgateway, blackbox_exporter, and the exporters of brokers.
 queries:

@@ -261,6 +261,10 @@ charts:
       - {counts: [replicaCount], services: ["{name}", "{name}-headless"]}
     source: {title: "Bitnami's chart mariadb-galera", url: "https://github.com/bitnami/charts/tree/5165628ae06697f8f68a670bef7739d93c4b7f44/bitnami/mariadb-galera", year: 2026}
 
+signals:
+  - {shows: connections in use, query: 'max(mysql_global_status_threads_connected{$exporter})', above: 0.75, of: connections.max, source: &exporter {title: "mysqld_exporter", author: Prometheus community, url: "https://github.com/prometheus/mysqld_exporter", year: 2025}}
+  - {shows: queries at work, query: 'max(mysql_global_status_threads_running{$exporter})', above: 50, source: *exporter}
+  - {shows: replication lag, query: 'max(mysql_slave_status_seconds_behind_master{$exporter})', above: 1, of: rpo, unit: s, source: *exporter}
 actions:
   - when: it is slow, or connections run out
     do: list the longest queries

@@ -68,7 +68,7 @@ def _of_component(series: Series) -> Iterator[tuple[str, str]]:
                 "no exporter is known for {}: a loss shows only in the metrics of callers, pods and probes",
                 component.name,
             )
-    if exporter and exporter.without_queues and getattr(component, "topics", None):
+    if exporter and exporter.queues and exporter.without_queues and getattr(component, "topics", None):
         yield f"to watch the queues of {{}}, {exporter.without_queues}", component.name
     if exporter and not (series.takes_only_exporter() or series.setting("exporter") or series.setting("name")):
         yield (

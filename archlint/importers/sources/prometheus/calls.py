@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from archlint.importers.sources.prometheus.edges import Edges
-from archlint.importers.sources.prometheus.exporters import pooler_time
+from archlint.importers.sources.prometheus.exporters import pooler_wait
 from archlint.importers.sources.prometheus.figures import Basis, Figure, quantity, spread_of, written
 from archlint.importers.sources.prometheus.matching import Matching
 from archlint.importers.sources.prometheus.requests import MANY_FAILURES, attempts_of
@@ -137,17 +137,16 @@ class CallFigures:
         covered = min(len(history.hourly(uses)) * history.tile, served.rate.covered if served else float("inf"))
         basis = basis_of(history.total_query(f"{spent} / {uses}"), covered, history)
         for pooler in call.through:
-            hold, basis = self._without_wait(call, pooler, hold, basis)
+            hold, basis = self._without_wait(pooler, hold, basis)
         return quantity(call, "pool.hold", hold, "duration", basis, count)
 
-    def _without_wait(self, call: Call, pooler: Component, hold: float, basis: Basis) -> tuple[float, Basis]:
-        """A client holds its connection while it waits at the pooler, whose own times are those of all its clients."""
-        wait = pooler_time(pooler, "wait", self._matching)
-        if wait is not None and wait[0] < hold:
-            remark = f"less {written(wait[0], 'duration')} of waiting at {pooler.name}"
-            return hold - wait[0], basis_of(basis.query, basis.covered, self._history, remark)
-        is_only = sum(pooler in other.through for other in call.system.calls) == 1
-        return (is_only and pooler_time(pooler, "hold", self._matching)) or (hold, basis)
+    def _without_wait(self, pooler: Component, hold: float, basis: Basis) -> tuple[float, Basis]:
+        """A client holds its connection while it waits at the pooler, whose wait is that of all its clients."""
+        wait = pooler_wait(pooler, self._matching)
+        if wait is None or wait >= hold:
+            return hold, basis
+        remark = f"less {written(wait, 'duration')} of waiting at {pooler.name}"
+        return hold - wait, basis_of(basis.query, basis.covered, self._history, remark)
 
 
 def _calls_per_request(call: Call, ratio: float, calls: float, basis: Basis) -> Figure:

@@ -11,6 +11,7 @@ from archlint.importers.sources.prometheus.exporters import queues_of
 from archlint.importers.sources.prometheus.history import Row
 from archlint.importers.sources.prometheus.matching import Matching, name_in
 from archlint.importers.sources.prometheus.unmatched import own_metrics
+from archlint.knowledge.metrics.figures import figure_rules
 from archlint.knowledge.metrics.mapping import Convention
 from archlint.production.parts import Origin
 from archlint.queries.monitoring.promql import one_of
@@ -47,7 +48,7 @@ def draft_observed(draft: Draft, matching: Matching) -> None:
 def _add_other_services(graph: Graph, matching: Matching) -> None:
     """Jobs with metrics of requests that no convention names: the measurement then prints the line for each."""
     used = {dict(row).get("job") for rows in matching.servers().values() for _, row in rows}
-    used |= {job for _, job, _ in matching.exporters()}
+    used |= {target["job"] for exporter in figure_rules().exporters for target in matching.targets(exporter)}
     jobs = sorted(set(matching.history.values_of("job", 'up{job!=""}')) - used)
     for at, job in enumerate(jobs):
         if at < _MOST_JOBS and own_metrics(f"{{{one_of('job', [job])}}}", matching):

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import math
 from bisect import bisect_left
-from collections.abc import Iterator
-from itertools import accumulate, groupby
+from collections.abc import Iterator, Sequence
+from itertools import accumulate, groupby, pairwise
 
 from archlint.analysis.technology import runs, server_of
 from archlint.importers.sources.prometheus.client import Points
@@ -14,7 +14,7 @@ from archlint.importers.sources.prometheus.history import DAY, Backlog, History
 from archlint.importers.sources.prometheus.matching import MOST_LISTED, Matching
 from archlint.importers.sources.prometheus.traffic import basis_of, mean_figure, peak_figure
 from archlint.knowledge.metrics.figures import Exporter, FigureRule, figure_rules
-from archlint.queries.monitoring.promql import MATCHER, first_selector, with_matchers
+from archlint.queries.monitoring.promql import MATCHER, first_selector, metric_of, one_of, with_matchers
 from archlint.records import replace
 from archlint.system.elements import Broker, Component, Consume, Element, Topic, stated
 
@@ -54,6 +54,10 @@ def _expecting(field: str, element: Element, topic: Topic, kinds: set[str], matc
 
 
 def queues_of(exporter: Exporter, matchers: str, matching: Matching) -> list[str]:
+    """Also those that a second job scrapes from the same instances, at another path."""
+    if instances := matching.history.values_of("instance", f"{matching.metric(exporter.metric)}{{{matchers}}}"):
+        others = (found[0] for found in MATCHER.finditer(matchers) if found[1] != "job")
+        matchers = ", ".join((*others, one_of("instance", instances)))
     selectors = [with_matchers(selector, matchers) for selector in exporter.queues]
     labels = [next(MATCHER.finditer(selector))[1] for selector in selectors]
     return sorted({name for pair in zip(labels, selectors, strict=True) for name in matching.history.values_of(*pair)})
@@ -87,13 +91,13 @@ def _note_groups(consume: Consume, topic: Topic, matching: Matching) -> None:
                 matching.note(f"{topic.name} has no group `{own}`: state the `group` of {name} ({listed})")
 
 
-def pooler_time(pooler: Component, name: str, matching: Matching) -> tuple[float, Basis] | None:
-    """`hold` or `wait`, in seconds a transaction."""
+def pooler_wait(pooler: Component, matching: Matching) -> float | None:
+    """Seconds that a transaction waits for a connection."""
     for rule in _rules(pooler, {"pooler"}):
-        for filled in _filled(rule, pooler, pooler, matching) if rule.field == name else ():
-            part, whole, basis = _ratio(filled, matching.history)
-            if whole >= 1:
-                return part / whole, basis
+        for filled in _filled(rule, pooler, pooler, matching):
+            waited, transactions, _ = _ratio(filled, matching.history)
+            if transactions >= 1:
+                return waited / transactions
     return None
 
 
@@ -108,25 +112,37 @@ def _rules(host: Component, kinds: set[str]) -> Iterator[FigureRule]:
 def _of_element(element: Element, host: Component, kinds: set[str], matching: Matching) -> Iterator[Figure]:
     done: list[str] = []
     refused: dict[str, str] = {}
+    has_series: dict[str, bool] = {}
     for rule in _rules(host, kinds):
         key = f"{rule.shows}:{rule.field}."
         if any(other.startswith(key) for other in done):
             continue
-        for filled in _filled(rule, element, host, matching):
-            if filled.unless and matching.history.exists(filled.unless):
-                refused.setdefault(rule.field, rule.because)
-            elif rule.take == "slope" and matching.history.levels(filled.query)[1] < _SHORTEST_SLOPE:
-                refused.setdefault(rule.field, "it needs a day of data")
-            elif figure := _figure(element, filled, matching.history):
-                done.append(key)
-                if _can_state(element, rule.field):
-                    yield figure
-                else:
-                    matching.note(f"a replica of {element.name} lags by {figure.value}: state its `nodes` to have that")
-            break
+        filled = next(_filled(rule, element, host, matching), None)
+        has_series[rule.field] = has_series.get(rule.field) or filled is not None
+        if filled is None:
+            continue
+        if filled.unless and matching.history.exists(filled.unless):
+            refused.setdefault(rule.field, rule.because)
+        elif rule.take == "slope" and matching.history.levels(filled.query)[1] < _SHORTEST_SLOPE:
+            refused.setdefault(rule.field, "it needs a day of data")
+        elif figure := _figure(element, filled, matching.history):
+            done.append(key)
+            if _can_state(element, rule.field):
+                yield figure
+            else:
+                matching.note(f"a replica of {element.name} lags by {figure.value}: state its `nodes` to have that")
+    if done and element is host:
+        _note_missing([rule for rule in _rules(host, kinds) if not has_series.get(rule.field, True)], host, matching)
     for field, because in refused.items():
         if f":{field}." not in done:
             matching.note(f"`{field}` of {element.name} is not measured: {because}")
+
+
+def _note_missing(rules: Sequence[FigureRule], component: Component, matching: Matching) -> None:
+    """What an exporter shows only with an option, or in another release."""
+    for field in dict.fromkeys(rule.field for rule in rules if rule.runs and _can_state(component, rule.field)):
+        metric = matching.metric(metric_of(next(rule.query for rule in rules if rule.field == field)))
+        matching.note_of(f"no series of `{metric}` shows {{}} of {component.name}", f"`{field}`")
 
 
 def _can_state(element: Element, field: str) -> bool:
@@ -215,7 +231,19 @@ def longest_wait(backlog: Backlog) -> float:
             end = bisect_left(left, target)
             steps = len(left) - 1 if end == len(left) else end - (left[end] - target) / (left[end] - left[end - 1])
             longest = max(longest, (steps - start) * step)
+        if backlog.is_fine:
+            longest = max([longest, *(steps * step for steps in _standstills(backlog, behind))])
     return longest
+
+
+def _standstills(backlog: Backlog, behind: Sequence[int]) -> Iterator[float]:
+    """The steps that the oldest message waits while none leaves: it came before the first sample that shows it."""
+    for is_leaving, run in groupby(pairwise(behind), lambda step: bool(backlog.rates.get(step[1]))):
+        if not is_leaving:
+            steps = list(run)
+            first, second = (backlog.waiting[at] for at in steps[0])
+            before = min(1, first / (second - first)) if second > first else 0.5
+            yield before + len(steps) + 0.5
 
 
 def _of_gauge(element: Element, rule: FigureRule, points: Points, basis: Basis) -> Figure | None:

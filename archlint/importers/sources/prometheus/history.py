@@ -215,7 +215,7 @@ class History:
             if not highs.get(top):
                 break
             span = Span(max(top - _AROUND, self.window.start), min(top + _AROUND, self.window.end))
-            near = self._backlogs(waiting, leaving, fine, 2 * leaving.interval + 1, [span])
+            near = self._backlogs(waiting, leaving, fine, max(fine, 2 * leaving.interval + 1), [span])
             found += [replace(backlog, is_fine=True) for backlog in near]
             highs = {at: high for at, high in highs.items() if not span.start <= at <= span.end}
         return found, covered

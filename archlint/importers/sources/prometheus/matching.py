@@ -18,6 +18,7 @@ from archlint.system.elements import Component
 MOST_LISTED = 10
 """A Prometheus may hold hundreds of other teams' services."""
 _OF_JOBS = ("job", "exported_job")
+_OF_VIRTUAL_HOSTS = ("vhost", "queue_vhost")
 
 
 class AmbiguousError(Exception):
@@ -84,7 +85,7 @@ class Matching:
             if len(values) > 1 and is_open:
                 name = series.component.name
                 likely = next((value for value in values if "prod" in value.lower()), values[0])
-                line = setting_line(name, "service" if label in _OF_JOBS else "labels", one_of(label, [likely]))
+                line = setting_line(name, "service" if label in _OF_JOBS else "labels", _choosing(label, likely))
                 shown = ", ".join(values[:MOST_LISTED])
                 raise AmbiguousError(f"{name} is not measured: its `{label}` is one of {shown}. Choose: {line}")
 
@@ -104,11 +105,11 @@ class Matching:
         """Each with its job, and whether a component has matched that. No second job of the same instances."""
         matched = {dict(row).get("job") for rows in self._matched.values() for row in rows}
         for exporter in figure_rules().exporters:
-            targets = self._targets(exporter)
+            targets = self.targets(exporter)
             for job in sorted({target["job"] for target in targets} - _copies(targets, "job")):
                 yield exporter, job, job in matched
 
-    def _targets(self, exporter: Exporter, matchers: str = "") -> list[dict[str, str]]:
+    def targets(self, exporter: Exporter, matchers: str = "") -> list[dict[str, str]]:
         selector = with_matchers(f'{self.metric(exporter.metric)}{{job!=""}}', matchers)
         return [{"instance": dict(row)["job"], **dict(row)} for row in self.history.rows(selector, ("job", "instance"))]
 
@@ -123,7 +124,7 @@ class Matching:
                 return
         if not series.takes_only_exporter():
             return
-        targets = self._targets(series.exporter, series.as_caller(['job!=""'])[0])
+        targets = self.targets(series.exporter, series.as_caller(['job!=""'])[0])
         jobs, instances = ({target[label] for target in targets} for label in ("job", "instance"))
         if len(instances) == 1 or (len(jobs) == 1 and len(instances) <= series.most_exporters()):
             own = {**self.mapping.components.get(component.name, {}), "exporter": one_of("job", jobs)}
@@ -147,6 +148,13 @@ class Matching:
         without_job = frozenset(pair for pair in row if pair[0] != "job")
         is_copy = len(without_job) == 1 and any(label == "instance" for label, _ in without_job)
         return any((without_job if is_copy else row) <= other for other in self._matched[metric])
+
+
+def _choosing(label: str, value: str) -> str:
+    """A series of RabbitMQ has either label of the virtual host, or none."""
+    if label in _OF_VIRTUAL_HOSTS:
+        return ", ".join(one_of(each, [value, ""]) for each in _OF_VIRTUAL_HOSTS)
+    return one_of(label, [value])
 
 
 def name_in(row: Row, labels: Sequence[str]) -> str:
