@@ -97,8 +97,8 @@ def test_failures_page_however_opentelemetry_reaches_prometheus(fires, labels, c
     others = requests("0+0x60", "0+600x60", labels.replace("web", "web-admin"))
     fires(
         shop(),
-        (requests("0+480x60", "0+120x60", labels), {60: [PAGE, TICKET]}),
-        (requests("0+600x60", None, labels) | others, {60: []}),
+        (requests("0+480x60", "0+120x60", labels), {40: [PAGE, TICKET]}),
+        (requests("0+600x60", None, labels) | others, {40: []}),
         command=command,
     )
 
