@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 
 from archlint.engine import session
+from archlint.engine.caching.memory import Memory
 from archlint.importers import importing
 from archlint.importers.checking import comparable
 from archlint.importers.expanders.hcl import expanding
@@ -297,6 +298,17 @@ def test_an_edit_behind_a_link_is_seen(work):
     assert work(*SOURCES, *GATE) == (2, 0)
 
 
+def test_a_file_that_two_root_modules_link_to_may_leave_one(work):
+    Path("shared.txt").write_text('resource "aws_db_instance" "shared" { backup_retention_period = 0 }\n')
+    for root in ("functions", "terraform"):
+        Path(root, "shared.tf").symlink_to("../shared.txt")
+    commit()
+    work(*SOURCES)
+    Path("functions/shared.tf").unlink()
+    work(*SOURCES, *GATE)
+    work(*SOURCES)
+
+
 def test_other_options_get_their_own_report(work):
     work(*SOURCES)
     for options in (("--objective", "99.99%"), ("--ignore", "LAW"), ("--exclude", "terraform"), ("--env", "prod")):
@@ -342,6 +354,20 @@ def test_no_secret_is_in_the_cache_whatever_its_name(work, cache):
         with suppress(zlib.error):
             contents.append(zlib.decompress(content[start:]))
     assert not any(word in b"".join(contents) for word in (SECRET.encode(), b64encode(SECRET.encode()), b"replicas"))
+
+
+def test_a_secret_that_was_tried_as_a_path_is_in_no_entry_that_opens_without_the_files(archlint, monkeypatch):
+    edit("queues/main.tf", r"\Z", f'module "remote" {{ source = "git::https://bot:{SECRET}@git.example/m.git" }}\n')
+    edit("base/kustomization.yaml", r"\]", f', "https://{SECRET}@git.example/base"]')
+    entries, questions, put, put_under = {}, [], Memory.put, Memory.put_under
+    monkeypatch.setattr(Memory, "put", lambda self, key, value: entries.update({key: value}) or put(self, key, value))
+    monkeypatch.setattr(
+        Memory, "put_under", lambda *given: questions.append(given[0].key(given[1])) or put_under(*given)
+    )
+    archlint("check", *SOURCES)
+    assert questions
+    assert SECRET in str(entries)
+    assert all(os.path.isfile(path) for key in questions for path, _ in entries[key])
 
 
 def test_a_damaged_entry_is_a_miss(work, cache):

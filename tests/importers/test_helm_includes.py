@@ -12,7 +12,6 @@ HELPERS = """\
 {{- define "show" }}{{ .mode }}{{ .Values.db.size }}{{ .Values.extra.size }}{{ end }}
 {{- define "count" }}{{ $_ := set . "mode" (print (.mode | default "") "i") }}{{ .mode }}{{ end }}
 {{- define "grow" }}{{ $_ := set .Values.db "size" (add1 .Values.db.size) }}{{ .Values.db.size }}{{ end }}
-{{- define "file" }}{{ base .Template.Name }}{{ end }}
 """
 FILES = {"Chart.yaml": CHART, "values.yaml": "db: {size: 1}\nextra: {}\n", "templates/_helpers.tpl": HELPERS}
 
@@ -47,11 +46,13 @@ def test_a_template_that_changes_its_context_runs_each_time(tmp_path, name, expe
     assert printed(tmp_path, *[f'{{{{ include "{name}" . }}}}'] * 3) == expected
 
 
-def test_each_file_sees_its_own_name(tmp_path):
-    text = config_map('{{ include "file" . }}')
-    rendered = Rendered(
-        tmp_path, {**FILES, "templates/a.yaml": text, "templates/b.yaml": text.replace("settings", "b")}
-    )
+@pytest.mark.parametrize(
+    "name", [".Template.Name", '(index .Template "Name")', '(dig "Template" "Name" "" .)', "(tpl .Values.name .)"]
+)
+def test_each_file_sees_its_own_name(tmp_path, name):
+    text, helper = config_map('{{ include "file" . }}'), f'{{{{- define "file" }}}}{{{{ base {name} }}}}{{{{ end }}}}'
+    files = {"templates/a.yaml": text, "templates/b.yaml": text.replace("settings", "b"), "templates/_a.tpl": helper}
+    rendered = Rendered(tmp_path, {**FILES, **files, "values.yaml": 'name: "{{ .Template.Name }}"\n'})
     assert [rendered["ConfigMap", name]["data"]["result"].value for name in ("settings", "b")] == ["a.yaml", "b.yaml"]
 
 

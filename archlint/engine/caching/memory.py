@@ -52,16 +52,25 @@ class Memory:
             self.store.write(digest(key), nonce + _crypted(packed, key, nonce))
 
     def put_under(self, question: object, answers: Mapping[Read, object], value: object) -> None:
-        """Two entries: the list of reads is found by the `question`, and the value by the answers to these reads."""
-        self.put(self.key((question, list(answers.items()))), value)
-        self.put(self.key(question), list(answers))
+        """Two entries. The `question` finds only the names of files, and their contents find the rest.
 
-    def get_under(self, question: object, tree: Recording, unread: Collection[str] = ()) -> Any:
-        """None also where one of the `unread` files was read for it."""
-        reads: list[Read] = [(method, path, most) for method, path, most in self.get(self.key(question)) or ()]
-        if not reads or any(method == "content" and path in unread for method, path, _ in reads):
+        So the other reads stay secret: a password in a file may have been tried as a path.
+        """
+        files = {read: answer for read, answer in answers.items() if isinstance(answer, bytes)}
+        others = [(*read, answer) for read, answer in answers.items() if read not in files]
+        self.put(self.key((question, list(files.items()))), [others, value])
+        self.put(self.key(question), [read[1:] for read in files])
+
+    def get_under(self, question: object, tree: Recording, changed: Collection[str] = ()) -> Any:
+        """None also where it has read one of the `changed` files."""
+        files = self.get(self.key(question))
+        if files is None or any(path in changed or tree.real(path) != path for path, _ in files):
             return None
-        return self.get(self.key((question, [(read, tree.answer(read)) for read in reads])))
+        reads: list[Read] = [("content", path, at_most) for path, at_most in files]
+        others, value = self.get(self.key((question, [(read, tree.answer(read)) for read in reads]))) or ((), None)
+        return (
+            value if all(tree.answer((method, path, most)) == answer for method, path, most, answer in others) else None
+        )
 
 
 def memory_for(request: Request) -> Memory | None:

@@ -137,8 +137,8 @@ class ReportCache:
             self._settings_keys(sorted(names)), tuple(admitted),
         )  # fmt: skip
 
-    def _kept(self, key: str, reads: Recording, unread: Collection[str] = ()) -> _Kept | None:
-        if self._memory is None or not key or (data := self._memory.get_under(key, reads, unread)) is None:
+    def _kept(self, key: str, reads: Recording, changed: Collection[str] = ()) -> _Kept | None:
+        if self._memory is None or not key or (data := self._memory.get_under(key, reads, changed)) is None:
             return None
         kept = decoded(_Kept, data)
         return kept if kept.settings == self._settings_keys(name for name, _ in kept.settings) else None

@@ -62,9 +62,10 @@ class Sources:
         """From the root of its repository, so that it is the same in each checkout."""
         if file.path is None:
             return ""
-        given = next((folder for folder in self.folders if not why_outside(file.path, folder)), None)
-        root = root_of(os.path.dirname(file.path), given)
-        return Path(os.path.relpath(os.path.realpath(file.path), root)).as_posix()
+        tree = self.opened.tree
+        given = next((folder for folder in self.folders if not why_outside(file.path, folder, tree)), None)
+        root = root_of(os.path.dirname(file.path), given, tree)
+        return Path(os.path.relpath(tree.real(file.path), root)).as_posix()
 
 
 def report(draft: Draft, error: SourceError) -> None:

@@ -29,10 +29,13 @@ class _Files(Files):
     def __init__(self, whole: Files) -> None:
         super().__init__(tree=Recording(whole.tree))
         self._whole = whole
+        self.paths: dict[SourceFile, str] = {}
+        """By which each was asked for here. The file itself has that of the first who asked, maybe by another link."""
 
     def _read(self, path: Path) -> SourceFile:
         try:
-            return self._whole.open(path)
+            self.paths[file := self._whole.open(path)] = str(path)
+            return file
         finally:
             self.tree.answer(("content", self.tree.real(str(path)), MAX_BYTES + 1))
 
@@ -40,9 +43,9 @@ class _Files(Files):
 class _Isolated(Repository):
     """It remembers nothing from other work, so all that decides a result passes through its own tree."""
 
-    def __init__(self, whole: Repository) -> None:
+    def __init__(self, whole: Repository, opened: Files) -> None:
         inventory = Inventory(replace(whole.inventory.choice, manifest_folder=None))
-        super().__init__(whole.named_as, _Files(whole.opened), inventory, whole.exclude, chooses=whole.chooses)
+        super().__init__(whole.named_as, opened, inventory, whole.exclude, chooses=whole.chooses)
 
     @property
     def files(self) -> NoReturn:
@@ -62,16 +65,15 @@ def in_isolation(
         result, reports = RecordPacker([whole.opened.open(Path(path)) for path in paths], kinds).unpack(packed)
         whole.add_reports(reports)
         return cast("T", result)
-    repository = _Isolated(whole)
+    repository = _Isolated(whole, opened := _Files(whole.opened))
     try:
         fresh = expand(repository)
     except NotIsolatedError:
         return None
     if memory is not None and whole.tree.is_repeatable and not repository.closed:
-        files = list(repository.opened)
         with suppress(LookupError, ValueError, RecursionError):  # ValueError: a number too long for JSON
-            packed = RecordPacker(files, kinds).pack((fresh, repository.reports))
-            memory.put_under(question, repository.tree.answers, [[file.path for file in files], packed])
+            packed = RecordPacker(opened.paths, kinds).pack((fresh, repository.reports))
+            memory.put_under(question, repository.tree.answers, [list(opened.paths.values()), packed])
     whole.add_reports(repository.reports)
     whole.closed += repository.closed
     return fresh

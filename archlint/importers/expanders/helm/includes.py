@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sequence
 from functools import cached_property
 
 State = tuple[tuple[str, int], ...]
 CHANGING = frozenset({"set", "unset", "merge", "mustMerge", "mergeOverwrite", "mustMergeOverwrite"})
 """The functions that change their arguments."""
+NAME_OF_TEMPLATE = re.compile(r'Template(?<=[."`]Template)\b(?!\.BasePath\b)')
+"""It differs between the files of a chart, so what may read it is run each time."""
 MOST_ENTRIES = 30
 """Of a context: a larger one costs more to compare than it may save."""
 

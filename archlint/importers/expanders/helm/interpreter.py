@@ -12,7 +12,7 @@ from archlint.importers.expanders.helm.budget import MAX_NESTING, Budget, LimitE
 from archlint.importers.expanders.helm.compiler import Compiler, Frame, Lines, Statement
 from archlint.importers.expanders.helm.conditions import either
 from archlint.importers.expanders.helm.gotpl_library import Fault, nodes, parse
-from archlint.importers.expanders.helm.includes import CHANGING, MOST_ENTRIES, Includes
+from archlint.importers.expanders.helm.includes import CHANGING, MOST_ENTRIES, NAME_OF_TEMPLATE, Includes
 from archlint.importers.expanders.helm.output import Output
 from archlint.importers.expanders.helm.traced import MISSING, Text, is_unknown, joined, place_of, text_at, traced
 from archlint.importers.reading.expanded import placed
@@ -33,7 +33,9 @@ class Body:
 class Template:
     """`body` is None where the text is no template: see `fault`. Without a `file` its lines have no places."""
 
-    def __init__(self, parsed: nodes.ParsedTemplate | Fault, file: SourceFile | None = None) -> None:
+    def __init__(self, text: str, file: SourceFile | None = None) -> None:
+        parsed = parse(text, functions.NAMES)
+        self.reads_name = NAME_OF_TEMPLATE.search(text) is not None
         self.fault = parsed if isinstance(parsed, Fault) else None
         tree = None if isinstance(parsed, Fault) else parsed
         lines = Lines(file) if file else None
@@ -59,7 +61,7 @@ class Templates:
         """Raises LimitError."""
         self.budget.spend_on_parsing(text)
         if (key := file or text) not in self._templates:
-            self._templates[key] = Template(parse(text, functions.NAMES), file)
+            self._templates[key] = Template(text, file)
         return self._templates[key]
 
     def documents(self, file: SourceFile, data: Part) -> tuple[Part, ...] | None:
@@ -84,7 +86,7 @@ class Templates:
         self.budget.next_template()
         self.budget.spend_on(data.value)
         template = self.parsed(text, file)
-        interpreter = Interpreter(self, template.definitions, fallback, Includes({}))
+        interpreter = Interpreter(self, template.definitions, fallback)
         return None if template.body is None else interpreter.render(template.body, traced(data))
 
 
@@ -92,7 +94,7 @@ class Interpreter:
     """For one release. `fallback` is the place of what has no other."""
 
     def __init__(
-        self, templates: Templates, definitions: Mapping[str, Body], fallback: Part, includes: Includes
+        self, templates: Templates, definitions: Mapping[str, Body], fallback: Part, includes: Includes | None = None
     ) -> None:
         self.budget = templates.budget
         self.misses_helper = False
@@ -100,7 +102,7 @@ class Interpreter:
         self.guessed: list[str] = []
         self.stopped = ""
         """The first reason for which Helm would stop."""
-        self._templates, self._fallback, self._includes = templates, fallback, includes
+        self._templates, self._fallback, self._includes = templates, fallback, includes or Includes({})
         self._definitions = [definitions]
         self._depth = 0
 
@@ -179,6 +181,8 @@ class Interpreter:
         template = self._templates.parsed(str(text))
         if template.body is None:
             return UNKNOWN_TEXT
+        if template.reads_name:
+            self._includes.forget()
         self._definitions.append(template.definitions)
         try:
             result = self._run(template.body, dot)

@@ -16,7 +16,7 @@ from archlint.importers.expanders.helm.interpreter import Body, Interpreter, Tem
 from archlint.importers.expanders.helm.kept import Outcome, kept
 from archlint.importers.expanders.helm.output import Output
 from archlint.importers.expanders.helm.release import Release
-from archlint.importers.expanders.helm.traced import is_undecided, traced, with_methods
+from archlint.importers.expanders.helm.traced import is_undecided, traced
 from archlint.importers.expanders.helm.values import flag_of, layered
 from archlint.importers.reading.expanded import as_undecided, placed
 from archlint.importers.selection.repository import Repository
@@ -65,7 +65,7 @@ class Rendering:
         self._outcome = Outcome()
         self.absent: list[Absent] = []
         self._release, self._templates, self._repository = release, templates, repository
-        self._count, self._has_stopped = 0, False
+        self._count, self._has_stopped, self._reads_name = 0, False, False
         self._tags = values["tags"]
         self._root = self._instance(chart, chart.name, chart.name, values, (chart,))
         self._definitions: dict[str, Body] = {}
@@ -173,6 +173,7 @@ class Rendering:
             if (template := self._parsed(instance.chart, name)) is None:
                 continue
             assert template.body is not None
+            self._reads_name |= template.reads_name
             self._definitions.update(template.definitions)
             self._definitions[f"{instance.path}/{name}"] = template.body
             if not (posixpath.basename(name).startswith("_") or instance.chart.is_library):
@@ -197,8 +198,8 @@ class Rendering:
         chart, file = instance.chart, instance.chart.file(name)
         assert file is not None
         start = placed(None, chart.anchor or Origin(file, 0, 0))
-        includes.context["Template"] = _template(instance, name, includes)
-        interpreter = Interpreter(self._templates, self._definitions, start, includes)
+        includes.context["Template"] = {"Name": f"{instance.path}/{name}", "BasePath": f"{instance.path}/templates"}
+        interpreter = Interpreter(self._templates, self._definitions, start, None if self._reads_name else includes)
         self._templates.budget.next_template()
         try:
             text = interpreter.render(body, includes.context)
@@ -207,8 +208,6 @@ class Rendering:
             self._lose(chart, name, str(error))
             self._outcome.is_cut_short = True
             return []
-        finally:
-            includes.context.pop("Template", None)  # it holds `includes`, and no run frees a cycle
         documents = [document for document in output.documents if document.is_mapping]
         is_lost = output.has_unknown_document or any(document["kind"].text() is None for document in documents)
         self._outcome.misses_helper |= interpreter.misses_helper
@@ -233,17 +232,6 @@ class Rendering:
     def _is_exact(self) -> bool:
         """Whether Helm has these values and helpers, and no others."""
         return not self.absent and not self._outcome.lost and not any(part.is_unknown for part in self._release.values)
-
-
-def _template(instance: Instance, name: str, includes: Includes) -> object:
-    """The only entry of a context that differs between its templates."""
-    fields = {"Name": f"{instance.path}/{name}", "BasePath": f"{instance.path}/templates"}
-
-    def read_name() -> str:
-        includes.forget()
-        return fields["Name"]
-
-    return with_methods(fields, Name=read_name)
 
 
 def _innermost_first(instance: Instance) -> Iterator[Instance]:
