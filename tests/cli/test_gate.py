@@ -525,3 +525,16 @@ def test_an_installed_module_serves_the_old_side_only_in_its_version(gate, ref, 
     write({"main.tf": call % ("v2", 0)})
     assert ("OPS010" in codes(gate(*FILES))) == is_compared
     assert any("not compared" in note for note in gate.report["notes"]) != is_compared
+
+
+def test_a_flow_that_loses_a_host_does_not_look_better_in_the_comment(archlint):
+    service = "---\napiVersion: v1\nkind: Service\nmetadata: {name: %s}\n"
+    service += "spec: {%s selector: {app: %s}, ports: [{port: 80}]}\n"
+    caller = workload("front").replace("image:", "env: [{name: STOCK_URL, value: 'http://stock'}], image:")
+    commit({"front.yaml": caller + service % ("front", "type: LoadBalancer,", "front")})
+    commit({"stock.yaml": workload("stock") + service % ("stock", "", "stock")})
+    Path("stock.yaml").unlink()
+    comment = archlint("check", *FILES, "--new-since", "HEAD", "--format", "markdown").out
+    assert "→ calls a host that is gone" in next(
+        line for line in comment.splitlines() if line.startswith("| use-front")
+    )

@@ -18,8 +18,6 @@ if TYPE_CHECKING:
     from archlint.queries.walls import CapacityLimit
 
 FLOWS = 20
-_OVERLOADED = "overloaded at peak"
-"""The figures of availability do not count the requests that an overload loses."""
 
 
 def headline(report: Report, since: Since) -> str:
@@ -81,11 +79,16 @@ def _cells(change: FlowChange) -> Iterator[str]:
 
 
 def _availability(one: FlowSummary) -> str:
-    return _OVERLOADED if one.promised.saturated else expected(one.promised)
+    return _failing(one) or expected(one.promised)
 
 
 def _kept(one: FlowSummary) -> str:
-    return _OVERLOADED if one.promised.saturated else kept(one.promised)
+    return _failing(one) or kept(one.promised)
+
+
+def _failing(one: FlowSummary) -> str:
+    """The figures of availability count neither what an overload loses, nor calls that lead nowhere."""
+    return "calls a host that is gone" if one.is_cut else "overloaded at peak" if one.promised.saturated else ""
 
 
 def _wall(one: FlowSummary) -> str:
