@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from typing import Any, Generic, TypeVar
 
 from archlint.importers.selection.layout import Layout
+from archlint.importers.selection.record import Entry
 from archlint.records import dataclass, field
 
 C = TypeVar("C")
@@ -38,7 +39,7 @@ class Candidates(Generic[C]):
 
     def __init__(self, layout: Layout, left: Iterable[C], evidence: Evidence = NO_EVIDENCE) -> None:
         self.layout, self.left, self.evidence = layout, list(left), evidence
-        self.set_aside: list[C] = []
+        self.set_aside: Mapping[C, Entry] = {}
         self.environments: dict[C, str] = {}
         """Of those whose names show the environment that is read: how they spell it."""
 

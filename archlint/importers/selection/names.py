@@ -6,7 +6,7 @@ import posixpath
 from collections.abc import Collection, Sequence
 
 from archlint.importers.selection.candidates import Candidates, Condition, Found, each
-from archlint.importers.selection.environments import PRODUCTION, is_holder, read_path
+from archlint.importers.selection.environments import PRODUCTION, is_holder, kind_of, read_path
 from archlint.importers.selection.evidence import Named, Root, Template
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.purposes import purpose_of
@@ -73,6 +73,20 @@ def _likeliest_in(layout: Layout, holder: str) -> str | None:
     return max((folder for folder in clusters if not layout.statement(folder)), key=rank, default=None)
 
 
+def among_environments(layout: Layout, path: str) -> str | None:
+    """The name of a folder such as `dev-payments`, where folders next to it are `production` and `staging`."""
+    for folder, name in layout.named_steps(path):
+        label = read_path(name).label
+        if label is None or label.is_certain or layout.wanted.matches(name):
+            continue
+        others = (read_path(posixpath.basename(other)) for other in layout.folders_in(folder))
+        # Only folders with no other word: `backup-prod` and `backup-staging` are components with a copy.
+        kinds = {other.label.kind for other in others if other.label and other.label.is_certain and not other.rest}
+        if len(kinds) > 1 and layout.wanted.kind in kinds and layout.is_folder(posixpath.join(folder, name)):
+            return name
+    return None
+
+
 def other_environments(among: Candidates[str]) -> Found[str]:
     """Paths that differ only in their environment and region are twins, as `prod-eu/db` and `staging/db` are."""
     twins: dict[object, list[str]] = {}
@@ -97,3 +111,17 @@ def _other_twins(paths: Sequence[str], among: Candidates[str]) -> Found[str]:
             among.environments[path] = label.name
         elif not (layout.is_wanted(path) and among.evidence.differ(best, path)):
             yield path, label.name
+
+
+def rest_of_clusters(among: Candidates[str]) -> Found[str]:
+    """What only a second cluster has must not get into the first. It is one where half of it has twins."""
+    clusters: dict[str, list[str]] = {}
+    twins = [path for path, verdict in among.set_aside.items() if verdict.role == "other-environment"]
+    for path in (*among.left, *twins) if among.evidence.contents is None else ():
+        label = read_path(among.layout.name_of(path)).label
+        if label is not None and label.is_certain and not kind_of(label.name):
+            clusters.setdefault(label.name, []).append(path)
+    for name, own in clusters.items():
+        rest = [path for path in own if path not in among.set_aside]
+        if len(clusters) > 1 and len(rest) <= len(own) / 2:
+            yield from ((path, name) for path in rest)

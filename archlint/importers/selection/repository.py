@@ -191,7 +191,7 @@ class Repository(Layout):
                     self._doubted.update(((path, rule.name), detail) for path in place.paths)
                 elif self._counts(rule, place.path):
                     verdicts[candidate] = rule.verdict(place.form, detail)
-            among.left, among.set_aside = [own for own in among.left if own not in verdicts], list(verdicts)
+            among.left, among.set_aside = [own for own in among.left if own not in verdicts], dict(verdicts)
         self.inventory.passed_over.update((entry.environment, None) for entry in verdicts.values() if entry.environment)
         taken = (among.environments[own] for own in among.left if are_read and own in among.environments)
         self.inventory.taken.update(dict.fromkeys(taken))

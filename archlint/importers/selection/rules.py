@@ -66,6 +66,8 @@ RULES = (
     Rule("other-cluster", "name", _OTHER,
          "A folder in `clusters`, `envs` or `overlays`, next to the one that is read. Where none has a usual name, "
          "the one with a copy for tests is read, else the largest", finds=each(str, names.other_cluster)),
+    Rule("among-environments", "name", _OTHER, "`dev-payments` next to `production` and `staging`",
+         finds=each(str, names.among_environments)),
     Rule("stage-twin", "name", _OTHER, "`wiki-dev` next to `wiki`, or `game-beta` next to `game-prod`",
          finds=each(str, Layout.stage_of)
          | each(seen.LooseValues, lambda layout, file: layout.stage_of(file.path))
@@ -92,6 +94,8 @@ RULES = (
     Rule("own-environment", "alternative", _OTHER,
          "The same with two signs, whatever runs next to it: `web_dev` with the tag `env: dev`, in `dev.tf`, or next "
          "to `web`", finds=among(seen.Member, members.own_environments)),
+    Rule("rest-of-cluster", "name", _OTHER, "The rest of a second cluster, half of which repeats the first",
+         finds=among(str, names.rest_of_clusters)),
     Rule("copied-root", "alternative", _OTHER, "A root module next to that of production, with the same resources",
          finds=among(str, copies.copied_roots)),
     Rule("kamal-sample", "use", "examples", "A deploy.yml as `kamal init` wrote it",
