@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from functools import lru_cache
 from typing import Literal
 
 from archlint.records import NamedTuple
@@ -70,6 +71,7 @@ class Key(NamedTuple):
     means: Meaning | None = None
 
 
+@lru_cache(maxsize=4096)
 def plain(name: str) -> str:
     """A spelling to which case and separators do not matter: `max-pods`, `maxPods` and `MAX_PODS` are equal."""
     return name if len(name) <= _SHORT else _SEPARATORS.sub("", name.lower())
