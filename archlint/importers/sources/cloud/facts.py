@@ -67,10 +67,11 @@ def state_setting(component: Statement, key: str, value: Value) -> None:
 
 def stop_defaults(draft: Draft) -> None:
     """The key of a default is stated as unknown where a value is hidden. A balancer has those for probes of targets."""
+    catalogue = Catalogue()
     for (name, field), origin in draft.hidden_fields.items():
         names = (name, *(_networks_before(name, draft) if field.startswith("health_check.") else ()))
         for owner in filter(None, map(draft.find, names)):
-            technology = Catalogue().technology(str(owner.stated("technology")).partition("@")[0])
+            technology = catalogue.technology(str(owner.stated("technology")).partition("@")[0])
             for default in technology.defaults if technology else ():
                 if default.field and field in (default.field, default.key):
                     owner.entry("settings", default.key, "unknown", origin)
