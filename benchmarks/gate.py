@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import subprocess
 import tempfile
+from collections.abc import Iterator
 from pathlib import Path
 
 from benchmarks.repository import write_repository
@@ -14,9 +15,11 @@ from benchmarks.waiting import check
 
 SOURCES = ("--from", "auto", "--objective", "99.9%")
 GATE = (*SOURCES, "--new-since", "HEAD")
+ROUNDS = 5
+"""The least time of each run counts: a busy machine only adds to it."""
 COMMITS = (
-    ("nothing deployed", "README.md", "", "More.\n", 0.15),
-    ("one release", "releases/production/shop7.yaml", "replicaCount: 4", "replicaCount: 1", 0.3),
+    ("nothing deployed changed", "README.md", "", "More.\n", 0.15),
+    ("one release changed", "releases/production/shop7.yaml", "replicaCount: 4", "replicaCount: 1", 0.3),
 )
 
 
@@ -26,25 +29,32 @@ def commit(folder: Path) -> None:
         subprocess.run(["git", *arguments], cwd=folder, check=True)
 
 
-def main() -> None:
+def measured() -> Iterator[tuple[tuple[str, float | None], float]]:
+    """Each run with its aim, and its seconds. The first is the cold one."""
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name, "repository")
         write_repository(folder)
         (folder / "README.md").touch()
         commit(folder)
-        cold = check(folder, *SOURCES, "--no-cache").processor
-        print("| run | seconds | ratio | aim |\n|---|--:|--:|--:|")
-        print(f"| `check --no-cache` | {cold:.1f} | | |")
-        filling = check(folder, *SOURCES).processor
-        print(f"| `check`, filling the cache | {filling:.1f} | {filling / cold:.2f}x | |")
+        yield ("`check --no-cache`", None), check(folder, *SOURCES, "--no-cache").processor
+        yield ("`check`, filling the cache", None), check(folder, *SOURCES).processor
         for title, file, old, new, aim in COMMITS:
             (folder / file).write_text((folder / file).read_text("utf-8").replace(old, new), "utf-8")
             kept, fresh = check(folder, *GATE), check(folder, *GATE, "--no-cache")
             assert kept.output == fresh.output
-            verdict = "met" if kept.processor / cold <= aim else "**missed**"
-            print(f"| the gate: {title} | {kept.processor:.1f} | {kept.processor / cold:.2f}x | {aim}x, {verdict} |")
-            print(f"| the same with `--no-cache` | {fresh.processor:.1f} | {fresh.processor / cold:.2f}x | |")
+            yield (f"the gate, {title}", aim), kept.processor
+            yield (f"the gate, {title}, `--no-cache`", None), fresh.processor
             commit(folder)
+
+
+def main() -> None:
+    rounds = [dict(measured()) for _ in range(ROUNDS)]
+    least = {run: min(seconds[run] for seconds in rounds) for run in rounds[0]}
+    cold = next(iter(least.values()))
+    print("| run | seconds | ratio | aim |\n|---|--:|--:|---|")
+    for (title, aim), seconds in least.items():
+        verdict = "" if aim is None else f"{aim}x, {'met' if seconds / cold <= aim else '**missed**'}"
+        print(f"| {title} | {seconds:.1f} | {seconds / cold:.2f}x | {verdict} |")
 
 
 if __name__ == "__main__":
