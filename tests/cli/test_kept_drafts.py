@@ -179,7 +179,7 @@ EDITS += [
     *EDITS_OF_PARTS,
     ("queues/terraform.tfvars", r"(?s)\A.*", "name = \n"),
     ("base/worker.yaml", r"kind: ", "kind: [ "),
-    ("archlint.toml", r"(?s)\A.*", 'roles = {"base/worker.yaml" = "example", "modules" = "example"}\n'),
+    ("archlint.toml", r"(?s)\A.*", 'roles = {"base/worker.yaml" = "examples", "modules" = "examples"}\n'),
 ]
 
 
@@ -244,6 +244,46 @@ def test_a_commit_that_touches_nothing_deployed_drafts_nothing(work, format):
     commit()
     edit(*EDITS[1])
     assert work(*SOURCES, *GATE, format=format) == (0, 0)
+
+
+def add(name: str, text: str = "") -> None:
+    Path(name).parent.mkdir(parents=True, exist_ok=True)
+    Path(name).write_text(text)
+
+
+def test_files_that_no_reader_looks_for_come_and_go_without_a_draft(work):
+    add("archlint.toml", 'roles = {"modules" = "examples"}\n')
+    add("docs/old.md")
+    add("docs/index.md")
+    commit()
+    work(*SOURCES)
+    for name in ("NOTES.md", "docs/new.md", "docs/images/shop.png", "docs/node_modules/left/index.js"):
+        add(name)
+    Path("docs/old.md").unlink()
+    git("add", "-A")
+    assert work(*SOURCES, *GATE) == (0, 0)
+    assert work(*SOURCES, *GATE, "--no-cache") == (1, 3)
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        ("tools/deep/worker.yaml", WORKER.replace("worker", "tool")),
+        ("tools/Worker.YAML", WORKER),
+        ("infra/Pulumi.yaml", "name: shop\nruntime: go\n"),
+        ("chart/templates/note.txt", '{{ fail "no" }}'),
+        ("ops/backup/run.sh", "pg_dump orders\n"),
+        ("queues/production.auto.tfvars", 'name = "tasks"\n'),
+    ],
+    ids=lambda value: value[:30],
+)
+def test_a_file_that_a_reader_looks_for_is_seen_when_it_comes_and_when_it_goes(work, name, text):
+    edit("terraform/main.tf", r"= 7", "= 0")
+    work(*SOURCES)
+    add(name, text)
+    assert work(*SOURCES)[0] == 1
+    Path(name).unlink()
+    work(*SOURCES)
 
 
 def test_an_edit_renders_only_its_release_though_the_others_move(work):

@@ -7,12 +7,16 @@ from collections.abc import Callable, Sequence
 from hashlib import sha256
 from typing import Any, TypeVar
 
+from archlint.engine.sources.listings import Listings
 from archlint.engine.sources.overlay import Overlay
 from archlint.engine.sources.tree import DISK, Kind, Tree
 
 T = TypeVar("T")
-Read = tuple[str, str, int]
-"""A method of `Tree`, a path, and for `content` how many bytes at most. The path of `content` has no links."""
+Read = tuple[str, str, int | str]
+"""A method of `Tree`, a path, and for `content` how many bytes at most; or a method of `Listings` and its arguments.
+
+The path of `content` has no links.
+"""
 
 
 class Recording(Tree):
@@ -21,12 +25,15 @@ class Recording(Tree):
     def __init__(self, tree: Tree) -> None:
         self.tree, self.label = tree, tree.label
         self.answers: dict[Read, Any] = {}
+        self.listings: Listings = tree.listings if isinstance(tree, Recording) else Listings(tree)
+        """Not noted: whoever lists a folder there notes with `answer` the names that count."""
         self._real: dict[str, str] = {}
         self.is_repeatable = True
         """False once it has read a pipe or a device, or something that changed meanwhile."""
 
     def holds_for(self, tree: Tree) -> bool:
-        return self.is_repeatable and gives_the_same(tree, self.tree, list(self.answers.items()))
+        other, reads = Recording(tree), filter(_may_differ((tree, self.tree)), self.answers)
+        return self.is_repeatable and all(other.answer(read) == self.answers[read] for read in reads)
 
     def real(self, path: str) -> str:
         if path not in self._real:
@@ -60,8 +67,18 @@ class Recording(Tree):
     def answer(self, read: Read) -> Any:
         """As `answers` has it. A pipe or a device is not read."""
         if read not in self.answers:
-            self.answers[read] = _answer(self.tree, read)
+            self.answers[read] = self.tree.answer(read) if isinstance(self.tree, Recording) else self._asked(*read)
         return self.answers[read]
+
+    def _asked(self, method: str, path: str, detail: int | str) -> object:
+        try:
+            if isinstance(detail, str):
+                return getattr(self.listings, method)(path, detail)
+            if method != "content":
+                return getattr(self.tree, method)(path)
+            return "other" if self.tree.kind(path) == "other" else _short(self.tree.content(path, detail))
+        except OSError as error:
+            return error.errno
 
     def _noted(self, read: Read, ask: Callable[[], T]) -> T:
         try:
@@ -76,27 +93,15 @@ class Recording(Tree):
         self.is_repeatable &= self.answers.setdefault(read, answer) == answer
 
 
-def gives_the_same(tree: Tree, other: Tree, answers: Sequence[tuple[Read, object]]) -> bool:
-    """`answers` are those of the `other` tree. Where the two differ only in the contents of files, few are asked."""
-    overlays = [own for own in (tree, other) if own is not DISK]
-    changed = {path for own in overlays if isinstance(own, Overlay) for path in own.nodes}
-    if all(isinstance(own, Overlay) for own in overlays) and all(
-        tree.kind(path) == other.kind(path) and not tree.is_link(path) and not other.is_link(path) for path in changed
-    ):
-        answers = [(read, answer) for read, answer in answers if read[0] == "content" and read[1] in changed]
-    return all(answer == _answer(tree, read) for read, answer in answers)
-
-
-def _answer(tree: Tree, read: Read) -> object:
-    if isinstance(tree, Recording):
-        return tree.answer(read)
-    method, path, at_most = read
-    try:
-        if method != "content":
-            return getattr(tree, method)(path)
-        return "other" if tree.kind(path) == "other" else _short(tree.content(path, at_most))
-    except OSError as error:
-        return error.errno
+def _may_differ(trees: Sequence[Tree]) -> Callable[[Read], bool]:
+    """The reads to which these trees may give different answers. Few, if only the contents of some files differ."""
+    if not all(tree is DISK or isinstance(tree, Overlay) for tree in trees):
+        return lambda _: True
+    changed = tuple(path for tree in trees if isinstance(tree, Overlay) for path in tree.nodes)
+    has_other_names = any(
+        len({tree.kind(path) for tree in trees}) > 1 or any(tree.is_link(path) for tree in trees) for path in changed
+    )
+    return lambda read: read[1].startswith(changed) if read[0] == "content" else has_other_names
 
 
 def _short(result: object) -> object:

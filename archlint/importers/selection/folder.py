@@ -9,9 +9,9 @@ from __future__ import annotations
 import os
 import posixpath
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from fnmatch import translate
-from functools import cached_property
+from functools import cache, cached_property
 from pathlib import Path
 
 from archlint.engine.sources.boundary import root_of, why_outside
@@ -35,6 +35,17 @@ def _is_link_as_text(path: str, text: str) -> bool:
     return text.endswith(ending) if ending else text.startswith(("../", f"{name}."))
 
 
+@cache
+def any_of(patterns: tuple[str, ...]) -> str:
+    """Patterns of a shell as one regular expression."""
+    return "|".join(map(translate, patterns))
+
+
+def _named(paths: Iterable[str], expression: str) -> list[str]:
+    fits = re.compile(expression).match
+    return [path for path in paths if fits(path.rpartition("/")[2])]
+
+
 class Folder:
     """`named_as` is its path as it was given. Hidden folders count only `with_hidden`."""
 
@@ -47,35 +58,68 @@ class Folder:
         """Folders that cannot be read."""
         self.named_as, self.opened, self.exclude, self._with_hidden = folder, opened, exclude, with_hidden
         self._listings: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {}
+        self._skipped: set[str] = set()
         self._outside: dict[str, str | None] = {}
         self._read: dict[str, SourceFile] = {}
         self.folder = self._relative(self.tree.real(folder))
 
     @cached_property
-    def files(self) -> tuple[str, ...]:
-        """All below the folder, sorted."""
-        return tuple(self.below(self.folder))
+    def _walked(self) -> tuple[str, ...]:
+        """All files below the folder, sorted. A kept result depends only on those that a search has given."""
+        return tuple(self._below(self.folder, self._listing))
+
+    @cached_property
+    def _not_entered(self) -> list[str]:
+        return sorted(map(self._absolute, self._skipped))
+
+    @property
+    def files(self) -> Sequence[str]:
+        """All below the folder, sorted. Ask by name where that will do: any new file ends a kept result of this."""
+        return self.named("*")
 
     def named(self, *patterns: str) -> list[str]:
         """The files whose own name fits one of these patterns of a shell."""
-        fits = re.compile("|".join(map(translate, patterns))).match
-        return [path for path in self.files if fits(path.rpartition("/")[2])]
+        return _named(self._search("names_below", expression := any_of(patterns)), expression)
 
-    def files_in(self, folder: str) -> tuple[str, ...]:
-        """The paths of the files that lie directly in a folder."""
-        return self._listing(folder)[0]
+    def matching(self, expression: str) -> list[str]:
+        """The files whose path starts with this regular expression."""
+        root = re.escape(self._absolute("").replace(os.sep, "/"))
+        return list(filter(re.compile(expression).match, self._search("paths_below", f"{root}(?:{expression})")))
+
+    def _search(self, question: str, pattern: str) -> Sequence[str]:
+        paths = self._walked
+        self.tree.answer((question, self._absolute(self.folder), "\0".join((pattern, *self._not_entered))))
+        return paths
+
+    def has_file(self, fits: Callable[[str], bool]) -> bool:
+        found = next(filter(fits, self._walked), None)
+        return any(map(fits, self.files)) if found is None else self.is_file(found)
+
+    def files_in(self, folder: str, *patterns: str) -> list[str]:
+        """The paths of the files that lie directly in a folder: all, or those whose name fits a pattern of a shell."""
+        self._note("names_in", folder, folder, expression := any_of(patterns))
+        return _named(self._listing(folder)[0], expression)
 
     def folders_in(self, folder: str) -> tuple[str, ...]:
         """Links to folders are not among them."""
+        self._note("names_in", folder, folder, "(?s).*/")
         return self._listing(folder)[1]
 
     def below(self, folder: str) -> Iterator[str]:
         """The paths of all files at any depth."""
+        return self._below(folder, lambda inner: (self.files_in(inner), self.folders_in(inner)))
+
+    @staticmethod
+    def _below(folder: str, listing: Callable[[str], tuple[Sequence[str], Sequence[str]]]) -> Iterator[str]:
         waiting = [folder]
         while waiting:
-            files, folders = self._listing(waiting.pop())
+            files, folders = listing(waiting.pop())
             yield from files
             waiting += reversed(folders)
+
+    def _note(self, question: str, folder: str, path: str, pattern: str) -> None:
+        if self.is_folder(folder):
+            self.tree.answer((question, self._absolute(path), pattern))
 
     def resolve(self, folder: str, path: str) -> str | None:
         """Where a relative path leads from a folder, be anything there or not. None if it leaves the repository."""
@@ -89,7 +133,8 @@ class Folder:
         return path.startswith(f"{self.folder}/") if self.folder else not path.startswith("../")
 
     def is_file(self, path: str) -> bool:
-        return path in self.files_in(posixpath.dirname(path))
+        self._note("entry", folder := posixpath.dirname(path), path, "")
+        return path in self._listing(folder)[0]
 
     def is_folder(self, path: str) -> bool:
         return not self._why_outside(path) and self.tree.is_folder(self._absolute(path))
@@ -102,6 +147,7 @@ class Folder:
         holder = path
         while holder and not self.tree.has(self._absolute(holder)):
             holder = posixpath.dirname(holder)
+        self._note("names_in", holder, holder, "")
         entries = self._entries(holder)
         return bool(entries) and (holder != path or entries.keys().isdisjoint(names))
 
@@ -171,11 +217,11 @@ class Folder:
             spelled = os.path.abspath(self._on_disk(folder))
             for name, is_folder in self._entries(folder).items():
                 path = posixpath.join(folder, name)
-                if is_left_by_program(name) or name in _NEVER_ENTERED or self._excludes(spelled, name, is_folder):
-                    continue
-                if is_folder and name.startswith(".") and not self._with_hidden:
-                    continue
-                if is_folder or not self.tree.is_folder(self._absolute(path)):
+                is_hidden = is_folder and name.startswith(".") and not self._with_hidden
+                is_of_program = is_left_by_program(name) or name in _NEVER_ENTERED
+                if is_hidden or is_of_program or self._excludes(spelled, name, is_folder):
+                    self._skipped.update([path] if is_folder else ())
+                elif is_folder or not self.tree.listings.is_folder(self._absolute(path)):
                     (folders if is_folder else files).append(path)
             self._listings[folder] = tuple(files), tuple(folders)
         return self._listings[folder]
@@ -184,7 +230,7 @@ class Folder:
         if not self.is_folder(folder):
             return {}
         try:
-            return self.tree.entries(self._absolute(folder))
+            return self.tree.listings.entries(self._absolute(folder))
         except OSError as error:
             self.closed.append(SourceError(self.shown(folder), f"the folder cannot be read: {error.strerror}"))
             return {}

@@ -48,7 +48,7 @@ class _Isolated(Repository):
         super().__init__(whole.named_as, opened, inventory, whole.exclude, chooses=whole.chooses)
 
     @property
-    def files(self) -> NoReturn:
+    def _walked(self) -> NoReturn:
         raise NotIsolatedError
 
 

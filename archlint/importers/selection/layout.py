@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import posixpath
 from collections.abc import Iterator, Sequence
+from functools import partial
 
 from archlint.engine.sources.gitignore import Rules
 from archlint.importers.selection.environments import PRODUCTION, Wanted, read_path, stage_beside
@@ -43,7 +44,8 @@ class Layout(Folder):
     def statement(self, path: str) -> Statement | None:
         """Of the last pattern of `roles` that matches the path, or a folder above it."""
         if self._roles and path not in self._statements:
-            found = (statement for stated in reversed(self._roles) for statement in self._matches(stated, path))
+            is_folder = self.is_folder(path)
+            found = (own for stated in reversed(self._roles) for own in self._matches(stated, path, is_folder))
             self._statements[path] = next(filter(self._is_for_environment, found), None)
         return self._statements.get(path)
 
@@ -90,21 +92,22 @@ class Layout(Folder):
 
     def readmes_in(self, folder: str) -> list[str]:
         if folder not in self._readmes:
-            paths = self.files_in(folder)
-            self._readmes[folder] = [path for path in paths if posixpath.basename(path).lower().startswith("readme")]
+            self._readmes[folder] = self.files_in(folder, "[Rr][Ee][Aa][Dd][Mm][Ee]*")
         return self._readmes[folder]
 
     def unmatched_roles(self) -> Iterator[str]:
         """The patterns that match nothing, of a configuration whose whole folder was searched."""
         for stated in self._roles:
-            if os.path.join(stated.rules.folder, "").startswith(os.path.join(self.root, self.folder, "")) and not any(
-                any(self._matches(stated, path)) for path in self.files
-            ):
+            is_searched = os.path.join(stated.rules.folder, "").startswith(os.path.join(self.root, self.folder, ""))
+            if is_searched and not self.has_file(partial(self._matches_file, stated)):
                 yield stated.pattern
+
+    def _matches_file(self, stated: StatedRole, path: str) -> bool:
+        return any(self._matches(stated, path, False))
 
     def _holds(self, stated: StatedRole) -> bool:
         """Whoever names a folder on the command line wants it read."""
-        return stated.role == "deploys" or not any(self._matches(stated, self.folder))
+        return stated.role == "deploys" or not any(self._matches(stated, self.folder, True))
 
     def _is_for_environment(self, statement: Statement) -> bool:
         """`--env qa` reads `qa/` though that is another environment, and not `blue-prod/` though that deploys."""
@@ -118,8 +121,7 @@ class Layout(Folder):
             return is_named or read_path(statement.place).label is None
         return not (is_named and statement.role == "other-environment")
 
-    def _matches(self, stated: StatedRole, path: str) -> Iterator[Statement]:
-        is_folder = self.is_folder(path)
+    def _matches(self, stated: StatedRole, path: str, is_folder: bool) -> Iterator[Statement]:
         while path:
             if stated.rules.verdict(os.path.join(self.root, *path.split("/")), is_folder):
                 yield Statement(stated.role, path)

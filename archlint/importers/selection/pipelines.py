@@ -5,11 +5,10 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Iterable, Sequence
-from fnmatch import translate
 from functools import cached_property
 
 from archlint.importers.selection.environments import Wanted, read_path
-from archlint.importers.selection.folder import Folder
+from archlint.importers.selection.folder import Folder, any_of
 from archlint.importers.selection.purposes import purpose_of
 from archlint.knowledge.words import word_list
 from archlint.production.parts import Origin
@@ -142,7 +141,7 @@ class Pipelines:
 
     @cached_property
     def _files(self) -> dict[str, list[str]]:
-        return self._read(filter(re.compile("|".join(map(translate, _PATHS))).match, self._repository.files))
+        return self._read(self._repository.matching(any_of(_PATHS)))
 
     @cached_property
     def _scripts(self) -> dict[str, list[str]]:

@@ -50,11 +50,11 @@ class Repository(Layout):
 
     def _leave_to_other_manifests(self, own: str) -> None:
         """The search skips their folders. A chart or a module in one is still read for whoever names it."""
-        manifests = (path for path in self.files if is_discovered(self.searched(path)))
+        manifests = (path for path in self.named("*archlint.y*ml") if is_discovered(self.searched(path)))
         folders = {posixpath.dirname(path) for path in manifests if is_live(Source(path, self.content(path)))}
         found = [ManifestFolder(folder, "folder", self._relative(own)) for folder in sorted(folders - {self.folder})]
         others = tuple(f"{folder.path}/" for folder in found if not self.keeps(folder))
-        self.files = tuple(path for path in self.files if not path.startswith(others))
+        self._walked = tuple(path for path in self._walked if not path.startswith(others))
 
     @cached_property
     def question(self) -> str:

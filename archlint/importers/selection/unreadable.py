@@ -51,6 +51,8 @@ _EXACT_ENDINGS = {
     **dict.fromkeys((".yaml", ".yml"), r"(?m)^(?:apiVersion|services|Resources):"),
     **dict.fromkeys((".tf", ".tfvars"), "="),
 }
+_IN_ANY_CASE = r"(?is:.*\.(?:ya?ml|tf|tfvars|hcl|toml)$)"
+"""All files of these two tables."""
 _WRITTEN = (".template.json", ".tf.json", ".yaml")
 _SUBMODULE = re.compile(r"^[ \t]*(path|url)[ \t]*=[ \t]*([^\r\n]*)", re.MULTILINE)
 _OF_DEPLOYMENT = word_set("submodule that deploys")
@@ -104,7 +106,7 @@ def _record_submodules(repository: Repository) -> None:
 def _record_letter_case(repository: Repository) -> None:
     """Tools find such a file on Windows and macOS, and miss it on Linux."""
     names: dict[str, str] = {}
-    for path in repository.files:
+    for path in repository.matching(_IN_ANY_CASE):
         name = posixpath.basename(path)
         stem, ending = posixpath.splitext(name)
         right, sign = _EXACT_NAMES.get(name.lower()) or (stem + ending.lower(), _EXACT_ENDINGS.get(ending.lower()))

@@ -9,7 +9,7 @@ from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.selection.purposes import purpose_of
 from archlint.importers.selection.repository import Repository
 
-_NAMED = re.compile(r"backup|dump|cron", re.IGNORECASE)
+_NAMED = "(?is:.*(?:backup|dump|cron))"
 _TOOLS = {
     "postgresql": re.compile(r"\bpg_(?:dump|basebackup)|\b(?:pg|postgres(?:ql)?)[\w-]{0,8}-backup"),
     "mysql": re.compile(r"\b(?:mysql|mariadb)(?:[\w-]{0,8}-backup|-?dump)|\b(?:mydumper|xtrabackup)"),
@@ -53,7 +53,7 @@ def _is_named(name: str, words: set[str]) -> bool:
 
 def _jobs(tools: re.Pattern[str], repository: Repository) -> Iterator[set[str]]:
     """The words of each command that dumps. Pipelines count, for they run on schedules too."""
-    named = (path for path in repository.files if _NAMED.search(path) and not path.endswith(_SETS_UP_NOTHING))
+    named = (path for path in repository.matching(_NAMED) if not path.endswith(_SETS_UP_NOTHING))
     for path in (path for path in named if purpose_of(path.replace(".github/", "")) is None):
         file = repository.file(path)
         for line in filter(tools.search, file.text.replace("\\\n", " ").splitlines() if file else ()):

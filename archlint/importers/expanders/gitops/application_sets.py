@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from itertools import islice
 
 from archlint.importers.expanders.gitops.cluster import Cluster
 from archlint.importers.expanders.gitops.values import inline
-from archlint.importers.expanders.gitops.workspace import matching
 from archlint.importers.expanders.kustomize.build import Build
 from archlint.importers.expanders.kustomize.editing import mapped, with_entry
 from archlint.importers.expanders.kustomize.resources import Resource
@@ -126,7 +125,7 @@ class _Generator:
     def _of_git(self, options: Part) -> Iterator[Part]:
         workspace = self._workspace
         folders = self._listed(options["directories"], workspace.folders)
-        files = self._listed(options["files"], list(workspace.repository.files))
+        files = self._listed(options["files"], workspace.files)
         if not folders and not files:
             self._cluster.unread(options, FORM, "its paths are not in this repository")
         for folder in folders:
@@ -137,11 +136,11 @@ class _Generator:
             for entry in list(content.each()) or [content] if content else [about]:
                 yield merged(entry, about)
 
-    def _listed(self, entries: Part, paths: list[str]) -> list[str]:
+    def _listed(self, entries: Part, find: Callable[[str], list[str]]) -> list[str]:
         found: dict[bool, list[str]] = {True: [], False: []}
         for entry in entries.each():
             glob = (entry["path"].text() or "").replace(UNKNOWN_TEXT, "*")
-            found[bool(entry["exclude"].flag())] += matching(glob, paths)
+            found[bool(entry["exclude"].flag())] += find(glob)
         return sorted(set(found[False]) - set(found[True]))
 
 

@@ -8,7 +8,7 @@ from functools import partial
 
 from archlint.importers.expanders.gitops.cluster import Cluster
 from archlint.importers.expanders.gitops.values import assignments
-from archlint.importers.expanders.gitops.workspace import Workspace, matching
+from archlint.importers.expanders.gitops.workspace import Workspace
 from archlint.importers.expanders.helm.releases import Release
 from archlint.importers.expanders.kustomize.build import Build, Gap
 from archlint.importers.expanders.kustomize.editing import mapped, with_entry, with_items
@@ -20,7 +20,7 @@ from archlint.production.parts import UNKNOWN, UNKNOWN_TEXT, Part
 
 FORM = "helmfile"
 MAX_STATES = 500
-_ENDINGS = (".yaml", ".yml", ".yaml.gotmpl", ".yml.gotmpl")
+_NAMES = ("*.yaml", "*.yml", "*.yaml.gotmpl", "*.yml.gotmpl")
 _RENDER_IT = "run `helmfile template`, and give its output to `--from kubernetes`"
 _DEFAULT = "default"
 
@@ -28,7 +28,7 @@ _DEFAULT = "default"
 def roots(workspace: Workspace) -> list[str]:
     """Those of the wanted environment, the outermost first: it may include the others."""
     repository = workspace.repository
-    files = {path: repository.file(path) for path in repository.files if path.endswith(_ENDINGS)}
+    files = {path: repository.file(path) for path in repository.named(*_NAMES)}
     paths = [path for path, file in files.items() if file and _is_helmfile(path, file.text)]
     repository.claim(paths)
     return sorted(repository.select(paths, FORM), key=lambda path: (path.count("/"), len(path), path))
@@ -173,7 +173,7 @@ class _State:
 
     def _paths(self, name: str) -> list[str]:
         if "*" in name:
-            return matching(posixpath.join(self._folder, name), self._workspace.repository.files)
+            return self._workspace.files(posixpath.join(self._folder, name))
         return list(filter(None, [self._workspace.path(self._folder, name)]))
 
     def _include(self, entry: Part) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from fnmatch import fnmatchcase
 from functools import cached_property
 
@@ -104,7 +104,7 @@ class Workspace:
         """Of a file that is there. Where a part of its name is unknown, that part is taken to be the environment."""
         path = self.repository.resolve("" if name.startswith("/") else folder, name.lstrip("/"))
         if path is not None and UNKNOWN_TEXT in path:
-            return self._likeliest(path, self.repository.files)
+            return self._likeliest(path, self.files)
         return path if path is not None and self.repository.is_file(path) else None
 
     def directory(self, folder: str, *, recurse: bool, fits: Iterable[str] = ("*",), but: Iterable[str] = ()) -> Build:
@@ -118,8 +118,14 @@ class Workspace:
                 build.include(self.builder.build(path))
         return build
 
+    def files(self, glob: str) -> list[str]:
+        return _matching(glob, self.repository.named("*" + re.split(r"[][*?/]", posixpath.normpath(glob))[-1]))
+
+    def folders(self, glob: str) -> list[str]:
+        return _matching(glob, self._folders)
+
     @cached_property
-    def folders(self) -> list[str]:
+    def _folders(self) -> list[str]:
         found: dict[str, None] = {}
         for path in self.repository.files:
             while (path := posixpath.dirname(path)) and path not in found:
@@ -137,15 +143,15 @@ class Workspace:
             elif inner not in self.charts.folders:
                 yield from self._units(inner, recurse)
 
-    def _likeliest(self, pattern: str, paths: Iterable[str]) -> str | None:
-        return self.repository.choose(matching(pattern.replace(UNKNOWN_TEXT, "*"), paths))
+    def _likeliest(self, pattern: str, find: Callable[[str], list[str]]) -> str | None:
+        return self.repository.choose(find(pattern.replace(UNKNOWN_TEXT, "*")))
 
     def _is_own(self, url: str) -> bool:
         name = url.rstrip("/").removesuffix(".git").rpartition("/")[2].lower()
         return not url or url in self.own_urls or posixpath.basename(self.repository.root).lower().endswith(name)
 
 
-def matching(glob: str, paths: Iterable[str]) -> list[str]:
+def _matching(glob: str, paths: Iterable[str]) -> list[str]:
     """A star stands for a part of one name, two stars for any number of folders."""
     glob = posixpath.normpath(glob).lstrip("/")
     if "**" in glob:

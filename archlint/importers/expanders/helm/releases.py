@@ -57,7 +57,8 @@ class Charts:
         self.folders = tuple(chart.path for chart in self._charts)
         for chart in self._charts:
             repository.claim(chart.path_of(name) for name in chart.names if name.startswith(_OWN_FILES))
-        repository.claim(filter(self._shelf.pulled.holds, repository.files))
+        if repository.inventory.choice.charts:
+            repository.claim(filter(self._shelf.pulled.holds, repository.files))
         self._given = [mapping_in(file) for file in repository.given(repository.inventory.choice.values)]
 
     def values(self, path: str) -> Part | None:

@@ -118,8 +118,8 @@ class Folders:
         return Source(folder if own is None else own, folder, path, target)
 
     def _has_dependencies(self, folder: str) -> bool:
-        files = (*self._repository.files_in(folder), *self._repository.files_in(posixpath.join(folder, "requirements")))
-        return any(map(dependencies.language_of, files))
+        lists = self._repository.files_in(posixpath.join(folder, "requirements"))
+        return any(map(dependencies.language_of, (*self._repository.files_in(folder, *dependencies.PATTERNS), *lists)))
 
     def _wanted(self, *patterns: str) -> list[str]:
         return [path for path in self._repository.named(*patterns) if self._repository.purpose_of(path) is None]
@@ -175,7 +175,7 @@ class Folders:
         source = self._built("", root or ".")
         is_unread = not program.image and program.environment.hidden == "file"  # a patch, or a chart that is elsewhere
         has_its_own = self._has_its_own_dockerfile(name)
-        builds_itself = any(dependencies.language_of(path) == "java" for path in self._repository.files_in(root))
+        builds_itself = "java" in map(dependencies.language_of, self._repository.files_in(root, *dependencies.PATTERNS))
         signs = (_FRAMEWORKS[variable] for variable in program.environment.variables if variable in _FRAMEWORKS)
         builds_itself = builds_itself or any(self._repository.is_file(posixpath.join(root, path)) for path in signs)
         if source is None or not (source.dockerfile or (builds_itself and name)) or is_unread or has_its_own:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from fnmatch import fnmatch
 from functools import cached_property
 
 from archlint.importers.drafting.draft import Draft
@@ -180,7 +179,7 @@ class Projects:
     @cached_property
     def _commands(self) -> list[tuple[str, list[str]]]:
         """The files that each command in scripts, pipelines and comments names, with the folder where it stands."""
-        workflows = [path for path in self._repository.files if fnmatch(path, "*.github/workflows/*")]
+        workflows = self._repository.matching(r".*\.github/workflows/")
         found = []
         for path in dict.fromkeys((*self._paths, *workflows, *self._repository.named(*_WITH_COMMANDS))):
             file = self._repository.file(path) if self._repository.resolve("", path) else None
