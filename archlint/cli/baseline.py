@@ -142,7 +142,7 @@ class _Compared:
         from archlint.engine.acceptance.baseline import compare
         from archlint.engine.acceptance.baseline_file import read_baseline
 
-        baseline = read_baseline(self.baseline.file, must_exist=False).matching(self.report)
+        baseline = read_baseline(self.baseline.file, must_exist=False).matching(self.report, self.whole)
         return replace(self, baseline=baseline, compared=compare(baseline, self.report, self.whole))
 
 
@@ -164,10 +164,10 @@ def _held(context: click.Context, given: dict[str, Any], must_exist: bool = True
     objective = objective_for(given.pop("objective"), source)
     request = _request(settings, given)
     report = _report(request, source, further, objective)
-    baseline = baseline.matching(report)
     show_notes(report.notes)
     # What --exclude leaves out this once is not gone.
     whole = settings.given("exclude") is None and covers(_roots(request), os.path.dirname(file))
+    baseline = baseline.matching(report, whole)
     sources = _as_typed(source, further, objective, request.paths)
     return _Compared(baseline, report, compare(baseline, report, whole), whole, format, output, sources)
 

@@ -70,9 +70,9 @@ def _judged(
 
         judge = ReportCache(judged_side, sources, request, settings_of, registry)
         if request.revision is None:
-            return _without(accepted, judge(sources, request, everything).report)
+            return _without(accepted, judge(sources, request, everything).report, request)
     if request.revision is None:
-        return _without(accepted, _checked(sources, request, settings_of, registry))
+        return _without(accepted, _checked(sources, request, settings_of, registry), request)
     from archlint.engine.comparing.run import compared
 
     return compared(sources, request, judge, settings_of, accepted)
@@ -131,12 +131,14 @@ def both_sides(request: Request) -> tuple[tuple[Request, Sequence[Source]], tupl
     return older(request.revision, sources, request), (request, sources)
 
 
-def _without(accepted: Sequence[Baseline], report: Report) -> Report:
+def _without(accepted: Sequence[Baseline], report: Report, request: Request) -> Report:
     """The report with what the baseline has suppressed, unless it has become worse."""
     if not accepted:
         return report
     from archlint.engine.acceptance.accepted import with_remembered
     from archlint.engine.acceptance.suppression import suppressed
+    from archlint.engine.scope import covers
 
-    matching = [baseline.matching(report) for baseline in accepted]
+    paths = looked_in(request.paths, request.stdin_filename)
+    matching = [baseline.matching(report, covers(paths, os.path.dirname(baseline.file))) for baseline in accepted]
     return with_remembered(suppressed(report, matching), matching)

@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection, Hashable, Sequence
 from functools import cached_property
 from typing import Generic, TypeVar
 
-from archlint.production.identity import KUBERNETES, TERRAFORM, Address
+from archlint.production.identity import KUBERNETES, TERRAFORM, Address, trail
 from archlint.production.model import Production
 from archlint.production.objects import Object
 from archlint.production.parts import UNKNOWN_TEXT
@@ -117,11 +117,7 @@ class Revisions:
     def moved(self, address: Address) -> Address:
         """Where the tool that deploys looks for an old thing: after its folder has moved, and after `moved` blocks."""
         address = replace(address, scope=self._scopes.get((address.format, address.scope), address.scope))
-        waiting = list(self.after.moves)
-        while move := next((move for move in waiting if move.applied_to(address) != address), None):
-            address = move.applied_to(address)
-            waiting.remove(move)
-        return address
+        return [*trail(address, self.after.moves)][-1]
 
     def is_forgotten(self, address: Address) -> bool:
         """Whether a `removed` block lets an old resource live on."""

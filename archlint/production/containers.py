@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from archlint.production.certainty import is_whole
+from archlint.production.certainty import is_certain, is_whole
 from archlint.production.parts import Part
 
 _SIDECAR = re.compile(
@@ -34,6 +34,11 @@ def _served(containers: Sequence[Part], service_ports: Sequence[Part]) -> list[P
 
 def target_of(service_port: Part) -> Part:
     return service_port["targetPort"] or service_port["port"]
+
+
+def protocol_of(port: Part) -> str | None:
+    """Of a container or a Service; None where it is not known."""
+    return port["protocol"].text() or "TCP" if is_certain(port["protocol"]) else None
 
 
 def has_port(container: Part, target: Part) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from archlint.records import dataclass, replace
@@ -83,9 +83,10 @@ def without_tags(name: str, images: Iterable[str]) -> str:
     """`migrate` for `migrate-1-4-0` or `migrate-3f9a2c1`, where an image has that tag, or a longer one with it."""
     for image in images:
         tag = image.rpartition("/")[2].partition(":")[2].lower()
-        words = re.findall(r"[a-z0-9]+", tag.partition("@")[0].removeprefix("v"))
-        if any(map(str.isdigit, tag)) and words:
-            name = re.sub(rf"[-.]v?{'[-._]?'.join(words)}(?![a-z0-9])", "", name)
+        whole = tag.partition("@")[0].removeprefix("v")
+        for version in (whole, *re.findall(r"\d+(?:\.\d+)+", whole)) if any(map(str.isdigit, tag)) else ():
+            if spelled := "[-._]?".join(re.findall(r"[a-z0-9]+", version)):
+                name = re.sub(rf"[-.]v?{spelled}(?![a-z0-9])|^v?{spelled}[-.]", "", name)
         first, *others = name.split("-")
         name = "-".join([first, *(word for word in others if not _is_commit(word) or word not in tag)])
     return name
@@ -117,3 +118,12 @@ class Move:
             return replace(self.new, key=new_key)
         *outer, (call, _) = self.new.modules
         return replace(address, modules=(*outer, (call, new_key), *address.modules[depth:]))
+
+
+def trail(address: Address, moves: Iterable[Move]) -> Iterator[Address]:
+    """The address, and each that the moves lead it to. A move applies once."""
+    waiting = list(moves)
+    yield address
+    while move := next((move for move in waiting if move.applied_to(address) != address), None):
+        yield (address := move.applied_to(address))
+        waiting.remove(move)

@@ -223,6 +223,12 @@ class Part:
         """Where a key of this mapping is spelt and indented. Its value may come from another file."""
         return (self.value.templates or {}).get(key) or self[key].origin
 
+    def made_at(self, key: str) -> Origin:
+        """Where a value of this mapping is stated; or the line of the template, if that has made it from another."""
+        stated = self[key].value_origin
+        is_as_stated = stated.file.text[stated.start : stated.end].strip("\"'") == self[key].text()
+        return self[key].origin if is_as_stated else self.written_key(key)
+
     def with_value(self, value: Any) -> Part:
         """Another value at the same place."""
         return Part(self.file, value, self._span, self._value_span, self.name)

@@ -152,7 +152,8 @@ def services_of(objects: Objects, workloads: Iterable[Workload]) -> dict[Workloa
     pods = Labelled((workload.namespace, workload.labels, workload) for workload in workloads)
     found: dict[Workload, list[Selecting]] = {}
     for service in objects.of("Service"):
-        selector = selector_of_service(service.spec["selector"])
+        is_alias = service.spec["type"].text() == "ExternalName"  # Kubernetes ignores its selector
+        selector = None if is_alias else selector_of_service(service.spec["selector"])
         selected = pods.selected(service.namespace, selector) if selector is not None else []
         selected = [workload for workload in selected if not workload.item.target.is_apart_from(service.target)]
         for workload in selected:

@@ -54,7 +54,7 @@ def full_lines(contents: Contents, most: int = 20) -> list[str]:
 def rule_lines(contents: Contents) -> list[str]:
     """For each role and rule of selection, the paths that it decided."""
     groups: dict[tuple[str, str], dict[str, None]] = {}
-    for entry in contents.entries:
+    for entry in contents.listed:
         if entry.rule:
             groups.setdefault((entry.role, entry.rule), {})[entry.path] = None
     lines = [f"  {role}, by {rule}: {_listed(list(groups[role, rule]), _WIDTH)}" for role, rule in sorted(groups)]
@@ -66,7 +66,7 @@ def as_data(contents: Contents) -> dict[str, object]:
     return {
         "environments": list(contents.environments),
         "other_environments": list(contents.other_environments),
-        "entries": [{key: getattr(entry, key) for key in keys} for entry in contents.entries],
+        "entries": [{key: getattr(entry, key) for key in keys} for entry in contents.listed],
     }
 
 

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.plugin import WARNING, check
+from archlint.production.containers import protocol_of
 from archlint.production.findings import Finding
 from archlint.production.model import Production
 from archlint.production.objects import Object
-from archlint.production.parts import Part
+from archlint.production.parts import Origin
 
 
 @check("KUB002", "node-port-taken", severity=WARNING, harm=3, when=3)
@@ -16,6 +17,7 @@ def node_port_taken(service: Object, production: Production) -> Iterator[Finding
     """Two Services state the same `nodePort`.
 
     What it finds: two Services of the type NodePort or LoadBalancer, in any namespaces, with the same `nodePort`.
+    Or two ports of one Service, with the same protocol.
 
     Why it matters: a node port belongs to one Service of a cluster. The API server refuses the second one, and its
     release fails. A second release of a chart gets there easily, when it shares the values of the first.
@@ -59,23 +61,30 @@ def node_port_taken(service: Object, production: Production) -> Iterator[Finding
         metadata: {name: admin}
         spec: {type: NodePort, ports: [{port: 80, nodePort: 30081}]}
     """
-    for number, port in _node_ports(service).items():
+    ports = _node_ports(service)
+    for index, (number, protocol, origin) in enumerate(ports):
         near = (other for other in production.in_all_clusters() if not other.target.is_apart_from(service.target))
-        first = next(other for other in near if number in _node_ports(other))
+        first, taken = next((other, at) for other in near for same, _, at in _node_ports(other) if same == number)
+        name = f"{first} in {first.namespace}" if first.namespace != service.namespace else str(first)
         if first is not service:
-            other = f"{first} in {first.namespace}" if first.namespace != service.namespace else str(first)
-            yield Finding(
-                at=port.origin,
-                key=str(number),
-                summary=f"node port {number} is taken twice",
-                message=f"{service} and {other} both ask for the node port {number}: the cluster refuses one of them",
-                remedy="Give one of them another `nodePort`, or leave it out.",
-                related=((_node_ports(first)[number].origin, f"the port of {first}"),),
-            )
+            message = f"{service} and {name} both ask for the node port {number}: the cluster refuses one of them"
+        elif protocol and (number, protocol) in (own[:2] for own in ports[:index]):
+            message = f"Two ports of {service} ask for the node port {number}: the cluster refuses it"
+        else:
+            continue
+        yield Finding(
+            at=origin,
+            key=str(number),
+            summary=f"node port {number} is taken twice",
+            message=message,
+            remedy="Give one of them another `nodePort`, or leave it out.",
+            related=((taken, f"the port of {first}"),),
+        )
 
 
-def _node_ports(service: Object) -> dict[int, Part]:
+def _node_ports(service: Object) -> list[tuple[int, str | None, Origin]]:
+    """Each with its protocol. That of a balancer's health check comes from the same range."""
     if service.kind != "Service" or service.spec["type"].text() not in ("NodePort", "LoadBalancer"):
-        return {}
-    stated = (port["nodePort"] for port in service.spec["ports"].each())
-    return {number: port for port in stated if (number := port.integer())}
+        return []
+    stated = [*((port, "nodePort") for port in service.spec["ports"].each()), (service.spec, "healthCheckNodePort")]
+    return [(number, protocol_of(own), own.made_at(key)) for own, key in stated if (number := own[key].integer())]

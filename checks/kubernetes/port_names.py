@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.plugin import ERROR, INFO, WARNING, check
-from archlint.production.certainty import is_certain
-from archlint.production.containers import has_port, is_for_metrics
+from archlint.production.certainty import is_certain, is_whole
+from archlint.production.containers import has_port, is_for_metrics, protocol_of
 from archlint.production.findings import Finding
 from archlint.production.model import Production
 from archlint.production.parts import Part
@@ -26,7 +26,7 @@ def unknown_port_name(workload: Workload, production: Production) -> Iterator[Fi
     """A probe or a Service names a port that the container does not have.
 
     What it finds: the `port` of a probe is a name, and its container has no port of that name. Or the `targetPort` of
-    a Service is a name, and no pod that it selects has that port.
+    a Service is a name, and no pod that it selects has that port, with the same protocol.
 
     Why it matters: Kubernetes accepts both. The kubelet cannot run the probe and discards each result, so a startup or
     readiness probe never succeeds, and a liveness probe never fails. The Service has no endpoints for that port.
@@ -77,10 +77,10 @@ def unknown_port_name(workload: Workload, production: Production) -> Iterator[Fi
 
 def _of_probes(workload: Workload, container: Part) -> Iterator[Finding]:
     for probe, (follows, severity) in _PROBES.items():
-        port = container[probe].first("httpGet", "tcpSocket")["port"]
-        if _is_missing(port, [container]):
+        action = container[probe].first("httpGet", "tcpSocket")
+        if _is_missing(port := action["port"], [container]):
             yield Finding(
-                at=port.origin,
+                at=action.made_at("port"),
                 key=f"{container['name'].text()}.{probe}",
                 severity=severity,
                 summary=f"a probe of {workload.item.name} names no port",
@@ -99,15 +99,16 @@ def _of_services(workload: Workload, production: Production) -> Iterator[Finding
         containers = [container for own in selected for container in own.containers]
         for port in service.spec["ports"].each():
             target = port["targetPort"]
-            if _is_missing(target, containers) and not any(word in str(target.text()) for word in (*_MESHES, "envoy")):
+            fault = _has(containers) if _is_missing(target, containers) else _other_protocol(port, containers)
+            if fault and not any(word in str(target.text()) for word in (*_MESHES, "envoy")):
                 yield Finding(
-                    at=target.origin,
+                    at=port.made_at("targetPort"),
                     about=service.address,
                     key=str(target.text()),
                     severity=INFO if is_for_metrics(port) or "metrics" in str(target.text()) else WARNING,
                     summary=f"{service} leads to no port",
                     message=f"{service} leads to the port `{target.text()}` of {workload.item}, but "
-                    f"{_has(containers)}: connections to this port are refused",
+                    f"{fault}: connections to this port are refused",
                     remedy="Set `targetPort` to the name of a port of the pods, or to its number.",
                     related=((workload.main["ports"].origin, "the ports of the pods"),),
                 )
@@ -118,6 +119,17 @@ def _is_missing(port: Part, containers: list[Part]) -> bool:
     names = (own["name"] for container in containers for own in container["ports"].each())
     is_known = all(map(is_certain, names)) and not any(container["ports"].is_unknown for container in containers)
     return is_name and is_known and bool(containers) and not any(has_port(own, port) for own in containers)
+
+
+def _other_protocol(port: Part, containers: list[Part]) -> str:
+    """Kubernetes finds a port by its name and its protocol."""
+    declared = [own for container in containers for own in container["ports"].each()]
+    protocols = {
+        protocol_of(own) for own in declared if own["name"] and own["name"].text() == port["targetPort"].text()
+    }
+    is_known = all(is_certain(container["ports"]) and is_whole(container["ports"]) for container in containers)
+    wanted = protocol_of(port)
+    return f"that is not {wanted}" if is_known and protocols and wanted and not protocols & {wanted, None} else ""
 
 
 def _has(containers: list[Part]) -> str:

@@ -54,7 +54,7 @@ def removed_api_version(item: Object, production: Production) -> Iterator[Findin
         return
     release, successor = removal
     yield Finding(
-        at=version.origin,
+        at=item.part.made_at("apiVersion"),
         summary=f"Kubernetes refuses {version.text()}",
         message=f"{item} has the API version {version.text()}, which Kubernetes {release} and later refuse",
         remedy=f"Write `apiVersion: {successor}`, with its fields." if successor else "Remove it: this kind is gone.",

@@ -57,10 +57,9 @@ def sleep_longer_than_grace_period(workload: Workload, production: Production) -
     grace = stated.integer() if stated else GRACE
     for container in workload.containers:
         for hook, action in container["lifecycle"].items():
-            sleep = action["sleep"]["seconds"]
-            if grace is not None and (seconds := sleep.integer() or 0) > grace:
+            if grace is not None and (seconds := action["sleep"]["seconds"].integer() or 0) > grace:
                 yield Finding(
-                    at=sleep.origin,
+                    at=action["sleep"].made_at("seconds"),
                     key=f"{container['name'].text()}.{hook}",
                     summary=f"Kubernetes refuses the sleep of {workload.item.name}",
                     message=f"Kubernetes refuses {workload.item}: its {hook} sleep of {seconds}s is longer than the "

@@ -53,3 +53,65 @@ def test_a_plan_that_leaves_nothing_is_judged_and_its_password_is_not_shown(arch
     result = archlint("check", "--from", "terraform", "plan.json", "--format", "json")
     assert [finding["code"] for finding in json.loads(result.out)["findings"]] == ["CHG002"]
     assert "planted-secret" not in result.out + result.err
+
+
+def codes(archlint, *arguments):
+    findings = json.loads(archlint("check", "--from", "auto", *arguments, "--format", "json").out)["findings"]
+    return [finding["code"] for finding in findings if not finding["suppressed"]]
+
+
+def write_root(folder, label, more=""):
+    folder.mkdir(parents=True, exist_ok=True)
+    store = f'resource "aws_db_instance" "{label}" {{\n  engine = "postgres"\n  backup_retention_period = 0\n}}\n'
+    (folder / "main.tf").write_text(store + more)
+
+
+BACKUPS = ("--select", "OPS010", "--baseline", "known.json")
+
+
+@pytest.mark.parametrize(("moves", "found"), [(("ab", "bc"), []), (("bc",), ["OPS010"])])
+def test_a_baseline_follows_moved_blocks(archlint, folder, moves, found):
+    write_root(folder / "infra", "a")
+    archlint("baseline", "write", "--from", "auto", ".", *BACKUPS)
+    blocks = (f"moved {{\n  from = aws_db_instance.{old}\n  to = aws_db_instance.{new}\n}}\n" for old, new in moves)
+    write_root(folder / "infra", "c", "".join(blocks))
+    assert codes(archlint, ".", *BACKUPS) == found
+
+
+def test_a_baseline_follows_a_root_that_moves_and_accepts_no_copy_of_it(archlint, folder):
+    write_root(folder / "one", "orders")
+    archlint("baseline", "write", "--from", "auto", ".", *BACKUPS)
+    (folder / "one").rename(folder / "two")
+    assert codes(archlint, ".", *BACKUPS) == []
+    write_root(folder / "one", "orders")
+    assert codes(archlint, ".", *BACKUPS) == codes(archlint, "two", *BACKUPS) == ["OPS010"]
+
+
+def test_a_module_behind_a_link_is_no_root_of_its_own(archlint, folder):
+    write_root(folder / "shared", "orders")
+    write_root(folder / "live", "users", 'module "orders" { source = "./store" }\n')
+    (folder / "live/store").symlink_to("../shared")
+    report = json.loads(archlint("check", "--from", "auto", ".", "--format", "json").out)
+    assert "shared" not in [entry["path"] for entry in report["inventory"]["entries"] if entry["role"] == "deploys"]
+
+
+def test_a_name_like_an_extension_key_is_judged(archlint, folder):
+    write_root(folder / "infra", "x-rays")
+    assert codes(archlint, ".", "--select", "OPS010") == ["OPS010"]
+
+
+def test_the_inventory_names_the_rule_for_variable_files(archlint, folder):
+    write_root(folder / "infra", "orders")
+    for name in ("blue", "staging"):
+        (folder / f"infra/{name}.tfvars").write_text("size = 1")
+    (folder / "archlint.toml").write_text('roles = {"blue.tfvars" = "deploys"}')
+    report = json.loads(archlint("check", "--from", "auto", ".", "--format", "json").out)
+    rules = {entry["path"]: entry["rule"] for entry in report["inventory"]["entries"]}
+    assert (rules["infra/blue.tfvars"], rules["infra/staging.tfvars"]) == ("configured", "other-alternative")
+
+
+def test_sarif_and_the_full_report_name_the_rule_of_a_bundle(archlint, folder):
+    command = "check", "--from", "auto", ".", "--select", "LIM190/cpu-limit", "--format"
+    (result,) = json.loads(archlint(*command, "sarif").out)["runs"][0]["results"]
+    assert (result["ruleId"], result["properties"]["rule"]) == ("LIM190", "cpu-limit")
+    assert "rule: LIM190/cpu-limit" in archlint(*command, "full").out

@@ -25,6 +25,10 @@ USERS_FILES = (
     "no findings in 1 file, 1 component\nAsk the team why.\n",
     "### archlint: how we use it\n\nRun it before each release.\n",
     '<?xml version="1.0"?>\n<testsuites name="pytest"/>',
+    '[{"check_name": "no-unused-vars", "fingerprint": "7815696ecbf1c96e6894b779456d330e"}]',
+    "::warning file=app.js,line=1,title=Lint::Missing semicolon\n",
+    "assumed: true\nitems:\n  - a\n",
+    "no findings in 1 file, 1 component. Passed.\nJudged as of 2026-11-15.\n\nNotes:\n  ask the team\n",
 )
 
 
@@ -161,3 +165,9 @@ def test_an_empty_file_that_a_pipeline_has_made_ready_stays(
     Path("empty").touch()
     assert archlint("check", "nowhere", "-o", "empty").code == 2
     assert not Path("empty").exists()
+
+
+def test_a_full_report_of_deployment_files_without_findings_is_replaced(archlint: Run) -> None:
+    Path("archlint.toml").write_text('output = "full=report"')
+    command = "check", "--from", "auto", ".", "--select", "KUB"
+    assert [archlint(*command).code, archlint(*command).code] == [0, 0]

@@ -141,6 +141,8 @@ def test_workloads_are_paired_by_likeness(read, before, after, expected):
     [
         ("migrate-v1.4.0", "host:5000/shop:v1.4.0", "migrate"),
         ("shop-3f9a2c1-migrate", "shop:main-3f9a2c1d77", "shop-migrate"),
+        ("v1-4-0-migrate", "shop:v1.4.0", "migrate"),
+        ("migrate-1-4-0", "shop:1.4.0-alpine", "migrate"),
         ("migrate-14", "shop:1", "migrate-14"),
         ("load-latest", "shop:latest", "load-latest"),
     ],

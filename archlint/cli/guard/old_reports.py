@@ -18,6 +18,7 @@ from archlint.manifest.text.decoding import encoding_of
 _COLOUR = re.compile(r"\x1b\[[\d;]*m")
 _SEVERITY, _CODE = r"(?:error|warning|info)", r"[A-Z]{2,}\d{3}"
 _FINDING = rf".+:\d+:\d+: {_SEVERITY} {_CODE}"
+_DATED = r"(?:Judged as of|, dated) \d{4}-\d\d-\d\d\.?"
 # Patterns are only ever added to these two: a report of an earlier release must still be known.
 _TEXT_STARTS = (
     _FINDING,
@@ -25,7 +26,8 @@ _TEXT_STARTS = (
     rf"{_SEVERITY} {_CODE}\[",
     rf"(?:.+\n){{0,2}} +\S+:\d+ +{_SEVERITY} .*{_CODE}",
     rf" *[\d,]+  {_CODE}\[",
-    rf"Fix first: {_CODE}|Worth stating next|not evaluated:\n  {_CODE}|assumed: |fault: .+ failed: ",
+    rf"Fix first: {_CODE}|Worth stating next|not evaluated:\n  {_CODE}|fault: .+ failed: ",
+    rf"Roles of files \(`roles` |assumed: (?s:.*){_DATED}",
     rf"(?:Accepted|Not new): .+\s+{_CODE}",
     r"(?:[Nn]o findings|[\d,]+ (?:errors?|warnings?|info))(?:[,;.]| in )|[Nn]o verdict: ",
     rf"(?:accepted|not new): .+ {_CODE}|nothing differs from |(?:no finding is new|\d.* (?:accepted|fixed)) since ",
@@ -33,8 +35,8 @@ _TEXT_STARTS = (
 _TEXT_ENDS = (
     _FINDING,
     r"  +\S",
-    r".*(?:Judged as of|, dated) \d{4}-\d\d-\d\d\.?$",
-    r"(?:not evaluated|fault|Environment|Set aside|Left out as not production|Not read|Not shown): ",
+    rf".*{_DATED}$",
+    r"(?:not evaluated|fault|Environment|Set aside|Left out as not production|Not read|Not shown):(?: |$)",
     r"checked [\d,]+ of ",
 )
 
@@ -66,8 +68,11 @@ def is_report(text: str, format: str) -> bool:
 
 
 def _is_text(text: str) -> bool:
-    last = text.rpartition("\n")[2]
-    return any(re.match(start, text) for start in _TEXT_STARTS) and any(re.match(end, last) for end in _TEXT_ENDS)
+    """All lines after the one with the date are its own: somebody may have added notes."""
+    *before, after = re.split(rf"{_DATED}\n", text)
+    last_lines = after.split("\n")[0 if before else -1 :]
+    has_end = all(any(re.match(end, line) for end in _TEXT_ENDS) for line in last_lines)
+    return has_end and any(re.match(start, text) for start in _TEXT_STARTS)
 
 
 def _is_json(text: str) -> bool:
@@ -81,7 +86,7 @@ def _is_sarif(text: str) -> bool:
 
 def _is_gitlab(text: str) -> bool:
     issues = json.loads(text)
-    return isinstance(issues, list) and all(issue["check_name"] and issue["fingerprint"] for issue in issues)
+    return isinstance(issues, list) and all(re.match(r"v\d+:[0-9a-f]{16}", issue["fingerprint"]) for issue in issues)
 
 
 def _is_junit(text: str) -> bool:
@@ -89,7 +94,9 @@ def _is_junit(text: str) -> bool:
 
 
 def _is_github(text: str) -> bool:
-    return all(re.match(r"::(?:error|warning|notice) .*title=", line) for line in text.split("\n"))
+    return all(
+        re.match(rf"::(?:error|warning|notice) .*title=(?:archlint::|{_CODE} )", line) for line in text.split("\n")
+    )
 
 
 def _is_markdown(text: str) -> bool:

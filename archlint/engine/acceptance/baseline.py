@@ -7,6 +7,7 @@ its check; what lies outside is neither stale nor touched. For that, entries car
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import chain, islice
 from pathlib import Path
 
 from archlint.engine.acceptance.accepted import Accepted
@@ -39,6 +40,8 @@ class Entry:
     reason: str | None = None
     is_older: bool = False
     """Whether it was written before the last release that raised severities."""
+    key: str = ""
+    """Of an entry by addresses: the check's own key. With the route, it finds a thing whose address has changed."""
 
     @property
     def accepted(self) -> Accepted:
@@ -65,27 +68,36 @@ class Baseline:
         """The file as messages show it."""
         return display_name(Path(self.file))
 
-    def matching(self, report: Report) -> Baseline:
+    def matching(self, report: Report, whole: bool = False) -> Baseline:
         """With the fingerprints that the report prints for drafted findings, where an entry has another of theirs.
 
         An entry by names holds the name of its system, which for `--from` was that of the checkout's folder.
         A plain manifest that was drafted later has no addresses, so an entry by addresses finds it by its route.
+        So it does where the run read the `whole` and nothing has its address: a root module or a template has moved.
         """
         systems = {entry.system for entry in self.entries.values()}
         folders = sorted(systems) if report.drafted and systems.isdisjoint(report.scope.codes_of) else []
-        entries = dict(self.entries)
-        by_route: dict[tuple[str, str, str], list[str]] = {}
-        for entry in (entry for mark, entry in entries.items() if mark.startswith(OF_ADDRESSES)):
-            by_route.setdefault((entry.system, entry.code, entry.route), []).append(entry.fingerprint)
-        for finding in (finding for finding in (*report.findings, *report.subsumed) if finding.address is None):
-            marks = by_route.get((finding.system, finding.code, finding.path), [])
-            marks = [finding.alias, *_in_systems(finding, folders)] if finding.alias else marks
-            found = [mark for mark in marks if mark in entries][:1]
+        entries, findings = dict(self.entries), (*report.findings, *report.subsumed)
+        in_use = {mark for finding in findings for mark in (finding.fingerprint, finding.alias, *finding.moved_from)}
+        by_route: dict[tuple[str, str, str], list[Entry]] = {}
+        for entry in (entry for mark, entry in entries.items() if mark.startswith(OF_ADDRESSES) and mark not in in_use):
+            by_route.setdefault((entry.system, entry.code, entry.route), []).append(entry)
+
+        def at_route(finding: ReportedFinding) -> Iterator[str]:
+            for system in folders or [finding.system]:
+                for entry in by_route.get((system, finding.code, finding.path), ()):
+                    if (whole and entry.key == finding.key) if finding.alias else finding.address is None:
+                        yield entry.fingerprint
+
+        for finding in (finding for finding in findings if finding.fingerprint not in self.entries):
+            marks = chain([finding.alias, *finding.moved_from], _in_systems(finding, folders), at_route(finding))
+            found = list(islice((mark for mark in marks if mark in entries), 1))
             found = found or [mark for mark in _under_former_names(finding, folders) if mark in entries]
-            if found and finding.fingerprint not in entries:
+            if found:
                 entry = max(map(entries.pop, found), key=lambda entry: entry.severity)
                 is_older = entry.is_older or not found[0].startswith(OF_ADDRESSES)  # drafts had no addresses then
-                entries[finding.fingerprint] = replace(entry, fingerprint=finding.fingerprint, is_older=is_older)
+                own = finding.fingerprint
+                entries[own] = replace(entry, fingerprint=own, is_older=is_older, key=_key(finding))
         return baseline_of(entries.values(), self.file)
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
@@ -103,7 +115,7 @@ class Baseline:
 def _in_systems(finding: ReportedFinding, systems: Sequence[str]) -> Iterator[str]:
     """Its fingerprint by names, if its system had another name."""
     route = without_indexes(finding.path)
-    for ordinal in range(1, _MOST_TWINS) if systems else ():
+    for ordinal in range(1, _MOST_TWINS) if systems and finding.alias and finding.address is None else ():
         if fingerprint(finding.code, finding.system, route, finding.key, ordinal) == finding.alias:
             yield from (fingerprint(finding.code, system, route, finding.key, ordinal) for system in systems)
             return
@@ -191,7 +203,12 @@ def _entry(finding: ReportedFinding, before: Entry | None, reason: str | None) -
         severity=finding.severity,
         exposure=rounded(finding.exposure),
         reason=stated or reason,
+        key=_key(finding),
     )
+
+
+def _key(finding: ReportedFinding) -> str:
+    return finding.key if finding.fingerprint.startswith(OF_ADDRESSES) else ""
 
 
 def rounded(exposure: float | None) -> float | None:

@@ -23,7 +23,7 @@ VERSION = 1
 
 _SEVERITIES = {severity.label: severity for severity in sorted(Severity, reverse=True)}
 _TEXTS = ("fingerprint", "code", "system", "route", "severity")
-_KEYS = ("fingerprint", "code", "system", "route", "exposure", "severity", "reason")
+_KEYS = ("fingerprint", "code", "system", "route", "key", "exposure", "severity", "reason")
 _HELP = "fix it, or delete it and create a new one"
 
 
@@ -38,7 +38,8 @@ def render_baseline(baseline: Baseline) -> str:
 
 
 def row_of(entry: Entry) -> dict[str, object]:
-    return {name: getattr(entry, name) for name in _KEYS} | {"severity": entry.severity.label}
+    row = {name: getattr(entry, name) for name in _KEYS if name != "key" or entry.key}
+    return row | {"severity": entry.severity.label}
 
 
 def read_baseline(file: str, must_exist: bool = True, files: Files = DISK) -> Baseline:
@@ -109,6 +110,7 @@ class _Reader:
         if problem is not None or not isinstance(row, dict):
             raise _MalformedError(problem or "an entry is a mapping", self._offset(index))
         texts: dict[str, Any] = {name: row[name] for name in _TEXTS} | {"severity": _SEVERITIES[row["severity"]]}
+        texts["key"] = row.get("key", "")
         is_older = is_older and may_have_risen(row["code"], texts["severity"])
         return Entry(**texts, exposure=row.get("exposure"), reason=row.get("reason"), is_older=is_older)
 
@@ -139,7 +141,7 @@ def _problem(row: object) -> str | None:
         if key not in _KEYS:
             near = get_close_matches(key, _KEYS, n=1)
             return f"`{key}` is no key of an entry" + (f"; did you mean `{near[0]}`?" if near else "")
-    for key in _TEXTS:
+    for key in (*_TEXTS, *row.keys() & {"key"}):
         if not isinstance(row.get(key), str):
             return f"`{key}` is a text, not {json.dumps(row.get(key))}" if key in row else f"`{key}` is missing"
     if row["severity"] not in _SEVERITIES:

@@ -45,6 +45,12 @@ class Contents:
     """False where another environment was asked for, or was read because the repository has no production."""
     has_deployment: bool = True
     """Whether a file that deploys gave a component."""
+    alternatives: tuple[Entry, ...] = ()
+    """Files of values or variables that a rule has decided on. They deploy nothing by themselves."""
+
+    @property
+    def listed(self) -> list[Entry]:
+        return sorted((*self.entries, *self.alternatives), key=lambda entry: entry.path)
 
     def of(self, *roles: Role) -> list[Entry]:
         return [entry for entry in self.entries if entry.role in roles]
@@ -72,4 +78,5 @@ def together(searches: Sequence[Contents]) -> Contents | None:
         tuple(others),
         all(search.is_production for search in searches),
         any(search.has_deployment for search in searches),
+        tuple(dict.fromkeys(entry for search in searches for entry in search.alternatives)),
     )

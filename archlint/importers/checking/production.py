@@ -7,7 +7,7 @@ from functools import cached_property
 
 from archlint.engine.causes import same_source
 from archlint.engine.configuration.settings import Settings
-from archlint.engine.fingerprint import fingerprint
+from archlint.engine.fingerprint import OF_ADDRESSES, fingerprint
 from archlint.engine.priority import priority
 from archlint.engine.redaction import hidden
 from archlint.engine.results import Fault, RelatedPlace, Report, ReportedFinding
@@ -113,7 +113,8 @@ class ProductionChecks:
             path=format_route(path or ("files", str(address)), self._now.data),
             component=str(path[1]) if path else "",
             system=self._now.system,
-            fingerprint=fingerprint(check.code, "", address.identity, finding.key),
+            fingerprint=fingerprint(check.code, "", address.identity, finding.key, version=OF_ADDRESSES),
+            alias=fingerprint(check.code, "", address.identity, finding.key),
             remedy=finding.remedy,
             related=tuple(RelatedPlace(other.file.name, other.place, text) for other, text in finding.related),
             key=finding.key if path else f"{address.scope} {finding.key}".strip(),

@@ -24,12 +24,13 @@ def as_name(text: str) -> str:
     text = _STATED.sub("", without_credentials(_UNKNOWN.sub("", text)))
     if not text.isascii():
         text = "".join(mark for mark in unicodedata.normalize("NFD", text) if not unicodedata.combining(mark))
-    return _REFUSED.sub("-", text.strip()).strip("-._")[:_LONGEST].rstrip("-._")
+    name = _REFUSED.sub("-", text.strip()).strip("-._")[:_LONGEST].rstrip("-._")
+    return f"x_{name[2:]}" if name.startswith("x-") else name  # a manifest ignores such a key
 
 
 def slug(text: str) -> str:
     """A name in lower case, for titles such as `Internet Banking System`."""
-    return as_name(text).lower()
+    return as_name(as_name(text).lower())
 
 
 def beginning_of(names: Sequence[str]) -> str:

@@ -128,6 +128,10 @@ class Folder:
             return None
         return "" if joined == "." else joined
 
+    def real(self, path: str) -> str:
+        """The path without links."""
+        return self._relative(self.tree.real(self._absolute(path)))
+
     def holds(self, path: str) -> bool:
         """Whether a path lies below the searched folder."""
         return path.startswith(f"{self.folder}/") if self.folder else not path.startswith("../")

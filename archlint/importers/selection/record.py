@@ -65,6 +65,7 @@ def _anchored(pattern: str) -> str:
 class Inventory:
     choice: Choice = Choice()
     entries: dict[Entry, None] = field(default_factory=dict)
+    alternatives: dict[Entry, None] = field(default_factory=dict)
     taken: dict[str, None] = field(default_factory=dict)
     """The environments that were read, as the repository spells them."""
     passed_over: dict[str, None] = field(default_factory=dict)
@@ -93,4 +94,6 @@ class Inventory:
         final = dict.fromkeys(decided.get(entry, entry) for entry in self.entries)
         entries = tuple(sorted(final, key=lambda entry: (entry.path, entry.role, entry.form, entry.reason)))
         is_production = Wanted(self.choice.environment).kind == PRODUCTION
-        return Contents(entries, self._taken_once(), tuple(self.others), is_production, has_deployment)
+        paths = {entry.path for entry in entries}
+        alternatives = tuple(entry for entry in self.alternatives if entry.path not in paths)
+        return Contents(entries, self._taken_once(), tuple(self.others), is_production, has_deployment, alternatives)

@@ -68,7 +68,8 @@ class Repository(Layout):
         """All that readers have told it."""
         inventory = self.inventory
         own = self._recorded, self._selected, self._used, self._doubted, self._claimed, self._no_text
-        return *own, self.notes, self.left_out, inventory.entries, inventory.taken, inventory.passed_over
+        found = inventory.entries, inventory.alternatives, inventory.taken, inventory.passed_over
+        return *own, self.notes, self.left_out, *found
 
     def add_reports(self, reports: Iterable[Any]) -> None:
         """Those of another repository for the same folder."""
@@ -164,6 +165,12 @@ class Repository(Layout):
         allowed = (name for name in names if not (self.statement(name) and self.is_file(name)) or self.allows(name))
         ranked = sorted(allowed, key=lambda name: (not self.is_stated(name), self.wanted.rank(self.name_of(name))))
         others = self.judge(options := [Alternative(name, "", or_any) for name in ranked])
+        for option in (option for option in options if self.is_file(option.path)):
+            verdict, shown = others.get(option), self.shown(option.path)
+            if verdict is None and self.is_stated(option.path):
+                self.inventory.alternatives[Entry(shown, "deploys", rule=CONFIGURED)] = None
+            elif verdict and verdict.environment and not self.is_wanted(option.path):  # else it may be a layer below
+                self.inventory.alternatives[replace(verdict, path=shown)] = None
         return next((option.path for option in options if option not in others), None)
 
     def allows(self, path: str, form: str = "") -> bool:

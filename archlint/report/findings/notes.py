@@ -18,6 +18,8 @@ def notes(finding: ReportedFinding, also: str = "") -> Iterator[Note]:
     yield from (("related", f"{other.message} ({_place_of(other)})") for other in finding.related)
     if also:
         yield "also", also
+    if finding.rule:
+        yield "rule", finding.selector
     yield from advice(finding)
 
 

@@ -148,6 +148,7 @@ def _properties(finding: ReportedFinding) -> Object:
     exposure = None if finding.exposure is None else number(finding.exposure)
     return {
         "component": finding.component,
+        **({"rule": finding.rule} if finding.rule else {}),
         **({} if exposure is None else {"exposure": exposure}),
         **({"unproven": True} if finding.unproven else {}),
     }

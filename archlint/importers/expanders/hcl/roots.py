@@ -49,6 +49,7 @@ class Roots:
         called.update(
             callee for folder in self._folders if self._is_real(folder) for callee in self._scopes.callees(folder)
         )
+        called |= {self.repository.real(folder) for folder in called if folder}
         free = [folder for folder in self._folders if folder not in called and folder not in units]
         applied = {*units, *filter(self._shows_use, free)}
         callees = set(filter(None, called))
