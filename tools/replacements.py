@@ -28,6 +28,8 @@ HEADING = """\
 """
 ALWAYS = {"AWS::DynamoDB::Table": "KeySchema", "AWS::DynamoDB::GlobalTable": "KeySchema"}
 """The schemas call these conditional, for their order may change. Another key always replaces the table."""
+SIMPLE_TABLE = "AWS::Serverless::SimpleTable", {"TableName": "exact", "PrimaryKey.Name": "stated"}
+"""It has no schema: the transform of SAM makes these the `TableName` and the `KeySchema` of a table."""
 
 _TOKEN = re.compile(r'//[^\n]*|`[^`]*`|"(?:[^"\\\n]|\\.)*"|\'(?:[^\'\\]|\\.)\'|[{}]')
 _KEY = r'"(\w+)":\s*'
@@ -40,6 +42,7 @@ def of_cloudformation(package: Path, types: list[str]) -> Iterator[tuple[str, At
     schemas = package / "data" / "schemas"
     names = json.loads((schemas / "providers" / "us-east-1.json").read_text())
     release = next(package.parent.glob("cfn_lint-*")).name.removesuffix(".dist-info").replace("_", "-")
+    yield *SIMPLE_TABLE, "SamSimpleTable in aws/serverless-application-model"
     for type in filter(names.__contains__, types):
         schema = json.loads((schemas / "resources" / f"{names[type]}.json").read_text())
         paths = (path.removeprefix("/properties/") for path in schema.get("createOnlyProperties", ()))
@@ -61,14 +64,19 @@ def of_provider(repository: Path, types: list[str]) -> Iterator[tuple[str, Attri
 
 
 def of_program(program: Path, types: list[str]) -> Iterator[tuple[str, Attributes, str]]:
-    from tools.provider_plans import Provider, Trials
+    from tools.provider_plans import Provider
+    from tools.provider_trials import Trials
 
     with closing(Provider(program)) as provider:
         for type in filter(provider.schemas.__contains__, types):
-            trials = Trials(provider, type)
+            try:
+                trials = Trials(provider.plan, type, provider.block(type))
+            except ValueError as error:
+                print(f"{type} is left out: {error}", file=sys.stderr)
+                continue
             yield type, trials.replacing(), f"plans of {program.name.replace('_v', ' ')}"
-            for name, error in trials.refused.items():
-                print(f"{type}.{name} is left out: {error}", file=sys.stderr)
+            for name, reason in trials.refused.items():
+                print(f"{type}.{name} is left out: {reason}", file=sys.stderr)
 
 
 def forced(source: str) -> Attributes:
