@@ -108,6 +108,7 @@ class Revisions:
         pairing.pair(lambda resource: resource.type, where=may_be_the_same)
         pairing.pair(lambda resource: resource.physical and (resource.type, resource.physical), is_renamed=True)
         pairing.pair(lambda resource: (resource.type, repr(plain(resource.body.part))), is_renamed=True)
+        pairing.pair(lambda own: (own.address.key, own.get("image").text()) if own.type == "volume" else None)
         return pairing.changes()
 
     @property

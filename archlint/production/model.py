@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 
 from archlint.production.certainty import GUESS, Guess
@@ -12,8 +13,11 @@ from archlint.production.objects import Object, Objects
 from archlint.production.parts import Origin, Part
 from archlint.production.programs import Program
 from archlint.production.resources import Resource
+from archlint.production.values import Value
 from archlint.production.workloads import Selecting, Workload, services_of
 from archlint.records import dataclass, field
+
+_IDENTIFIER = re.compile(r"\$\{([^{}]+?)(?:\.(?:id|arn|Arn|key_id|self_link))?\}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,6 +73,8 @@ class Production:
     """The paths of what is taken for another environment, an example or a test."""
     hosts: list[Reference] = field(default_factory=list)
     planned: list[Deletion] = field(default_factory=list)
+    has_plan: bool = False
+    """Whether a plan lists changes: that it deletes nothing is then a verdict."""
     unrendered: list[Part] = field(default_factory=list)
     """The values of releases whose templates are not all known."""
     charts: dict[str, RenderedChart] = field(default_factory=dict)
@@ -109,6 +115,11 @@ class Production:
     def scopes(self) -> set[str]:
         """The roots, templates and projects that deploy something, or may."""
         return {address.scope for address in (*(resource.address for resource in self.resources), *self.hidden)}
+
+    def identified_by(self, value: Value) -> Resource | None:
+        """The resource whose id or ARN a value is, if that is surely deployed."""
+        found = _IDENTIFIER.fullmatch(value.template() or "")
+        return found and next((own for own in self.resources if own.id == found[1] and own.is_certain), None)
 
     def hides(self, address: Address) -> bool:
         return any(hidden.holds(address) for hidden in self.hidden)

@@ -16,7 +16,7 @@ _Named = tuple[str, Part, Part | None]
 
 
 def references_of(production: Production) -> Iterator[Reference]:
-    """A key of a ConfigMap is named `map/key`. What is optional, or not known, is left out."""
+    """A key of a ConfigMap or Secret is named `map/key`. What is optional, or not known, is left out."""
     yield from production.hosts
     objects = production.objects
     secrets = {(item.namespace, name) for item in objects for name in _secrets_made(item)}
@@ -31,8 +31,9 @@ def references_of(production: Production) -> Iterator[Reference]:
             is_found = item is not None or (kind == "Secret" and (namespace, name) in secrets)
             yield Reference(user, kind, name, part.origin, is_found)
             if item is not None and key is not None and (text := key.text()) and is_certain(key):
-                has_key = item.part["data"][text] or item.part["binaryData"][text]
-                yield Reference(user, kind, f"{name}/{text}", key.origin, bool(has_key))
+                sections = (item.part[section] for section in ("data", "binaryData", "stringData"))
+                has_key = any(own[text] or (own.is_mapping and text in own.value) for own in sections)
+                yield Reference(user, kind, f"{name}/{text}", key.origin, has_key)
 
 
 def broken_references(revisions: Revisions) -> Iterator[Reference]:
@@ -51,7 +52,7 @@ def _secrets_made(item: Object) -> Iterator[str]:
 
 
 def _of_pod(pod: Part) -> Iterator[_Named]:
-    references: list[tuple[str, Part, str]] = []
+    references = [("Secret", secret, "name") for secret in pod["imagePullSecrets"].each()]
     for container in (*pod["containers"].each(), *pod["initContainers"].each()):
         for source in container["envFrom"].each():
             references += [("ConfigMap", source["configMapRef"], "name"), ("Secret", source["secretRef"], "name")]
@@ -64,7 +65,7 @@ def _of_pod(pod: Part) -> Iterator[_Named]:
             references += [("ConfigMap", source["configMap"], "name"), ("Secret", source["secret"], "name")]
     for kind, reference, field in references:
         if reference and (not reference["optional"] or reference["optional"].flag() is False):
-            yield kind, reference[field], reference["key"] if kind == "ConfigMap" else None
+            yield kind, reference[field], reference["key"]
 
 
 def _of_route(item: Object) -> Iterator[_Named]:
@@ -74,6 +75,9 @@ def _of_route(item: Object) -> Iterator[_Named]:
         *(path["backend"] for rule in rules for path in rule["http"]["paths"].each()),
     ]
     targets = [item.spec["to"], *(target for rule in rules for target in rule["backendRefs"].each())]
+    annotations = item.part["metadata"]["annotations"]
+    if not annotations.is_unknown and not any("cert-manager" in key or "acme" in key for key, _ in annotations.items()):
+        yield from (("Secret", tls["secretName"], None) for tls in item.spec["tls"].each())  # else it is issued
     yield from (("Service", backend["service"]["name"], None) for backend in backends)
     yield from (
         ("Service", own["name"], None)

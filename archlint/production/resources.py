@@ -28,6 +28,10 @@ class Resource:
     guess: Guess | None = None
     physical: str | None = None
     """Its name in the cloud, where that is known."""
+    region: str | None = None
+    """That of its provider, where the source says it."""
+    stack: str | None = None
+    """The name of its stack of CloudFormation, less the stage, where the files give it."""
     ignored: tuple[str, ...] | None = None
     """Attributes that a deploy leaves as they are now; None where the source does not say."""
     prevents_destroy: bool | None = None

@@ -12,9 +12,9 @@ from archlint.production.changes import Change, Revisions
 from archlint.production.findings import Finding
 from archlint.production.identity import COMPOSE, TERRAFORM
 from archlint.production.objects import Object
-from archlint.production.parts import Part
 from archlint.production.resources import Resource
 from archlint.production.stores import Store, store_at
+from archlint.production.values import Value
 
 
 @check("CHG001", "store-destroyed", severity=WARNING, harm=5, when=3)
@@ -23,8 +23,8 @@ def store_destroyed(change: Change[Object | Resource], revisions: Revisions) -> 
 
     What it finds: with `--new-since`, a database, table, bucket, queue, stream, disk, log group, key or certificate
     that leaves the files, gets another address without `moved` (a label, a key, `count` to `for_each`, a logical id),
-    or has a changed attribute that forces its replacement. A claim, StatefulSet or Compose volume that gets another
-    name or namespace. A disk that shrinks.
+    or has a changed attribute that forces its replacement, such as another KMS key or region. A claim, StatefulSet or
+    Compose volume that gets another name or namespace. A disk that shrinks.
 
     Why it matters: the edit looks harmless, such as a typo in a label or a new name of the master user. The deploy
     deletes the store and makes an empty one. The finding says whether a copy is left, and which flows stop.
@@ -77,6 +77,7 @@ def store_destroyed(change: Change[Object | Resource], revisions: Revisions) -> 
             yield from _deleted(old, new, store, revisions)
         elif store is not None and new is not None and new.is_certain:
             yield from _replaced(old, new, store, revisions)
+            yield from _relocated(old, new, store, revisions)
             yield from _shrunk(old, new, store)
 
 
@@ -91,7 +92,9 @@ def _deleted(old: Resource, new: Resource | None, store: Store, revisions: Revis
     if new is not None and new.address.scope != address.scope:
         what = f"moves from {address.scope or '.'} to {new.address.scope or '.'}, so the deploy of the first deletes it"
     elif new is not None:
-        what = f"is now {new.address}, so the deploy deletes it and makes it again, empty"
+        now = "in another stack" if new.address.type == address.type else f"of the type {new.address.type}"
+        now = now if str(new.address) == str(old.address) else str(new.address)
+        what = f"is now {now}, so the deploy deletes it and makes it again, empty"
         remedy = f"Add a `moved` block from `{address}` to `{new.address}`." if is_terraform else "Keep the logical id."
     elif sibling is not None:
         what = "is no longer among the instances of its block, so the deploy deletes it"
@@ -113,7 +116,11 @@ def _replaced(old: Resource, new: Resource, store: Store, revisions: Revisions) 
     policy = policy_of(new, REPLACEMENT)
     if not loses_data(old, store, policy) or (store.noun == "certificate" and new.creates_first):
         return
-    edits = [(name, *parts) for name, how in store.replaced_by.items() if (parts := _changed(old, new, name, how))]
+    edits = [
+        (name, *parts)
+        for name, how in store.replaced_by.items()
+        if (parts := _compared(old, new, name)) and (_differ(*parts, how) or _names_another(*parts, revisions))
+    ]
     if edits:
         name, before, after = edits[0]
         refusal = ". `prevent_destroy` makes the plan fail first" if new.prevents_destroy else ""
@@ -122,22 +129,54 @@ def _replaced(old: Resource, new: Resource, store: Store, revisions: Revisions) 
             key="replaced",
             summary=f"the {store.noun} {old.physical or old.label} is replaced",
             message=f"The deploy replaces the {store.noun} {new.address} by an empty one, because "
-            f"{edit_of(name, before, after)}{refusal}{consequences(old, store, policy, revisions.before)}",
+            f"{edit_of(name, before.part, after.part)}{refusal}{consequences(old, store, policy, revisions.before)}",
             remedy=f"Keep the old `{name}`. Or add a second {store.noun}, and copy the data.",
             related=tuple((part.origin, f"`{other}` replaces it too") for other, _, part in edits[1:]),
         )
 
 
-def _changed(old: Resource, new: Resource, name: str, how: str) -> tuple[Part, Part] | None:
+def _relocated(old: Resource, new: Resource, store: Store, revisions: Revisions) -> Iterator[Finding]:
+    """Its attributes stay, and the tool that deploys looks for it elsewhere."""
+    for name, before, after in (("region", _region(old), _region(new)), ("stack", old.stack, new.stack)):
+        if before and after and before != after and store.noun != "certificate":
+            yield Finding(
+                at=new.origin,
+                key=name,
+                summary=f"the {store.noun} {old.physical or old.label} starts empty",
+                message=f"The {store.noun} {new.address} moves from the {name} `{before}` to `{after}`, where it "
+                f"starts empty{consequences(old, store, None, revisions.before)}",
+                remedy=f"Keep the {name}. Or add a second {store.noun}, and copy the data.",
+            )
+
+
+def _region(resource: Resource) -> str | None:
+    """Only in AWS does a resource that states none follow each change of its provider's."""
+    own = resource.get("region")
+    return None if not resource.address.type.startswith("aws_") else own.text() if own else resource.region
+
+
+def _compared(old: Resource, new: Resource, name: str) -> tuple[Value, Value] | None:
     before, after = attribute(old, name), attribute(new, name)
-    if before is None or after is None or not {"all", name.partition(".")[0]}.isdisjoint(new.ignored or ()):
-        return None
+    is_ignored = not {"all", name.partition(".")[0]}.isdisjoint(new.ignored or ())
+    return None if before is None or after is None or is_ignored else (before, after)
+
+
+def _differ(before: Value, after: Value, how: str) -> bool:
     if how != "exact" and not (before and after):
-        return None
+        return False
     if how == "loose" and _spelling(before.text()) == _spelling(after.text()) != "":
-        return None
+        return False
     is_added = bool(before) != bool(after) and bool((before or after).targets())
-    return (before.part, after.part) if is_added or differs(before.part, after.part) else None
+    return is_added or differs(before.part, after.part)
+
+
+def _names_another(before: Value, after: Value, revisions: Revisions) -> bool:
+    """An id is not known before the deploy. But two resources of one type have two, and a new one has a new id."""
+    old, new = revisions.before.identified_by(before), revisions.after.identified_by(after)
+    if new is None or (before and (old is None or old.type != new.type)):
+        return False
+    is_made = any(own.after is new and own.before is None for own in revisions.resources)
+    return is_made if old is None else revisions.new_address(old.address) != new.address
 
 
 def _spelling(text: str | None) -> str:
@@ -148,13 +187,14 @@ def _spelling(text: str | None) -> str:
 def _shrunk(old: Resource, new: Resource, store: Store) -> Iterator[Finding]:
     """Storage that grows automatically ignores a smaller figure."""
     for name in () if new.get("max_allocated_storage") else store.sizes:
-        parts = _changed(old, new, name, "stated")
-        if parts is not None and 0 < (parts[1].number() or 0) < (parts[0].number() or 0):
+        values = _compared(old, new, name)
+        if values is not None and 0 < (values[1].number() or 0) < (values[0].number() or 0):
+            before, after = (value.part for value in values)
             yield Finding(
-                at=parts[1].origin,
+                at=after.origin,
                 key="size",
                 summary=f"the {store.noun} {old.physical or old.label} cannot shrink",
-                message=f"The {store.noun} {new.address} cannot shrink, but {edit_of(name, *parts)}: the deploy fails, "
-                "or replaces it by an empty one",
-                remedy=f"Keep {parts[0].text()}. Or copy the data to a smaller {store.noun}.",
+                message=f"The {store.noun} {new.address} cannot shrink, but {edit_of(name, before, after)}: the deploy "
+                "fails, or replaces it by an empty one",
+                remedy=f"Keep {before.text()}. Or copy the data to a smaller {store.noun}.",
             )

@@ -40,13 +40,14 @@ def _differs(old: object, new: object) -> bool:
 
 
 def _texts_differ(old: str, new: str) -> bool:
-    """Texts with gaps differ where their known beginnings or their known ends do."""
+    """Texts with gaps differ where their known beginnings or ends do, or what stands between the same gaps."""
     if UNKNOWN_TEXT not in old + new:
         return old != new
-    starts, ends = zip(
-        *((pieces[0], pieces[-1][::-1]) for pieces in (old.split(UNKNOWN_TEXT), new.split(UNKNOWN_TEXT))), strict=True
-    )
-    return any(not (first.startswith(second) or second.startswith(first)) for first, second in (starts, ends))
+    before, after = old.split(UNKNOWN_TEXT), new.split(UNKNOWN_TEXT)
+    edges = (before[0], after[0]), (before[-1][::-1], after[-1][::-1])
+    middles = zip(before[1:-1], after[1:-1], strict=True) if len(before) == len(after) else ()
+    is_other_edge = any(not (first.startswith(second) or second.startswith(first)) for first, second in edges)
+    return is_other_edge or any(first not in second and second not in first for first, second in middles)
 
 
 def attribute(resource: Resource, path: str) -> Value | None:
@@ -71,7 +72,7 @@ def _quoted(name: str, part: Part) -> str:
     text = plain(part)
     if text is None:
         return "nothing"
-    is_plain = isinstance(text, str) and _QUOTABLE.fullmatch(text) and not _SECRET.search(name)
+    is_plain = isinstance(text, str) and text != UNKNOWN_TEXT and _QUOTABLE.fullmatch(text) and not _SECRET.search(name)
     return f"`{str(text).replace(UNKNOWN_TEXT, '*')}`" if is_plain else ""
 
 

@@ -21,9 +21,9 @@ def used_name_removed(revisions: Revisions) -> Iterator[Finding]:
     """A change takes away a host, Service, ConfigMap or Secret that is still in use.
 
     What it finds: with `--new-since`, a name that led to something in the files before, and leads to nothing now: a
-    host in the variables, arguments or configuration of a workload; the Service of an Ingress or route; a ConfigMap,
-    one of its keys, a Secret or a claim of a pod. It may be removed or renamed, or one of the two moves to another
-    namespace.
+    host in the variables, arguments or configuration of a workload; the Service or certificate of an Ingress; a
+    ConfigMap, a Secret, one of their keys or a claim of a pod. It may be removed or renamed, or one of the two moves
+    to another namespace.
 
     Why it matters: each file is valid, so the deploy succeeds. Calls to the host fail at once. Pods that need the
     ConfigMap or Secret keep running, and the next one does not start, which may be days later.
@@ -66,17 +66,15 @@ def used_name_removed(revisions: Revisions) -> Iterator[Finding]:
     """
     for (scope, kind, name), uses in _broken(revisions).items():
         users = list(dict.fromkeys(use.user.name for use in uses))
-        what = (
-            f"the key {name.partition('/')[2]} of the ConfigMap {name.partition('/')[0]}"
-            if "/" in name
-            else f"the {kind} {name}"
-        )
+        holder, _, key = name.partition("/")
+        what = f"the key {key} of the {kind} {holder}" if key else f"the {kind} {name}"
+        follows = _FOLLOWS.get("Service" if uses[0].user.type == "Ingress" else kind, "new pods do not start")
         yield Finding(
             at=uses[0].origin,
             about=Address(uses[0].user.format, scope, kind, name),
             summary=f"{name} is gone and still in use",
             message=f"The change takes away {what}, which is still named by {listed(users)}: "
-            f"{_FOLLOWS.get(kind, 'new pods do not start')}{_moved(uses[0], revisions)}",
+            f"{follows}{_moved(uses[0], revisions)}",
             remedy="Keep it where it was. Or change what names it.",
             related=tuple(
                 (use.origin, f"{use.user.name} names it too")

@@ -95,12 +95,13 @@ def _stopped(address: Address, revisions: Revisions) -> str:
 def of_compose(old: Resource, new: Resource, revisions: Revisions) -> Iterator[Finding]:
     """Docker keeps a volume that is no longer named."""
     before, after = old.get("name").part, new.get("name").part
-    if new.type == "volume" and differs(before, after):
+    if before and differs(before, after):
+        edit = f"its {edit_of('name', before, after)}" if after else "a folder of the host takes its place"
         service = Address(old.address.format, old.address.scope, "service", old.label)
         yield Finding(
             at=new.origin,
             summary=f"{new.label} starts with an empty volume",
-            message=f"{new.label} gets a new, empty volume at {new.address.key}: its {edit_of('name', before, after)}. "
+            message=f"{new.label} gets a new, empty volume at {new.address.key}: {edit}. "
             f"The data stays behind in the old one{_stopped(service, revisions)}",
             remedy="Give the volume its old name with `name:`. Or copy the data first.",
         )

@@ -158,7 +158,7 @@ class SourcesDrafter:
             self.imported[request.tree] = imported_for(request, self._asked, self._objective, choice, older)
         imported = self.imported[request.tree]
         is_unread = imported.inventory is not None and imported.inventory.is_unread
-        is_empty = not any(own.components or own.production.planned for own in self.imported.values())
+        is_empty = not any(own.components or own.production.has_plan for own in self.imported.values())
         if is_empty and not request.allow_empty and not is_unread:
             raise UsageError(_nothing(self._asked, imported))
         return Joined(manifest, imported, request, is_written=False)

@@ -51,8 +51,6 @@ class Resource(deployed.Resource):
     """The bodies of the other instances."""
     offered: tuple[str, ...] = ()
     """Of a network in a module: the ids of what the module is given as its targets."""
-    region: str | None = None
-    """That of its provider, where the source says it."""
     aws_major: int = 0
     """The oldest major version of Terraform's provider for AWS that may apply it; 0 where that is not known."""
     component: Component | None = None

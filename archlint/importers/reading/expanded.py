@@ -11,6 +11,8 @@ from archlint.production.parts import Fields, Items, Origin, Part, SourceFile
 
 LABEL = "archlint::label"
 """In a template that was made from another form: what that form calls a resource, or the whole."""
+STACK = "archlint::stack"
+"""In such a template: the name of its stack, less the stage."""
 
 
 class ExpandedFile(SourceFile):

@@ -9,8 +9,9 @@ from collections.abc import Iterator, Sequence
 from archlint.importers.drafting.names import as_name
 from archlint.importers.expanders.serverless.functions import ROLE, Functions, function_id, mapping, own_name
 from archlint.importers.expanders.serverless.variables import Open, Variables
-from archlint.importers.reading.expanded import LABEL, Deployed, ExpandedFile, merged, placed
+from archlint.importers.reading.expanded import LABEL, STACK, Deployed, ExpandedFile, merged, placed
 from archlint.importers.selection.environments import Wanted
+from archlint.production.certainty import is_certain
 from archlint.production.parts import Part, SourceError, SourceFile
 
 _WORD = re.compile(r"[A-Za-z]+")
@@ -43,6 +44,7 @@ def template_of(file: SourceFile, opened: Open, wanted: Wanted, paths: Sequence[
     template = {
         **dict(own.items()),
         LABEL: as_name(name),
+        STACK: stack.replace(f"-{stage}", "") if is_certain(stated) and is_certain(provider["stackName"]) else "",
         "AWSTemplateFormatVersion": "2010-09-09",
         "Globals": {"Function": functions.shared()},
         "Resources": resources,

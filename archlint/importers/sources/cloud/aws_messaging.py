@@ -97,7 +97,7 @@ def _queue(resource: Resource, component: Component, cloud: Cloud) -> None:
     if (most := deliveries(resource, cloud)) is not None and most.integer() == 1:  # its consumer may be elsewhere
         state_setting(topic, "maxReceiveCount", most)
     elif most is None and _may_be_redriven(resource, cloud):
-        topic.entry("settings", "maxReceiveCount", "unknown", (resource.get("redrive_policy") or resource).origin)
+        topic.hide("deliveries", (resource.get("redrive_policy") or resource).origin)
     target, origin = dead_letter(resource, cloud)
     if target is not None:
         topic.state("dead_letter", topic_of(target), origin)

@@ -66,15 +66,19 @@ def state_setting(component: Statement, key: str, value: Value) -> None:
 
 
 def stop_defaults(draft: Draft) -> None:
-    """The key of a default is stated as unknown where a value is hidden. A balancer has those for probes of targets."""
+    """Where a value is hidden, the key of its default, or else the setting that means it, is stated as unknown.
+
+    A balancer has the defaults for probes of its targets.
+    """
     catalogue = Catalogue()
     for (name, field), origin in draft.hidden_fields.items():
         names = (name, *(_networks_before(name, draft) if field.startswith("health_check.") else ()))
         for owner in filter(None, map(draft.find, names)):
             technology = catalogue.technology(str(owner.stated("technology")).partition("@")[0])
-            for default in technology.defaults if technology else ():
-                if default.field and field in (default.field, default.key):
-                    owner.entry("settings", default.key, "unknown", origin)
+            if technology is not None:
+                keys = [own.key for own in technology.defaults if own.field and field in (own.field, own.key)]
+                for key in keys or [own.key for own in technology.settings if own.means == field]:
+                    owner.entry("settings", key, "unknown", origin)
     draft.hidden_fields.clear()
 
 

@@ -11,7 +11,7 @@ from archlint.importers.drafting.importer import DATA_FILES, Importer
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.sources import Sources
-from archlint.importers.reading.expanded import LABEL
+from archlint.importers.reading.expanded import LABEL, STACK
 from archlint.importers.selection.evidence import Member
 from archlint.importers.selection.repository import Repository
 from archlint.importers.sources.cloud.drafting import draft_resources
@@ -141,7 +141,7 @@ def _add(
     resource = Resource(
         template.id(name), canonical(sam.TYPES.get(type, type)), label, scope, body, part.origin, is_complete=True
     )
-    resource.ignored, resource.creates_first = (), True
+    resource.ignored, resource.creates_first, resource.stack = (), True, template.part[STACK].text()
     is_certain = not part["Condition"] or template.condition(part["Condition"].text() or "") is True
     resource.guess = None if is_certain else Guess.UNDECIDED
     if part["DeletionPolicy"] or part["UpdateReplacePolicy"]:

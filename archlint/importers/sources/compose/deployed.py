@@ -24,8 +24,9 @@ def deployed(project: Project, scope: str, services: Mapping[str, Service], dire
         address = Address(COMPOSE, scope, "service", key)
         image = service.image_text.rpartition(":")[0] or service.image_text or key
         production.resources.append(_resource(address, {"image": image, "command": service.words}, service.origin))
-        for path, name, origin in _volumes(service, project):
-            production.resources.append(_resource(Address(COMPOSE, scope, "volume", key, path), {"name": name}, origin))
+        for path, body, origin in _volumes(service, project):
+            volume = Address(COMPOSE, scope, "volume", key, path)
+            production.resources.append(_resource(volume, {**body, "image": image}, origin))
         production.hosts += (
             Reference(address, "host", host, origin, bool(directory.find(host, service)))
             for host, origin in _hosts(service)
@@ -43,8 +44,8 @@ def _hosts(service: Service) -> Iterator[tuple[str, Origin]]:
             yield address.host, variable.origin
 
 
-def _volumes(service: Service, project: Project) -> Iterator[tuple[str, str, Origin]]:
-    """Each with its name in Docker. Without `name`, a project is called as the folder that it is started in."""
+def _volumes(service: Service, project: Project) -> Iterator[tuple[str, dict[str, str], Origin]]:
+    """Each with its name in Docker, or its folder. A project without `name` is called as the folder it is run in."""
     declared, prefix = project.section("volumes"), project.section("name").known() or UNKNOWN_TEXT
     for item in service.spec["volumes"].each():
         parts: tuple[Part, ...] = (item["source"], item["target"]) if item.is_mapping else (item,)
@@ -54,4 +55,6 @@ def _volumes(service: Service, project: Project) -> Iterator[tuple[str, str, Ori
         if volume.parts and path:
             name = key if volume["external"].known() == "true" else f"{prefix}_{key}"
             stated = volume["name"] or volume["external"]["name"]
-            yield path.partition(":")[0], stated.known() or UNKNOWN_TEXT if stated else name, item.origin
+            yield path.partition(":")[0], {"name": stated.known() or UNKNOWN_TEXT if stated else name}, item.origin
+        elif path and key.startswith((".", "/")):
+            yield path.partition(":")[0], {"folder": key}, item.origin
