@@ -236,7 +236,7 @@ def command(
         statistics=statistics,
         quiet=quiet,
         fail_on=settings.fail_on,
-        flows=None if new_since is None else lambda: _flows(request),
+        flows=None if new_since is None else lambda: _flows(request, report),
     )
     _write(report, settings.format, outputs, options, color)
     if source is None:
@@ -258,10 +258,10 @@ def _configured_formats(settings: RunSettings, outputs: tuple[Output, ...]) -> d
     return {output.file: output.format or settings.format for output in outputs}
 
 
-def _flows(request: Request) -> Sequence[FlowChange]:
+def _flows(request: Request, report: Report) -> Sequence[FlowChange]:
     from archlint.queries.changes import flow_changes
 
-    return flow_changes(request)
+    return flow_changes(request, report.since.cut_off if report.since else ())
 
 
 def _run(request: Request) -> Report:

@@ -14,6 +14,7 @@ from archlint.engine.priority import by_urgency
 from archlint.engine.results import Cause, RelatedPlace, ReportedFinding
 from archlint.engine.running.visiting import is_built_in
 from archlint.plugin import Broker, Call, Component, Consume, Element, Publish, Topic
+from archlint.production.identity import KUBERNETES
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -26,6 +27,7 @@ _OF_THE_SYSTEM = frozenset({"failover.proven"})
 """What a team does for all components or for none. Where it is not stated, that is one gap."""
 _MANY_SETTINGS = frozenset({"settings", "limits", "ceilings", "calls", "to"})
 """Fields at which findings stand that have no field of their own."""
+_ITEMS = {"calls": "call to", "consumes": "messages from", "publishes": "messages to", "depends_on": "dependency on"}
 
 NAMED = 4
 """Repeats that a message names."""
@@ -156,13 +158,19 @@ def _reach(finding: ReportedFinding, repeats: list[ReportedFinding]) -> str:
 
 
 def _other_place(repeat: ReportedFinding, finding: ReportedFinding) -> str:
-    """Another component; or another item of the same one, such as `calls[ledger]`."""
+    """Another thing or component; or another item of the same one, such as its call to ledger."""
+    if repeat.address is not None and (repeat.address.format != KUBERNETES or not repeat.component):
+        return "" if repeat.address == finding.address else str(repeat.address)
     if repeat.component != finding.component:
         return repeat.component
-    if repeat.address is not None and not repeat.component:
-        return "" if repeat.address == finding.address else str(repeat.address)
     item = repeat.path[: repeat.path.rfind("]") + 1]
-    return "" if finding.path.startswith(item) else item.partition(f"{repeat.component}.")[2]
+    if finding.path.startswith(item):
+        return ""
+    route = item.partition(f"{repeat.component}.")[2]
+    field, _, name = route.removesuffix("]").partition("[")
+    if field not in _ITEMS or "[" in name:
+        return route
+    return f"its {_ITEMS[field]} {'/'.join(dict.fromkeys(name.strip(chr(34)).split('/')))}"
 
 
 def _some(texts: list[str], joint: str) -> str:

@@ -30,7 +30,7 @@ from archlint.engine.scope import Scope
 from archlint.manifest.loading import Loaded
 from archlint.manifest.routes import Ordinals, format_route
 from archlint.manifest.text.problems import Problem
-from archlint.plugin import Check, Element, Finding, Severity
+from archlint.plugin import Check, Element, Finding, Severity, System
 from archlint.records import dataclass, replace
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import Workspace
@@ -41,6 +41,7 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 
 _OF_MANIFESTS = re.compile(r"^[\s{]{0,4}[\"']?(?:archlint|system|services|datastores)[\"']?\s{0,4}:", re.MULTILINE)
+_DOUBLED = re.compile(r"(?<![\w.`\[-])([\w.-]{1,200})/\1(?![\w`\]-]|\.\w)")
 READABLE_DEPTH = 12
 """Parts of a route that a report shows: only what is nested beyond any field of the language has more."""
 
@@ -176,6 +177,13 @@ def _where(raised: Raised) -> tuple[str, str, str]:
     return raised.check.code, raised.finding.at.system.name, locate(raised.finding.at, raised.finding.field).path
 
 
+def _with_short_names(text: str, system: System) -> str:
+    """A drafted queue is a broker with one topic of the same name. People call it `jobs`, not `jobs/jobs`."""
+    if "/" not in text or not system.drafted:
+        return text
+    return _DOUBLED.sub(lambda name: name[1] if name[0] in system.components else name[0], text)
+
+
 def _of_check(raised: Raised) -> ReportedFinding:
     check, finding = raised.check, raised.finding
     located = locate(finding.at, finding.field)
@@ -185,7 +193,7 @@ def _of_check(raised: Raised) -> ReportedFinding:
         code=check.code,
         name=check.name,
         severity=check.severity if finding.severity is None else finding.severity,
-        message=finding.message,
+        message=_with_short_names(finding.message, finding.at.system),
         file=located.file,
         place=located.place,
         path=located.path,
@@ -204,7 +212,7 @@ def _of_check(raised: Raised) -> ReportedFinding:
         key=finding.key,
         rule=finding.rule,
         hidden_by=tuple(map(_where, raised.hidden_by)),
-        summary=finding.summary,
+        summary=_with_short_names(finding.summary, finding.at.system),
         harm=harm,
         unstated=finding.unstated,
         mistake=finding.mistake,

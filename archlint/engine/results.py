@@ -231,6 +231,7 @@ class Since:
 
     `worse` are the fingerprints of findings that stood there too. `fixed` are findings of the revision. `revealed` show
     only now, but their cause is older, so they are suppressed. `is_same`: no file differs from the revision.
+    `cut_off` are the systems and components that call a host which is gone.
     """
 
     revision: str
@@ -238,6 +239,7 @@ class Since:
     fixed: tuple[ReportedFinding, ...] = ()
     revealed: tuple[ReportedFinding, ...] = ()
     is_same: bool = False
+    cut_off: frozenset[tuple[str, str]] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)

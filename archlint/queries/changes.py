@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 
-from archlint.engine.linting import Linked, linked_from
+from archlint.engine.linting import linked_from
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.session import both_sides
 from archlint.engine.sources.discovery import Source
-from archlint.production.changes import Revisions
-from archlint.production.references import broken_references
 from archlint.queries.cost import cost
 from archlint.queries.headroom import headroom
 from archlint.queries.slo import Promised, objectives
@@ -45,11 +43,11 @@ class FlowChange:
     after: FlowSummary | None
 
 
-def flow_changes(request: Request) -> tuple[FlowChange, ...]:
-    """The flows of both sides, those first that are there now."""
-    sides = [_side(*side) for side in both_sides(request)]
-    before, cut = sides[0].flows, set(_cut_flows(*sides))
-    after = {key: replace(summary, is_cut=key in cut) for key, summary in sides[1].flows.items()}
+def flow_changes(request: Request, cut_off: Container[tuple[str, str]] = ()) -> tuple[FlowChange, ...]:
+    """The flows of both sides, those first that are there now. `cut_off` is as in `Since`."""
+    old, new = both_sides(request)
+    sides = _side(*old, ()), _side(*new, cut_off)
+    before, after = (side.flows for side in sides)
     return tuple(
         FlowChange((after.get(key) or before[key]).promised.flow, before.get(key), after.get(key))
         for key in dict.fromkeys((*after, *before))
@@ -64,27 +62,12 @@ class _Side:
     flows: Mapping[tuple[str, str], FlowSummary]
     systems: tuple[str, ...] = ()
     is_whole: bool = True
-    linked: Linked | None = None
 
 
-def _cut_flows(before: _Side, after: _Side) -> Iterator[tuple[str, str]]:
-    if before.linked is None or after.linked is None:
-        return
-    old, analyses = before.linked.drafts.of, after.linked.analyses
-    for system in analyses.systems.values():
-        if (draft := after.linked.drafts.of.get(system.document.name)) and system.document.name in old:
-            broken = broken_references(Revisions(old[system.document.name].production, draft.production))
-            users = {reference.user for reference in broken if reference.kind == "host"}
-            callers = [own for name, own in system.components.items() if draft.addresses.get(name) in users]
-            flows = analyses.requests.stopped_flows(system.flows.values(), callers) if callers else ()
-            yield from ((system.name, flow.name) for flow in flows)
-
-
-def _side(request: Request, sources: Sequence[Source]) -> _Side:
+def _side(request: Request, sources: Sequence[Source], cut_off: Container[tuple[str, str]]) -> _Side:
     if not sources:
         return _Side({})
-    linked = linked_from(sources, request, load_registry(deferred=True))
-    analyses = linked.analyses
+    analyses = linked_from(sources, request, load_registry(deferred=True)).analyses
     room, systems = headroom(analyses, request, TO), tuple(analyses.systems)
     costs = {(system.system, flow.flow): flow.month for system in cost(analyses).systems for flow in system.flows}
     flows = {}
@@ -93,4 +76,8 @@ def _side(request: Request, sources: Sequence[Source]) -> _Side:
         walls = (wall for wall in room.walls if one.flow in wall.flows)
         wall = next((replace(wall, component=wall.component.removeprefix(f"{system}/")) for wall in walls), None)
         flows[system, name] = FlowSummary(one, wall, costs.get((system, name)) or None, one.flow in room.measured)
-    return _Side(flows, systems, len(systems) == len(sources), linked)
+    for own in analyses.systems.values():
+        if callers := [component for name, component in own.components.items() if (own.name, name) in cut_off]:
+            cut = ((own.name, flow.name) for flow in analyses.requests.stopped_flows(own.flows.values(), callers))
+            flows |= {key: replace(flows[key], is_cut=True) for key in cut if key in flows}
+    return _Side(flows, systems, len(systems) == len(sources))

@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from archlint.engine.comparing.lines import stated_on
+
 GATE = ("check", "--new-since", "HEAD", "--fail-on", "warning", "--format", "json")
 FILES = ("--from", "auto", ".", "--objective", "99.9%")
 
@@ -538,3 +540,173 @@ def test_a_flow_that_loses_a_host_does_not_look_better_in_the_comment(archlint):
     assert "→ calls a host that is gone" in next(
         line for line in comment.splitlines() if line.startswith("| use-front")
     )
+
+
+KEYS = 'resource "aws_kms_key" "old" {}\nresource "aws_kms_key" "other" { description = "other" }\n'
+ENCRYPTED = KEYS + SOUND.replace("}", "  kms_key_id = aws_kms_key.old.arn\n}")
+IN_IRELAND = 'provider "aws" {\n  region = "eu-west-1"\n}\n' + SOUND
+SIMPLE_TABLE = """\
+Transform: AWS::Serverless-2016-10-31
+Resources:
+  Carts: {Type: "AWS::Serverless::SimpleTable", Properties: {PrimaryKey: {Name: id, Type: String}}}
+"""
+NAMED_TABLE = SIMPLE_TABLE.replace("{Primary", '{TableName: !Sub "${AWS::StackName}-carts-${AWS::Region}", Primary')
+SERVERLESS = """\
+service: shop
+provider: {name: aws}
+resources:
+  Resources:
+    Logs: {Type: "AWS::Logs::LogGroup"}
+functions: {api: {handler: api.handle}}
+"""
+COMPOSE = (
+    "services:\n  db:\n    image: postgres:16\n    volumes: [data:/var/lib/postgresql/data]\nvolumes: {data: {}}\n"
+)
+MOVED_KEY = 'moved {\n  from = aws_kms_key.old\n  to = aws_kms_key.main\n}\nresource "aws_kms_key" "main"'
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "edits", "why"),
+    [
+        ("main.tf", ENCRYPTED, {"old.arn": "other.arn"}, "`kms_key_id` changes"),
+        ("main.tf", ENCRYPTED, {"old.arn": "main.arn", 'resource "aws_kms_key" "old"': MOVED_KEY}, None),
+        ("main.tf", ENCRYPTED, {"aws_kms_key.old.arn": "var.key"}, None),
+        ("main.tf", SOUND, {SOUND: ENCRYPTED}, "`kms_key_id` changes"),
+        ("main.tf", KEYS + SOUND, {KEYS + SOUND: ENCRYPTED}, None),  # the state may have that key already
+        ("main.tf", IN_IRELAND, {"eu-west-1": "eu-west-2"}, "from the region `eu-west-1` to `eu-west-2`"),
+        ("main.tf", IN_IRELAND, {"eu-west-1": "eu-west-2", "  engine": '  region = "eu-west-1"\n  engine'}, None),
+        ("template.yaml", SIMPLE_TABLE, {"Name: id": "Name: cart"}, "`PrimaryKey.Name` changes"),
+        ("template.yaml", NAMED_TABLE, {"-carts-": "-baskets-"}, "`TableName` changes"),
+        ("template.yaml", NAMED_TABLE, {"${AWS::Region}": "eu-${Zone}"}, None),
+        ("serverless.yml", SERVERLESS, {"shop": "store"}, "from the stack `shop` to `store`"),
+        ("serverless.yml", SERVERLESS, {"shop": "store", "aws}": "aws, stackName: 'shop-${sls:stage}'}"}, None),
+        ("compose.yaml", COMPOSE, {"[data:": "[./data:"}, "a folder of the host"),
+        ("compose.yaml", COMPOSE, {"db:": "orders:", "data:": "rows:"}, "`*_data` to `*_rows`"),
+        ("compose.yaml", COMPOSE.replace("[data:", "[./a:"), {"./a": "./b"}, None),
+    ],
+)
+def test_a_store_starts_empty_although_it_keeps_its_block(gate, name, text, edits, why):
+    commit({name: text})
+    for old, new in edits.items():
+        edit(name, old, new)
+    messages = [finding["message"] for finding in gate(*FILES) if finding["code"] == "CHG001"]
+    assert [why in message for message in messages] == ([True] if why else [])
+
+
+def test_a_plan_that_only_forgets_passes(archlint):
+    change = {"type": "aws_kms_key", "name": "old", "change": {"actions": ["forget"]}}
+    write({"plan.json": json.dumps({"format_version": "1.2", "planned_values": {}, "resource_changes": [change]})})
+    assert archlint("check", "--from", "terraform", "plan.json", "--fail-on", "warning").code == 0
+
+
+SECRET = "apiVersion: v1\nkind: Secret\nmetadata: {name: login}\nstringData:\n  user: hunter2\n"
+POD = "{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {%s containers: [{name: web, image: 'web:1', %s}]}}\n"
+INGRESS = (
+    "{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: in, %s}, spec: {tls: [{secretName: login}]}}"
+)
+READS_KEY = POD % ("", "env: [{name: U, valueFrom: {secretKeyRef: {name: login, key: user}}}]")
+
+
+@pytest.mark.parametrize(
+    ("user", "after", "stops"),
+    [
+        (READS_KEY, SECRET.replace("user", "name"), True),
+        (READS_KEY, SECRET.replace("hunter2", ""), False),
+        (POD % ("imagePullSecrets: [{name: login}],", ""), "", True),
+        (f"{POD % ('', '')}---\n{INGRESS % ''}", "", True),
+        (f"{POD % ('', '')}---\n{INGRESS % 'annotations: {cert-manager.io/issuer: acme}'}", "", False),
+    ],
+)
+def test_a_secret_or_its_key_goes_while_it_is_in_use(gate, user, after, stops):
+    commit({"deploy/login.yaml": SECRET, "deploy/web.yaml": user})
+    write({"deploy/login.yaml": after})
+    assert codes(gate(*FILES)) == ["CHG003"] * stops
+    assert "hunter2" not in json.dumps(gate.report)
+
+
+def edits_of(findings: list[dict]) -> list[tuple]:
+    return [tuple(own.values()) for finding in findings for own in finding.get("edits", ())]
+
+
+def test_the_edit_is_the_one_that_the_finding_names(gate):
+    commit({"main.tf": 'module "db" {\n  source = "./db"\n}\n', "db/main.tf": SOUND})
+    edit("main.tf", 'module "db"', 'module "orders"')
+    edit("db/main.tf", "= 14", "= 21")
+    assert edits_of(gate(*FILES)) == [("main.tf", 1, "orders", "db")]
+
+
+def test_a_deleted_file_is_the_edit_and_a_moved_one_is_none(gate):
+    other = workload("stock")
+    commit({"deploy/login.yaml": SECRET, "deploy/web.yaml": READS_KEY, "deploy/stock.yaml": other})
+    git("rm", "deploy/login.yaml")
+    git("mv", "deploy/stock.yaml", "deploy/all.yaml")
+    write({"deploy/web.yaml": f"{READS_KEY}---\n{workload('cart')}"})
+    assert edits_of(gate(*FILES, "--select", "CHG003")) == [("deploy/login.yaml", 1, "the file", "there")]
+
+
+def test_a_line_of_json_names_the_figure_that_differs(gate):
+    properties = {"Engine": "postgres", "MultiAZ": True, "BackupRetentionPeriod": 7}
+    commit({"db.json": json.dumps({"Resources": {"Db": {"Type": "AWS::RDS::DBInstance", "Properties": properties}}})})
+    edit("db.json", ": 7", ": 0")
+    assert edits_of(gate(*FILES)) == [("db.json", 1, "BackupRetentionPeriod", "7")]
+
+
+@pytest.mark.parametrize(
+    ("lines", "stated"),
+    [
+        (["""- Pattern: '{"name": {"S": ["a"]}, "b": 1}'"""], {"Pattern": '{"name": {"S": ["a"]}, "b": 1}'}),
+        (["Nodes:", "  Type: Number", "  Default: 2"], {"Nodes": "2"}),
+        (['{"ParameterKey": "Nodes",', ' "ParameterValue": "2"}'], {"Nodes": "2"}),
+    ],
+)
+def test_a_value_has_the_name_that_people_know(lines, stated):
+    assert stated_on(lines, len(lines)) == stated
+
+
+def test_a_queue_that_is_moved_keeps_its_findings(gate):
+    queue = 'resource "aws_sqs_queue" "%s" {\n  name = "jobs"\n}\n'
+    commit({"main.tf": queue % "jobs"})
+    write({"main.tf": queue % "work" + "moved {\n  from = aws_sqs_queue.jobs\n  to = aws_sqs_queue.work\n}\n"})
+    assert gate(*FILES) == []
+    assert {finding["suppressed"]["by"] for finding in gate.report["findings"]} == {"new-since"}
+
+
+def test_queues_are_named_once_and_without_routes(archlint):
+    events = {name: {"Type": "SQS", "Properties": {"Queue": {"Fn::GetAtt": [name, "Arn"]}}} for name in ("Mail", "Sms")}
+    function = {"Events": events, "Policies": [{"DynamoDBWritePolicy": {"TableName": {"Ref": "Sent"}}}]}
+    resources = {name: {"Type": "AWS::SQS::Queue"} for name in events} | {"Sent": {"Type": "AWS::DynamoDB::Table"}}
+    function["Environment"] = {"Variables": {"TABLE": {"Ref": "Sent"}}}
+    resources["Send"] = {"Type": "AWS::Serverless::Function", "Properties": function}
+    write({"template.json": json.dumps({"Transform": "AWS::Serverless-2016-10-31", "Resources": resources})})
+    text = archlint("check", *FILES, "--select", "PRM072", "--format", "concise").out
+    assert "Send gets some messages of Mail more than once" in text
+    assert "Same cause in its messages from Sms\n" in text
+
+
+def test_an_objective_that_goes_turns_no_warning_into_information(gate):
+    flow = "archlint: 1\nfrom: auto\nsystem: {name: shop}\nflows:\n  buy: {entry: web, slo: 99.9%}\n"
+    commit(replicas(1) | {"archlint.yaml": flow})
+    edit("archlint.yaml", ", slo: 99.9%", "")
+    assert codes(gate()) == ["CHG091"]
+
+
+def test_a_manifest_and_its_system_get_other_names_at_once(gate):
+    commit(replicas(2) | {"archlint.yaml": LIVE})
+    git("mv", "archlint.yaml", "store.archlint.yaml")
+    edit("store.archlint.yaml", "name: shop", "name: store")
+    assert gate() == []
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new", "said"),
+    [
+        ("archlint.yaml", "    load:", "    deployed: none\n    load:", "CHG091"),
+        ("chart/values.yaml", "Count: 2", "Count: ${COUNT}", "LAW130 is no longer judged"),
+    ],
+)
+def test_what_is_hidden_is_told_and_not_fixed(archlint, name, old, new, said):
+    commit(replicas(2) | {"archlint.yaml": LIVE, "other.yaml": workload("stock")})
+    edit(name, old, new)
+    text = archlint("check", "--new-since", "HEAD", "--format", "markdown").out
+    assert said in text
+    assert "fixed" not in text.splitlines()[0]

@@ -52,7 +52,7 @@ def checked(text, *select):
         (HOST, "LAW120", "machine", "Same cause in db, app"),
         (CALLERS, "LAW064", "stock", "Same cause: stock works up to 3s, web waits 1s"),
         (TWO.replace("a: {A, calls: [b]}", "a: {calls: [b, c]}").replace("B", ANCHORED), "LAW120", "b", "in c"),
-        (SLOTS, "LAW024", "web", "Same cause in calls[mail]"),
+        (SLOTS, "LAW024", "web", "Same cause in its call to mail"),
         ("defaults: {service: {replicas: 1}}\n" + TWO.replace("A, ", "").replace("B", "{}"), "LAW120", "b", "in a"),
     ],
 )

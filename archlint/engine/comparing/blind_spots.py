@@ -21,7 +21,6 @@ from archlint.production.parts import Origin, Part, SourceFile
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.comparison import Comparison
-    from archlint.engine.comparing.sides import Side
     from archlint.engine.configuration.settings import SettingsOf
 
 
@@ -31,9 +30,8 @@ class _Text(SourceFile):
         return ()
 
 
-def blind_spots(comparison: Comparison, restored: Side | None, settings_of: SettingsOf) -> Iterator[ReportedFinding]:
-    """`restored` is the newer revision with the facts that the change removes from its live manifests."""
-    for manifest, system, thing, subject in (*_lost_parts(comparison), *_less_stated(comparison, restored)):
+def blind_spots(comparison: Comparison, settings_of: SettingsOf) -> Iterator[ReportedFinding]:
+    for manifest, system, thing, subject in (*_lost_parts(comparison), *_less_stated(comparison)):
         settings = settings_of(manifest)
         for check in (check for check in settings.checks if check.subject == type(subject).__name__):
             for finding in loaded(check).function(subject):
@@ -70,14 +68,16 @@ def _lost_parts(comparison: Comparison) -> Iterator[tuple[str, str, str, LostPar
             yield name, system_of(draft), entry.path, part
 
 
-def _less_stated(comparison: Comparison, restored: Side | None) -> Iterator[tuple[str, str, str, LessStated]]:
-    if restored is None:
+def _less_stated(comparison: Comparison) -> Iterator[tuple[str, str, str, LessStated]]:
+    if (restored := comparison.restored) is None:
         return
     # The restored manifest has lost its comments, so what these accepted before is known from the older revision.
     accepted = {own.fingerprint for own in comparison.before.report.findings if own.suppressed}
+    matching = Matching(restored, comparison.after)
+    mild = (own.fingerprint for own in comparison.after.report.findings if own.severity < Severity.WARNING)
     gone = distinct(
         own
-        for own in Matching(restored, comparison.after).gone
+        for own in (*matching.gone, *filter(None, map(matching.old.get, mild)))
         if own.harm and own.severity >= Severity.WARNING and own.fingerprint not in accepted
     )
     retired = restored.orphans - comparison.after.orphans

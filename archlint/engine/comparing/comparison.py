@@ -21,7 +21,7 @@ from archlint.engine.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.results import Edit, EvidenceRow, Report, ReportedFinding, Since, Suppressed
 from archlint.engine.running.subjects import OF_CHANGES
 from archlint.engine.sources.discovery import display_name
-from archlint.plugin import ERROR, Check
+from archlint.plugin import ERROR, WARNING, Check
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -34,11 +34,13 @@ BY = "new-since"
 class Comparison:
     """Suppresses what the older revision has, unless it has become worse, and what the change only reveals.
 
-    `informed` is the older revision with the facts that the change adds to a live manifest.
+    `informed` is the older revision with the facts that the change adds to a live manifest, `restored` the newer one
+    with those that it removes.
     """
 
-    def __init__(self, revision: Difference, before: Side, informed: Side, after: Side) -> None:
-        self.revision, self.before, self.after = revision, before, after
+    def __init__(self, revision: Difference, before: Side, informed: Side, after: Side, restored: Side | None) -> None:
+        self.revision, self.before, self.after, self.restored = revision, before, after, restored
+        self._hidden = {own.fingerprint for own in Matching(informed, restored).old.values()} if restored else set()
         self._plain = Matching(before, after)
         self.matching = self._plain if informed is before else Matching(informed, after)
         self.file = cache(lambda name: ChangedFile(name, revision.tree, revision.now))
@@ -88,6 +90,7 @@ class Comparison:
             fixed=distinct(filter(self._is_fixed, gone)),
             revealed=tuple(finding for finding in findings if finding.fingerprint in self.revealed),
             is_same=bool(self.revision.commit) and not self.revision.changed and not report.assumptions,
+            cut_off=frozenset(self._cut_off()),
         )
         # A file that was broken before stops no change. Its line may have moved.
         broken = {re.sub(r"\d+", "", error) for error in self.before.report.source_errors}
@@ -102,6 +105,14 @@ class Comparison:
         entries = (entry for inventory in inventories if inventory for entry in inventory.of("unread"))
         for entry in dict.fromkeys(entry for entry in entries if entry.is_other_version):
             yield f"{entry.path} is in part not compared with {self.revision.revision}: {entry.reason}"
+        for finding in distinct(own for own in self._unjudged if own.severity >= WARNING):
+            yield f"{finding.code} is no longer judged, because a value is not known now. Before: {finding.message}"
+
+    def _cut_off(self) -> Iterator[tuple[str, str]]:
+        """The systems and components that call a host which the change takes away."""
+        findings = (own for own in self.after.report.findings if own.address and own.address.type == "host")
+        for pair in map(self.matching.pair, dict.fromkeys(own.system for own in findings)):
+            yield from ((pair.name, component) for component in pair.callers_of_lost_hosts())
 
     def _with_edits(self, finding: ReportedFinding) -> ReportedFinding:
         """A computed value does not show where the edit stands. A few changed lines are then named as they are."""
@@ -109,12 +120,12 @@ class Comparison:
             return finding
         edits = self.edits(finding.system)
         if finding.is_removed:
-            return replace(finding, edits=edits.of_removed(finding) or edits.in_files(self._changed))
-        # A rule for changes says itself what was there.
+            return replace(finding, edits=edits.of_removed(finding) or edits.in_files(self._changed, finding))
         own = Edit(finding.file, finding.place.line, "", "")
-        found = () if finding.code in self.codes_of_changes else edits.of(finding)
+        found = edits.at(finding) if finding.code in self.codes_of_changes else edits.of(finding)
         is_placed = any(map(edits.is_on_changed_line, found or [own]))
-        return replace(finding, edits=found if is_placed else edits.in_files(self._changed, found) or found)
+        stated = tuple(edit for edit in found if edit.before)  # a derived field that is new names no edit
+        return replace(finding, edits=found if is_placed else edits.in_files(self._changed, finding, found) or stated)
 
     @cached_property
     def _changed(self) -> list[str]:
@@ -127,10 +138,22 @@ class Comparison:
         report, pair = self.after.report, self.matching.pair_of_old(finding.system)
         if finding.code in MANIFEST_ERRORS:
             return finding.file in report.sources
-        if pair.name not in report.scope.systems or self._undecided(finding.code).touches(pair.name, finding.path):
+        if pair.name not in report.scope.systems or finding.fingerprint in self._hidden:
+            return False
+        if (finding.system, finding.component) in self._unjudged_components:
             return False
         has_new_errors = len(report.source_errors) > len(self.before.report.source_errors)
         return not (has_new_errors or self.parts(pair.name).sees_less)
+
+    @cached_property
+    def _unjudged(self) -> list[ReportedFinding]:
+        """The old findings whose checks now miss a value."""
+        gone = ((own, self.matching.pair_of_old(own.system).name) for own in self.matching.gone)
+        return [own for own, system in gone if self._undecided(own.code).touches(system, own.path)]
+
+    @cached_property
+    def _unjudged_components(self) -> set[tuple[str, str]]:
+        return {(own.system, own.component) for own in self._unjudged}
 
     def _undecided_of(self, code: str) -> Undecided:
         return Undecided((system, route) for _, system, route in self.after.report.scope.undecided([code]))

@@ -5,9 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from functools import cached_property
+from itertools import starmap
 from typing import Any
 
-from archlint.engine.comparing.lines import ChangedFile, shown, stated_on
+from archlint.engine.comparing.lines import HEADING, ChangedFile, ChangedValue, shown, stated_on
 from archlint.engine.comparing.sides import Pair, Version
 from archlint.engine.fingerprint import COMPONENT, Route, steps_of
 from archlint.engine.results import Edit, ReportedFinding
@@ -16,10 +17,10 @@ from archlint.manifest.text.credentials import names_a_secret, without_credentia
 from archlint.manifest.text.problems import Path
 
 MOST = 3
-_LONGEST_HUNK = 40
-"""Lines: in a longer one, a key does not tell which old line a new one was."""
 _SAY_NOTHING = frozenset({"origins", "description", "waivers", "from"})
 _WORD = re.compile(r"[\w-]+(?:\.[\w-]+)*")
+_NAME = re.compile(r"`([^`]+)`|([\w-]+(?:\.[\w-]+)+)")
+"""In a message: what is quoted, and addresses."""
 
 
 class Edits:
@@ -63,13 +64,27 @@ class Edits:
         others = self._distinct(edits.values())
         return tuple(nearest or self._distinct(named) or (others if len(others) <= MOST else ()))[:MOST]
 
-    def in_files(self, names: Sequence[str], derived: Iterable[Edit] = ()) -> tuple[Edit, ...]:
-        """The changed values of some files, if few: all, or else those that were what a derived value was."""
-        written = self._on_lines((name, line) for name in names for line in self._file(name).replaced)
-        edits = (*(edit for name in names for edit in self._deleted_in(name)), *written)
-        figures = {edit.before for edit in derived} - {""}
-        same = tuple(edit for edit in edits if edit.before in figures)
-        return next((few for few in (same, edits) if 0 < len(few) <= MOST), ())
+    def in_files(
+        self, names: Sequence[str], finding: ReportedFinding, derived: Iterable[Edit] = ()
+    ) -> tuple[Edit, ...]:
+        """The changed values of some files, if few: those that a derived value was, that the finding names, or all."""
+        figures, named, public = {edit.before for edit in derived}, _names_in(finding), _WORD.findall(finding.message)
+        values = _unmoved([(name, value) for name in names for value in self._file(name).values])
+
+        def edit(name: str, value: ChangedValue) -> Edit:
+            file = self._file(name)
+            if file.old and file.new:
+                return _worded(name, value, public)
+            return Edit(name, 1, "the file", "there" if file.old else "")
+
+        same = (_worded(name, value) for name, value in values if value.old and value.old in figures)
+        meant = (edit(name, value) for name, value in values if not named.isdisjoint((value.old, value.new)))
+        choices = map(self._distinct, (same, meant, starmap(edit, values)))
+        return next((tuple(few) for few in choices if 0 < len(few) <= MOST), ())
+
+    def at(self, finding: ReportedFinding) -> tuple[Edit, ...]:
+        """The one on its own line."""
+        return tuple(self._on_lines([(finding.file, finding.place.line)], _WORD.findall(finding.message)))[:1]
 
     def of_removed(self, finding: ReportedFinding) -> tuple[Edit, ...]:
         """Where the thing stood, if its lines are deleted."""
@@ -95,38 +110,52 @@ class Edits:
         was_variable = not edit.before and any("${" in line and line.lstrip().startswith(f"{key}:") for line in old)
         return was_variable or (edit.file, edit.line) in self._pair.newly_known
 
-    def _on_lines(self, places: Iterable[tuple[str, int]]) -> Iterator[Edit]:
+    def _on_lines(self, places: Iterable[tuple[str, int]], public: Container[str] = ()) -> Iterator[Edit]:
         """For values that are no field of a manifest, such as the name of a port."""
         for name, line in places:
-            file = self._file(name)
-            if file.old and line in file.replaced and len(file.replaced[line]) <= _LONGEST_HUNK:
-                old = {key: value for at in file.replaced[line] for key, value in stated_on(file.old, at).items()}
-                for key in (key for key, value in stated_on(file.new, line).items() if value != old.get(key)):
-                    yield Edit(name, line, key, (shown(key, old[key]) or "different") if key in old else "")
-
-    def _deleted_in(self, name: str) -> Iterator[Edit]:
-        """The values of a file that stays, in whose place nothing is written."""
-        file = self._file(name)
-        rewritten = {line for old in set(file.replaced.values()) for line in old}
-        for line in (line for line in file.deleted if file.new and line not in rewritten):
-            for key, value in stated_on(file.old, line).items():
-                yield Edit(name, file.deleted[line], key, shown(key, value) or "there")
+            values = self._file(name).values if self._file(name).old else ()
+            yield from (_worded(name, own, public) for own in values if own.line == line and own.new is not None)
 
     def _edit(self, route: Route, value: str, old: tuple[str, int] | None, new: tuple[str, int] | None) -> Edit | None:
         """In the words of the file where one figure of its line differs, else in those of a manifest."""
         before = stated_on(self._file(old[0]).old, old[1]) if old else {}
         is_written = new is not None and new[1] in self._file(new[0]).replaced
         if old and not is_written and (line := self._file(old[0]).deleted.get(old[1])):
-            new, keys = (old[0], line), list(before)
+            new, keys = (old[0], line), list(before.keys() - {HEADING})
         elif new is None:
             return None
         else:
             now = stated_on(self._file(new[0]).new, new[1])
-            keys = [key for key, text in before.items() if now.get(key, text) != text]
+            keys = [key for key, text in before.items() if key != HEADING and now.get(key, text) != text]
         if len(keys) == 1 and (figure := shown(keys[0], before[keys[0]])):
             return Edit(*new, keys[0], figure)
+        if not value and len(route) > 2 and len(written := list(self._on_lines([new]))) == 1:
+            return written[0]
         name = ".".join(filter(None, route[1:] or route))
         return Edit(*new, name, "different" if value and names_a_secret(route[-1]) else value)
+
+
+def _unmoved(values: Sequence[tuple[str, ChangedValue]]) -> list[tuple[str, ChangedValue]]:
+    """Without those that go in one place and come in another."""
+    gone = {(value.key, value.old) for _, value in values if value.new is None}
+    moved = gone.intersection((value.key, value.new) for _, value in values if value.old is None)
+    return [(name, own) for name, own in values if (own.old and own.new) or (own.key, own.old or own.new) not in moved]
+
+
+def _worded(file: str, value: ChangedValue, public: Container[str] = ()) -> Edit:
+    name = value.key or value.new or value.old or ""
+    if value.old is None:
+        return Edit(file, value.line, name, "")
+    known = value.new and value.old if value.key == HEADING else shown(value.key, value.old, public)
+    return Edit(file, value.line, name, known or ("there" if value.new is None else "different"))
+
+
+def _names_in(finding: ReportedFinding) -> set[str]:
+    """What it is about, and the values that it quotes, whole and in their parts."""
+    address = finding.address
+    names = [quoted or dotted for quoted, dotted in _NAME.findall(finding.message)]
+    names += (address.scope, address.name, str(address.key)) if address else ()
+    return {part for name in names for part in (name, *re.split(r"[./]", name)) if part}
 
 
 def _overlap(route: Route, other: Route) -> bool:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from archlint.engine.reporting import name_in
@@ -27,17 +27,14 @@ _NO_FACTS = frozenset({"waivers", MISREAD, DEPLOYED, FROM})
 
 
 class Manifests:
-    """Those of both sides of which at least one is live: by the name of the file, else by that of the system."""
+    """Those of both sides of which at least one is live."""
 
     def __init__(self, old: Sequence[Source], new: Sequence[Source]) -> None:
         self._old, self._new = old, new
         before, after = ({own.name: read(own.content, own.name).data or {} for own in side} for side in (old, new))
-        moved = {name_in(data): name for name, data in before.items() if name not in after}
-        systems = set(map(name_in, after.values()))
-        self._dropped = {
-            name: before[name] for own, name in moved.items() if own not in systems and FROM in before[name]
-        }
-        pairs = ((name if name in before else moved.get(name_in(data), ""), name) for name, data in after.items())
+        pairs = [(former(name, before, after), name) for name in after]
+        paired = {old for old, _ in pairs}
+        self._dropped = {name: data for name, data in before.items() if name not in paired and FROM in data}
         self._pairs = [
             (old, before.get(old, {}), new, after[new])
             for old, new in pairs
@@ -63,6 +60,16 @@ class Manifests:
                 told[FROM] = _from_of(old, new, name, tree)
                 changed |= {name: told} if told != new else {}
         return _exchanged(self._new, changed)
+
+
+def former(name: str, before: Mapping[str, Data], after: Mapping[str, Data]) -> str:
+    """The old file of a manifest: that of its system, of its name, or the only one that goes, from its folder."""
+    same = [own for own in before if name_in(before[own]) == name_in(after[name])]
+    if name in same or (name in before and not same):
+        return name
+    left, came = before.keys() - after.keys(), after.keys() - before.keys()
+    near = [own for own in left if len(left) == len(came) == 1 and os.path.dirname(own) == os.path.dirname(name)]
+    return next(iter(same + near), "")
 
 
 def _exchanged(sources: Sequence[Source], changed: dict[str, Data]) -> list[Source] | None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Container, Iterator
 from difflib import SequenceMatcher
 from functools import cached_property
 from itertools import takewhile
@@ -12,17 +13,38 @@ from typing import TYPE_CHECKING
 from archlint.engine.errors import UsageError
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.manifest.text.decoding import decode_text
+from archlint.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.engine.sources.tree import Tree
 
+HEADING = ""
+"""The key under which a line has the name of the mapping or block that it opens."""
 _LARGEST = 16 * 1024 * 1024
+_LONGEST_HUNK = 40
+"""Lines: in a longer one, a key does not tell which old line a new one was."""
+_LONGEST_LINE = 4000
 _LINE_END = re.compile(r"\r\n|\r|\n")
 _COMMENT = re.compile(r"(?:^|\s)(?:#|//).*")
-_ASSIGNMENT = re.compile(r"""(?:^[\s-]*|[{,]\s*)["']?([A-Za-z_][\w./-]*)["']?\s*(?::\s|=)\s*("[^"]*"|[^\s{][^,}]*)""")
-_NAMED = re.compile(r"""[\s{-]*(?:variable\s+|name:\s*)["']?([\w.-]+)""")
-"""What a `default` or a `value` below it belongs to."""
+_ASSIGNMENT = re.compile(
+    r"""(?:^[\s-]*|[{,]\s*)["']?([A-Za-z_][\w./-]*)["']?\s*(?::\s|=)\s*("[^"]*"|'[^']*'|\{\{.*|[^\s{][^,}]*)"""
+)
+_HEADING = re.compile(r"""\s*(?:(?:\w+\s+)?(?:"[\w-]+"\s+)?"?([A-Za-z_][\w./-]*)"?\s*(?:[:=]?\s*\{(?!\{)|:\s*$))""")
+"""`web:`, `module "db" {`."""
+_NAMED = re.compile(r"""[\s{-]*(?:variable\s+|name:\s*|"?ParameterKey"?:\s*)["']?([\w.-]+)""")
+_NAMED_ABOVE = {"value": _NAMED, "default": _NAMED, "ParameterValue": _NAMED, "Default": _HEADING}
+"""Keys that say nothing, with what finds the name that they belong to."""
 _FIGURE = re.compile(r"-?\d[\d.]{0,11}[A-Za-z%/]{0,4}|true|false")
+
+
+@dataclass(frozen=True, slots=True)
+class ChangedValue:
+    """`line` is one of the new file. A side that does not have the key has None."""
+
+    line: int
+    key: str
+    old: str | None
+    new: str | None
 
 
 class ChangedFile:
@@ -42,6 +64,25 @@ class ChangedFile:
         return {line: max(1, min(new.start, len(self.new))) for old, new in self._hunks for line in old}
 
     @cached_property
+    def values(self) -> list[ChangedValue]:
+        return [value for old, new in self._hunks for value in self._values_of(old, new)]
+
+    def _values_of(self, old: range, new: range) -> Iterator[ChangedValue]:
+        """Lines that differ in anything else than keys and comments count as one value."""
+        before = [(key, value) for at in old for key, value in stated_on(self.old, at).items()]
+        after = [(at, key, value) for at in new for key, value in stated_on(self.new, at).items()]
+        kept = set(before).intersection((key, value) for _, key, value in after)
+        gone = [pair for pair in before if pair not in kept]
+        for line, key, value in (own for own in after if own[1:] not in kept):
+            may_pair = len(old) == len(new) if key == HEADING else len(old) <= _LONGEST_HUNK
+            at = next((at for at, pair in enumerate(gone) if pair[0] == key), None) if may_pair else None
+            yield ChangedValue(line, key, None if at is None else gone.pop(at)[1], value)
+        yield from (ChangedValue(self.deleted[old.start], key, value, None) for key, value in gone)
+        was, now = _code(self.old, old), _code(self.new, new)
+        if was != now and len(kept) == len({*before, *(own[1:] for own in after)}):
+            yield ChangedValue(new.start if new else self.deleted[old.start], "the line", was or None, now or None)
+
+    @cached_property
     def _hunks(self) -> list[tuple[range, range]]:
         # Equal ends are left out: the search for equal blocks is slow on long files.
         start = _equal_lines(self.old, self.new)
@@ -54,17 +95,22 @@ class ChangedFile:
 
 
 def stated_on(lines: list[str], line: int) -> dict[str, str]:
-    """Each `key: value` or `key = value` of a line, also between braces."""
-    text = _COMMENT.sub("", lines[line - 1][:400]) if line <= len(lines) else ""
-    above = (_NAMED.match(text) for text in reversed(lines[max(0, line - 7) : line]))
-    name = next((named[1] for named in above if named), "")
-    pairs = ((key, value.strip(" \t\"'")) for key, value in _ASSIGNMENT.findall(text))
-    return {name if name and key in ("value", "default") else key: value for key, value in pairs}
+    """Each `key: value` or `key = value` of a line, also between braces, and its heading."""
+    text = _COMMENT.sub("", lines[line - 1][:_LONGEST_LINE]) if line <= len(lines) else ""
+    stated = {}
+    for key, value in _ASSIGNMENT.findall(text):
+        above = map(_NAMED_ABOVE[key].match, reversed(lines[max(0, line - 7) : line])) if key in _NAMED_ABOVE else ()
+        stated[next((named[1] for named in above if named), key)] = value.strip(" \t\"'")
+    return stated | {HEADING: heading[1]} if (heading := _HEADING.match(text)) else stated
 
 
-def shown(key: str, value: str) -> str:
-    """A value if it is a figure: all else may be a secret."""
-    return value if _FIGURE.fullmatch(value) and not names_a_secret(key) else ""
+def _code(lines: list[str], hunk: range) -> str:
+    return "".join(word for at in hunk for word in _COMMENT.sub("", lines[at - 1]).split())
+
+
+def shown(key: str, value: str, public: Container[str] = ()) -> str:
+    """A value if it is a figure, or is printed anyway: all else may be a secret."""
+    return value if (_FIGURE.fullmatch(value) or value in public) and not names_a_secret(key) else ""
 
 
 def _equal_lines(old: list[str], new: list[str]) -> int:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from archlint.engine.acceptance.accepted import Accepted
-from archlint.engine.comparing.sides import Pair, Side, system_of
+from archlint.engine.comparing.sides import Pair, Side
 from archlint.engine.fingerprint import Route, steps_of
 from archlint.engine.results import ReportedFinding
 
@@ -20,8 +20,7 @@ class Matching:
 
     def __init__(self, before: Side, after: Side) -> None:
         self._before, self._after = before, after
-        drafts = ((before.draft_for(draft.document), draft) for draft in after.drafts.values())
-        self._names = {system_of(old): system_of(new) for old, new in drafts if old is not None}
+        self._names = before.former_systems(after)
         self._pairs: dict[str, Pair] = {}
         groups: dict[_Identity, tuple[list[ReportedFinding], list[ReportedFinding]]] = {}
         for finding in (*after.report.findings, *after.report.subsumed):

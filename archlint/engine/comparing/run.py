@@ -85,10 +85,10 @@ def compare(
     if manifests and (added := informed.orphans - before.orphans - after.orphans):
         informed = judge(manifests.old_with_new_facts(revision.tree, added) or old, old_request, everything)
     informed.written = old
-    comparison = Comparison(revision, before, informed, after)
     facts = manifests and manifests.new_with_old_facts(request.tree)
     restored = judge(facts, replace(request, before=None, allow_empty=True), everything) if facts else None
-    comparison.add(list(blind_spots(comparison, restored, settings_of)))
+    comparison = Comparison(revision, before, informed, after, restored)
+    comparison.add(list(blind_spots(comparison, settings_of)))
     if not old and request.allow_new_ignores:
         plain = (finding for finding in comparison.new if comparison.matching.pair(finding.system).new_draft is None)
         comparison.revealed |= {finding.fingerprint: "the change adds the first manifest" for finding in plain}

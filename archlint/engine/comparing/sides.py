@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from archlint.engine.comparing.facts import renamed_flows
+from archlint.engine.comparing.facts import former, renamed_flows
 from archlint.engine.fingerprint import Route, renamed
 from archlint.engine.reporting import name_in
 from archlint.manifest.names import drafted_flow
@@ -68,10 +68,11 @@ class Side:
         layers = (draft.document.layers for draft in self.drafts.values())
         return {str(orphan.path[1]) for own in layers if own for orphan in own.orphans}
 
-    def draft_for(self, manifest: Document) -> Draft | None:
-        """That of the same system, or in the same file."""
-        same = (own for own in self.drafts.values() if name_in(own.document.data) == name_in(manifest.data))
-        return next(same, self.drafts.get(manifest.name))
+    def former_systems(self, after: Side) -> dict[str, str]:
+        """By each drafted system of this side, its name on the newer one."""
+        old, new = ({name: own.document.data or {} for name, own in side.drafts.items()} for side in (self, after))
+        pairs = ((self.drafts.get(former(name, old, new)), draft) for name, draft in after.drafts.items())
+        return {system_of(before): system_of(draft) for before, draft in pairs if before is not None}
 
 
 def system_of(draft: Draft) -> str:
@@ -123,12 +124,32 @@ class Pair:
         flows = ((draft.document.data or {}).get("flows", {}) for draft in (old, new))
         return renamed_flows(*flows) | {drafted_flow(name): drafted_flow(own) for name, own in names.items()} | names
 
+    @cached_property
+    def _kept_topics(self) -> set[str]:
+        """`jobs/jobs`, where the broker gets another name, and its topic keeps that of the queue."""
+        brokers = self.new.data.get("brokers", {}) if self.renames and self.new else {}
+        return {f"{old}/{old}" for old, new in self.renames.items() if old in brokers.get(new, {}).get("topics", ())}
+
     def renamed(self, text: str) -> str:
         """A text of the old side, with the names of the new one."""
+        if self.renames and text in self._kept_topics:
+            broker, _, topic = text.partition("/")
+            return f"{self.renames[broker]}/{topic}"
         return renamed(text, self.renames)
 
     def moved(self, route: Route) -> Route:
+        if self.renames and route[2:3] == ("topics",) and len(route) > 3:
+            broker, _, topic = self.renamed(f"{route[1]}/{route[3]}").partition("/")
+            return route[0], broker, route[2], topic, *map(self.renamed, route[4:])
         return tuple(map(self.renamed, route)) if self.renames else route
+
+    def callers_of_lost_hosts(self) -> list[str]:
+        from archlint.production.references import broken_references
+
+        if self.revisions is None or self.new_draft is None:
+            return []
+        users = {use.user for use in broken_references(self.revisions) if use.kind == "host"}
+        return [name for name, address in self.new_draft.addresses.items() if address in users]
 
     @cached_property
     def newly_known(self) -> set[tuple[str, int]]:
