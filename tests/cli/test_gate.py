@@ -635,6 +635,14 @@ def test_the_edit_is_the_one_that_the_finding_names(gate):
     assert edits_of(gate(*FILES)) == [("main.tf", 1, "orders", "db")]
 
 
+def test_among_many_edits_it_is_the_one_in_the_block_of_the_finding(gate):
+    guarded = SOUND.replace("}", "  lifecycle {\n    prevent_destroy = true\n  }\n}")
+    commit({"main.tf": guarded + "locals {\n  a = 1\n  b = 1\n  c = 1\n  d = 1\n}\n"})
+    edit("main.tf", "prevent_destroy = true", "prevent_destroy = false")
+    edit("main.tf", "= 1\n", "= 2\n")
+    assert edits_of(gate(*FILES)) == [("main.tf", 8, "prevent_destroy", "true")]
+
+
 def test_a_deleted_file_is_the_edit_and_a_moved_one_is_none(gate):
     other = workload("stock")
     commit({"deploy/login.yaml": SECRET, "deploy/web.yaml": READS_KEY, "deploy/stock.yaml": other})
@@ -655,6 +663,7 @@ def test_a_line_of_json_names_the_figure_that_differs(gate):
     ("lines", "stated"),
     [
         (["""- Pattern: '{"name": {"S": ["a"]}, "b": 1}'"""], {"Pattern": '{"name": {"S": ["a"]}, "b": 1}'}),
+        (["Name: !Sub '${Stack}-jobs'"], {"Name": "!Sub '${Stack}-jobs"}),
         (["Nodes:", "  Type: Number", "  Default: 2"], {"Nodes": "2"}),
         (['{"ParameterKey": "Nodes",', ' "ParameterValue": "2"}'], {"Nodes": "2"}),
     ],

@@ -139,7 +139,12 @@ def test_modules_are_linked_by_their_outputs_and_findings_stand_at_the_call(sear
         ("rds", "", "datastores", {"nodes": None, "backup": None}),
         ("rds", "multi_az = false; backup_retention_period = 0", "datastores", {"nodes": 1, "backup": "none"}),
         ("rds", 'engine = "aurora-mysql"; instances = 3', "datastores", {"nodes": 3, "technology": "aurora"}),
-        ("sqs", "", "brokers", {"settings": {"maxReceiveCount": "unknown"}}),
+        (
+            "sqs",
+            "",
+            "brokers",
+            {"settings": dict.fromkeys(("MessageRetentionPeriod", "VisibilityTimeout", "maxReceiveCount"), "unknown")},
+        ),
         ("aks/application", "replicas = 4", "services", {"replicas": 4, "technology": None}),
         ("aks/postgres", "", "datastores", {"technology": "postgresql", "nodes": None}),
     ],

@@ -67,7 +67,7 @@ class Edits:
     def in_files(
         self, names: Sequence[str], finding: ReportedFinding, derived: Iterable[Edit] = ()
     ) -> tuple[Edit, ...]:
-        """The changed values of some files, if few: those that a derived value was, that the finding names, or all."""
+        """The changed values of some files, if few: what a derived value was, what a finding names or holds, or all."""
         figures, named, public = {edit.before for edit in derived}, _names_in(finding), _WORD.findall(finding.message)
         values = _unmoved([(name, value) for name in names for value in self._file(name).values])
 
@@ -79,7 +79,9 @@ class Edits:
 
         same = (_worded(name, value) for name, value in values if value.old and value.old in figures)
         meant = (edit(name, value) for name, value in values if not named.isdisjoint((value.old, value.new)))
-        choices = map(self._distinct, (same, meant, starmap(edit, values)))
+        block = self._file(finding.file).block_at(finding.place.line) if not finding.is_removed else ()
+        inside = (edit(name, value) for name, value in values if name == finding.file and value.line in block)
+        choices = map(self._distinct, (same, meant, inside, starmap(edit, values)))
         return next((tuple(few) for few in choices if 0 < len(few) <= MOST), ())
 
     def at(self, finding: ReportedFinding) -> tuple[Edit, ...]:

@@ -27,7 +27,7 @@ _LONGEST_LINE = 4000
 _LINE_END = re.compile(r"\r\n|\r|\n")
 _COMMENT = re.compile(r"(?:^|\s)(?:#|//).*")
 _ASSIGNMENT = re.compile(
-    r"""(?:^[\s-]*|[{,]\s*)["']?([A-Za-z_][\w./-]*)["']?\s*(?::\s|=)\s*("[^"]*"|'[^']*'|\{\{.*|[^\s{][^,}]*)"""
+    r"""(?:^[\s-]*|[{,]\s*)["']?([A-Za-z_][\w./-]*)["']?\s*(?::\s|=)\s*("[^"]*"|'[^']*'|\{\{.*|(?![\s{])(?:\$\{[^{}]*\}|[^,}])+)"""
 )
 _HEADING = re.compile(r"""\s*(?:(?:\w+\s+)?(?:"[\w-]+"\s+)?"?([A-Za-z_][\w./-]*)"?\s*(?:[:=]?\s*\{(?!\{)|:\s*$))""")
 """`web:`, `module "db" {`."""
@@ -67,6 +67,12 @@ class ChangedFile:
     def values(self) -> list[ChangedValue]:
         return [value for old, new in self._hunks for value in self._values_of(old, new)]
 
+    def block_at(self, line: int) -> range:
+        """A line of the new file, and those below it that are indented further."""
+        depth = _indentation(self.new[line - 1]) if line <= len(self.new) else 0
+        inner = takewhile(lambda text: not text.strip() or _indentation(text) > depth, self.new[line:])
+        return range(line, line + 1 + len(list(inner)))
+
     def _values_of(self, old: range, new: range) -> Iterator[ChangedValue]:
         """Lines that differ in anything else than keys and comments count as one value."""
         before = [(key, value) for at in old for key, value in stated_on(self.old, at).items()]
@@ -102,6 +108,10 @@ def stated_on(lines: list[str], line: int) -> dict[str, str]:
         above = map(_NAMED_ABOVE[key].match, reversed(lines[max(0, line - 7) : line])) if key in _NAMED_ABOVE else ()
         stated[next((named[1] for named in above if named), key)] = value.strip(" \t\"'")
     return stated | {HEADING: heading[1]} if (heading := _HEADING.match(text)) else stated
+
+
+def _indentation(text: str) -> int:
+    return len(text) - len(text.lstrip())
 
 
 def _code(lines: list[str], hunk: range) -> str:
