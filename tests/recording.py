@@ -16,8 +16,8 @@ NOT_RUN = re.compile(
     "(istio|response|envoy|nginx_ingress|traces|calls|duration|kube|container|aws|probe|push|process"
     "|http_(server|client)_requests|hikaricp|grpc|rpc|db_client_(operation|connections)"
     "|kafka|cassandra|consul|elasticsearch|etcd|memcached|mongodb|zk)_.*"
-    # The exporter of PgBouncer by prometheus-community, as collector.go of 0.3.0, 0.10.2 and 0.12.1 has the names
-    "|pgbouncer_(stats_(totals_)?(sql_trans|server_in|client_wait).*|databases_pool_size|config_max_client_connections)"
+    # Other releases of pgbouncer_exporter than 0.10.2, as collector.go of 0.3.0 and 0.12.1 has the names
+    "|pgbouncer_stats_(totals_.*|client_wait_seconds)"
     # Newer releases than those that were run
     "|pg_replication_lag_seconds|mysql_slave_status_seconds_behind_source|redis_stream_group_(lag|entries_read)"
     # A team's own
@@ -38,7 +38,8 @@ class Recording:
         facts = json.loads(gzip.decompress((ROOT / f"fixtures/monitoring/{experiment}.json.gz").read_bytes()))
         self.series, self.interval, self.end = facts["series"], facts["interval"], facts["end"]
         self.truth, self.stopped, self.seconds = facts["truth"], facts["stopped"], facts["window"]
-        self.manifest = (ROOT / f"lab/manifests/{experiment}.yaml").read_text().partition("system: {name: shop}\n")[2]
+        of_lab = ROOT / f"lab/manifests/{experiment}.yaml"
+        self.manifest = facts.get("manifest") or of_lab.read_text().partition("system: {name: shop}\n")[2]
 
     def openmetrics(self, change, end):
         """Moved so that the measurement ends at `end`. `change` gives other labels, or nothing to drop a series."""
@@ -58,6 +59,8 @@ class Recording:
 
 
 WITH_PROXIES, WITH_A_POOLER = Recording(23), Recording(24)
+IN_ONE_JOB = Recording("pods")
+"""Not of the lab: replicas, two stores of a kind, idle parts, other probes, and options of the libraries."""
 
 
 def selector(labels):
@@ -68,6 +71,7 @@ def selector(labels):
 @cache
 def _busiest_first(metric):
     found = [row for row in (*WITH_PROXIES.series, *WITH_A_POOLER.series) if row[0]["__name__"] == metric]
+    found = found or [row for row in IN_ONE_JOB.series if row[0]["__name__"] == metric]
     return [labels for labels, _, _ in sorted(found, key=lambda row: -max(filter(None, row[2]), default=0))]
 
 

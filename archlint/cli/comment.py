@@ -176,7 +176,7 @@ def _outcome(arguments: list[str], environment: Mapping[str, str]) -> str:
 def _cause(error: HTTPError) -> str:
     is_limited = error.headers.get("Retry-After") or error.headers.get("X-RateLimit-Remaining") == "0"
     with suppress(OSError, HTTPException):  # a secondary rate limit of GitHub may be a 403 without these headers
-        is_limited = is_limited or b"rate limit" in error.read(4096).lower()
+        is_limited = is_limited or bool(re.search(rb"(?i)rate limit|abuse detection", error.read(4096)))
     if error.code == 429 or is_limited:
         return "; it takes no more requests for now"
     return "; the job needs the right to write on pull requests" if error.code in REFUSALS else ""

@@ -122,6 +122,7 @@ def test_the_first_job_takes_over_the_comment_of_the_last_release(host):
         (reply(502, "<html>"), "answered 502$"),
         (reply(403), "needs the right"),
         (reply(403, '{"message": "You have exceeded a secondary rate limit."}'), "no more requests"),
+        (reply(403, '{"message": "You have triggered an abuse detection mechanism."}'), "no more requests"),
         (reply(403, header="X-RateLimit-Remaining: 0"), "no more requests"),
     ],
 )

@@ -154,20 +154,21 @@ def test_a_pause_after_429(serve, write, monkeypatch):
 
 
 def test_a_passing_failure_of_a_gateway_is_tried_again(serve, write, monkeypatch):
-    pauses, failures = [], [504, 502]
+    pauses, failures = [], [504, 503, 502]
     monkeypatch.setattr(client.time, "sleep", pauses.append)
     server = serve(lambda h: h.reply(failures.pop(), PAGE) if failures else h.answer())
-    assert (write(server.url)[0], pauses) == (0, [1, 2])
+    assert (write(server.url)[0], pauses) == (0, [1, 2, 4])
 
 
-def test_a_server_that_refuses_the_parameters_of_others_is_asked_without_them(serve, write):
+@pytest.mark.parametrize("status", [400, 422])
+def test_a_server_that_refuses_the_parameters_of_others_is_asked_without_them(serve, write, status):
     refused = []
 
     def queries(h):
         if set(h.form) == {"query", "start", "end", "step", "timeout"}:
             return h.answer()
         refused.append(h.form)
-        return h.reply(400, {"error": {"code": 400, "message": 'Unknown name "dedup"'}})
+        return h.reply(status, {"error": {"code": status, "message": 'Unknown name "dedup"'}})
 
     assert (write(serve(queries).url)[0], len(refused)) == (0, 1)
 

@@ -12,7 +12,7 @@ from archlint.knowledge.metrics.mapping import built_in_mapping
 from archlint.manifest.loading import load
 from archlint.queries.monitoring.series import Series
 from archlint.system.workspace import link
-from tests.recording import NOT_RUN, WITH_A_POOLER, WITH_PROXIES, as_exported
+from tests.recording import IN_ONE_JOB, NOT_RUN, WITH_A_POOLER, WITH_PROXIES, as_exported
 
 SECONDS = 150
 MATCHERS = re.compile(r'(\w+)(=~|!~|!=|=)"([^"]*)"')
@@ -58,6 +58,36 @@ def test_the_first_selectors_with_data_count_requests_failures_and_time(recordin
     assert rate(recording, counted.failed) / rate(recording, counted.counted) == true("measured.availability")
     timed = next(requests.timed for requests in series.timed() if selected(recording, requests.timed))
     assert rate(recording, timed.replace("_count{", "_sum{")) / rate(recording, timed) == true("capacity.service_time")
+
+
+@pytest.mark.parametrize(
+    ("kind", "probes", "pages"),
+    [
+        (
+            "routes",
+            "/health/ /api/v1/health /_health /-/ready /actuator/health/liveness /shop/healthz /__heartbeat__ /metrics",
+            "/ /status /live /pets/{id}/health /orders/ready /api/metrics /healthcare /api/heartbeat",
+        ),
+        ("views", "health_check core.views.liveness health_check:health_check_home", "metrics http status healthcare"),
+    ],
+)
+def test_probes_are_told_from_pages(kind, probes, pages):
+    pattern = built_in_mapping().probes[kind]
+    assert [name for name in ("", *pages.split(), *probes.split()) if re.fullmatch(pattern, name)] == probes.split()
+
+
+@pytest.mark.parametrize(
+    ("job", "is_own"),
+    [
+        ("orders-db-postgresql-metrics", True), ("prod/orders-db-prometheus-postgres-exporter", True),
+        ("postgres-exporter-orders-db", True), ("old-orders-db", False), ("orders-db-staging", False),
+    ],
+)  # fmt: skip
+def test_a_job_may_name_the_technology_beside_the_store(job, is_own):
+    [(_, _, pattern)] = MATCHERS.findall(
+        series_of(IN_ONE_JOB, "orders-db").as_caller(["$exporter"])[1].replace("\\", "")
+    )
+    assert bool(re.fullmatch(pattern, job)) == is_own
 
 
 @pytest.mark.parametrize(("recording", "name"), of_each("db cache bus edge balancer", "maria pooler bus"))

@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from archlint.knowledge.metrics.mapping import built_in_mapping
 from tests.recording import as_exported, selector
 
 pytestmark = pytest.mark.real
@@ -20,6 +21,7 @@ HTTP = "http_server_request_duration_seconds"
 PAGE, TICKET, DOWN, STOPPED = "ErrorBudgetBurnsPage", "ErrorBudgetBurnsTicket", "EntryIsDown", "RequestsHaveStopped"
 UNMEASURED, NO_BUCKET = "ObjectiveIsNotMeasured", "LatencyBucketIsMissing"
 UP = 'up{job="web"}'
+ROUTE_LABELS = {label for convention in built_in_mapping().conventions for label in convention.routes}
 ONE_CONVENTION = 'metrics.convention = "opentelemetry"'
 """For tests of hours: promtool parses each alternative again in each minute."""
 
@@ -83,7 +85,11 @@ def fires(promtool, archlint):
             for series, expected in cases
         ]
         rules = "rules.yaml" if command == "slo" else "pages/alerts.yaml"
-        Path("test.yaml").write_text(yaml.safe_dump({"rule_files": [rules], "tests": tests}))
+        text = yaml.safe_dump({"rule_files": [rules], "tests": tests})
+        Path("test.yaml").write_text(text)
+        # promtool compiles each pattern again in each minute. Those of a label that no series has leave nothing out.
+        for label in ROUTE_LABELS - set(re.findall(r"(\w+)=", text)):
+            Path(rules).write_text(re.sub(rf', {label}!~"[^"]+"', "", Path(rules).read_text()))
         promtool("test", "rules", "test.yaml")
 
     return test
@@ -473,6 +479,19 @@ def test_probes_hide_neither_failures_nor_silence(fires):
         (probes | requests("0+594x60", "0+6x60"), {60: [PAGE, TICKET]}),
         (probes | requests("0+600x60 36000+0x20"), {75: [STOPPED]}),
     )
+
+
+def test_a_service_that_has_had_only_probes_is_measured(fires):
+    probes = histogram({"0.5": 600}, labels='job="web", http_route="/healthz"')
+    fires(shop("{availability: 99%, latency_p99: 1s}"), (probes, {35: []}), command="runbook")
+
+
+def test_a_queue_that_no_message_has_left(fires):
+    manifest = """
+        services: {x: {consumes: [{from: bus/q, max_lag: 100s}]}}
+        brokers: {bus: {technology: rabbitmq, topics: {q: {}}}}"""
+    ready, stuck = 'rabbitmq_queue_messages_ready{queue="q"}', "x_time_that_the_waiting_messages_of_q_need"
+    fires(manifest, ({ready: "0x35 5x10"}, {35: [], 45: [stuck]}), command="runbook --of x")
 
 
 def test_what_callers_see_of_a_component(fires):

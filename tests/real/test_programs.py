@@ -9,7 +9,7 @@ import yaml
 
 from lab.experiments.monitoring import judged
 from tests.real.test_prometheus import Project, failing, near, serving
-from tests.recording import WITH_A_POOLER, WITH_PROXIES
+from tests.recording import IN_ONE_JOB, WITH_A_POOLER, WITH_PROXIES
 
 pytestmark = pytest.mark.real
 
@@ -33,9 +33,16 @@ def without_options(labels):
     return labels["job"] != "rabbitmq-detailed" and "stream" not in labels and labels
 
 
+def by_technology(labels):
+    """As static targets are: a job for each service, and one for the exporters of each technology."""
+    job = labels.get("app") or labels.get("app_kubernetes_io_name") or labels["job"]
+    own = {name: labels[name] for name in labels if not name.startswith("app_") and name != "app"}
+    return own | {"job": job} | ({"route": "/status"} if labels.get("route") == "/_health" else {})
+
+
 DAYS = [
     (WITH_PROXIES, dict), (WITH_PROXIES, renamed), (WITH_PROXIES, without_route),
-    (WITH_A_POOLER, dict), (WITH_A_POOLER, without_options),
+    (WITH_A_POOLER, dict), (WITH_A_POOLER, without_options), (IN_ONE_JOB, dict), (IN_ONE_JOB, by_technology),
 ]  # fmt: skip
 """Each day of the server has one recording, with one change. The oldest is first."""
 
@@ -156,6 +163,42 @@ def test_one_exporter_is_not_guessed_for_two_stores(project):
     line = re.search("metrics.*postgres.*", project.notes)[0]
     stores = project.measure(manifest, WINDOW, line.replace("NAME", "b"))["datastores"]
     assert ("size" in stores["a"], stores["b"]["connections"]["max"]) == (False, near(100))
+
+
+def test_programs_in_one_job_are_told_apart(project):
+    shop = project.measure(IN_ONE_JOB.manifest, window(IN_ONE_JOB))
+    assert {route.split(".")[1] for route in not_right(project, shop, IN_ONE_JOB)} == {"billing", "catalog"}  # prefixes
+    assert ("load" in shop["networks"]["pooler"], "load" in shop["services"]["reports"]) == (False, False)
+    assert "the metrics of reports show no load: they have no request but probes" in project.notes
+    assert re.search("refunder on mq/refunds is not measured: no sample shows a backlog that has left", project.notes)
+    lines = offered(project)
+    assert """metrics.target = 'job="kubernetes-pods", app="$name"'""" in lines
+    assert not_right(project, project.measure(IN_ONE_JOB.manifest, window(IN_ONE_JOB), lines), IN_ONE_JOB) == {}
+    assert "the requests of search have no label for the route" in project.notes
+
+
+def test_a_draft_has_each_program_of_one_job(project):
+    assert project.run("import", "prometheus", project.url, "--name", "shop", *window(IN_ONE_JOB)) == 0
+    draft = yaml.safe_load(project.output)
+    assert [" ".join(sorted(draft[section])) for section in ("services", "datastores")] == [
+        "accounts billing catalog mailer pricing reports search shop",
+        "orders-db users-db",
+    ]
+    assert "no metrics of requests were found: worker." in project.notes
+
+
+def test_two_servers_in_one_job_and_a_doubtful_probe_get_their_lines(project):
+    manifest = "services: {pricing: {}}\ncaches: {sessions: {technology: redis}, pages: {technology: redis}}"
+    static = window(IN_ONE_JOB, by_technology)
+    project.measure(manifest, static)
+    sessions, pages = re.findall('metrics.*job="redis".*', project.notes)
+    probes = re.search("the load of pricing includes /status.*: (.*)", project.notes)[1]
+    assert project.measure(manifest, static, sessions.replace("NAME", "sessions"))["caches"]["sessions"]["load"]
+    assert pages.replace("NAME", "pages") in project.notes
+    shop = project.measure(manifest, static, f"{pages.replace('NAME', 'pages')}\n{probes}")
+    assert (shop["caches"]["pages"]["hit_ratio"], shop["services"]["pricing"]["load"]["mean"]) == ("80%", "2/s")
+    project.measure("caches: {redis: {technology: redis}}", static)
+    assert "127.0.0.1:9121, 127.0.0.1:9122 count as the nodes of redis" in project.notes
 
 
 @pytest.mark.parametrize(("recording", "unmeasured"), [(WITH_PROXIES, []), (WITH_A_POOLER, ["worker"])])

@@ -43,6 +43,7 @@ class Exporter:
     section: ExporterSection
     queues: tuple[str, ...]
     without_queues: str
+    short: tuple[str, ...]
 
     @property
     def technology(self) -> str:
@@ -73,6 +74,7 @@ def _exporter(record: Record) -> Exporter:
         record.choice("section", get_args(ExporterSection)),
         record.texts("queues"),
         record.optional_text("without_queues") or "",
+        record.texts("short"),
     )
     record.done()
     return exporter

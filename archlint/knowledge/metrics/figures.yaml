@@ -213,10 +213,10 @@ figures:
 
 # A metric that each exporter of a technology has, and the section of what it shows. One whose name ends in `_up` is 0
 # while the server does not answer; the others vanish. `queues` select the queues of a broker by their label, and
-# `without_queues` is the cure where they have no data.
+# `without_queues` is the cure where they have no data. Jobs may have `short` names for the technology.
 exporters:
-  - {runs: [postgresql], metric: pg_up, section: datastores}
-  - {runs: *mysql, metric: mysql_up, section: datastores}
+  - {runs: [postgresql], short: [postgres, pg], metric: pg_up, section: datastores}
+  - {runs: *mysql, short: [mysqld], metric: mysql_up, section: datastores}
   - {runs: [mongodb], metric: mongodb_up, section: datastores}
   - {runs: [cassandra], metric: cassandra_endpoint_active, section: datastores}
   - {runs: [consul], metric: consul_raft_leader, section: datastores}

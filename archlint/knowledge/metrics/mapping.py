@@ -71,7 +71,8 @@ class MetricMapping:
     queries: Mapping[str, tuple[str, ...]]
     copies: tuple[str, ...]
     environments: tuple[str, ...]
-    probes: str
+    program_labels: tuple[str, ...]
+    probes: Mapping[str, str]
     units: Mapping[str, str]
     settings: Mapping[str, str] = field(default_factory=dict)
     components: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
@@ -95,22 +96,22 @@ _UNIT_WORDS = {
 @cache
 def built_in_mapping() -> MetricMapping:
     root = Document(Path(__file__).with_name("names.yaml")).root()
-    probes = root.text("probes")
+    probes = {kind: root.record("probes").text(kind) for kind in ("routes", "views", "doubtful")}
     conventions = tuple(_convention(record, probes) for record in root.records("conventions"))
     selectors, queries = _lists(root.record("selectors")), _lists(root.record("queries"))
     units = {name: unit for unit, names in _lists(root.record("units")).items() for name in names}
-    copies, environments = root.texts("copies"), root.texts("environments")
-    return MetricMapping(selectors, conventions, queries, copies, environments, probes, units)
+    copies, environments, programs = map(root.texts, ("copies", "environments", "program_labels"))
+    return MetricMapping(selectors, conventions, queries, copies, environments, programs, probes, units)
 
 
 def _lists(record: Record) -> dict[str, tuple[str, ...]]:
     return {name: record.texts(name) for name in record.names()}
 
 
-def _convention(record: Record, probes: str) -> Convention:
+def _convention(record: Record, probes: Mapping[str, str]) -> Convention:
     histogram, failures = record.optional_text("histogram") or "", record.optional_text("failures") or ""
-    routes, probes = record.texts("routes"), record.optional_text("probes") or probes
-    without_probes = [*(f'{label}!~"{probes}"' for label in routes), record.optional_text("without_probes")]
+    routes = {label: probes[kind] for kind in ("routes", "views") for label in record.texts(kind)}
+    without_probes = [*(f'{label}!~"{routes[label]}"' for label in routes), record.optional_text("without_probes")]
     convention = Convention(
         record.text("name"),
         record.texts("used_for"),
@@ -125,7 +126,7 @@ def _convention(record: Record, probes: str) -> Convention:
         record.flag("from_spans"),
         record.optional_text("also_failed") or "",
         ", ".join(filter(None, without_probes)),
-        routes,
+        tuple(routes),
         record.flag("shared_name"),
     )
     record.done()

@@ -1,22 +1,33 @@
 # Names of metrics and labels, as Prometheus stores them. `metrics` of a configuration replaces them.
 # `$name` is the name of the component, and `$object` that name as Kubernetes allows it.
-# A list holds alternatives: the first that has data counts.
+# `$product` is what jobs call its technology. A list holds alternatives: the first that has data counts.
 
 selectors:
   # OpenTelemetry's service.name becomes `job`, after its namespace. A scraped collector has a `job` of its own, and the
   # service is then `exported_job`. `service_name` is there only where resource attributes are copied to each series.
-  service: ['job=~"(.*/)?$name"', 'exported_job=~"(.*/)?$name"', 'service_name="$name"']
+  service: ['job=~"(.*/)?$name"', 'exported_job=~"(.*/)?$name"', 'service_name="$name"', $target]
   target: ['job=~"(.*/)?$name"']  # what Prometheus scrapes
-  exporter: ['instance=~"$name.*"', 'job=~"(.*/)?$name(-exporter|-metrics)?"']  # of a store, cache or broker
+  exporter:  # of a store, cache or broker
+    - instance=~"$name.*"
+    - job=~"(.*/)?(($product)[-_](exporter[-_])?)?$name([-_](prometheus|$product|exporter|metrics))*"
   address: ['server_address=~".*$name.*"']  # calls to it, in the metrics of its callers
 
-# Routes of health probes and scrapes. `/status` and `/live` are not among them: applications have such pages too.
-probes: '/(api/|-/|q/)?(health(z|y|.?check)?(/(live|ready|liveness|readiness))?|livez|liveness|readyz?|readiness|ping)/?|/metrics/?'
+# Labels that tell programs apart where one job scrapes several. Only the import tries them; it prints the line for the alerts.
+program_labels:
+  [app, app_kubernetes_io_name, service, application, k8s_app, kubernetes_name, app_kubernetes_io_component, component,
+   app_kubernetes_io_instance]
+
+# Health probes and scrapes, by their `routes` or by the names of their `views`. Applications have pages such as `/status` and
+# `/pets/{id}/health` too: what only sounds like a probe is `doubtful`. It counts as load, and a note names it.
+probes:
+  routes: '(/(api|v[0-9]|[-_q]|internal|actuator|management))*/_*(health(y|z|.?check)?(/(a?live|ready|startup))?|ready|alive|ping)_*/?|(/-|/q|/internal)?/_*metrics/?|/__(lb)?heartbeat__|.*/(healthz|livez|readyz|(liveness|readiness)(.?(probe|check))?)/?'
+  views: 'prometheus-django-metrics|health_check:.*|(.*[.:])?([Hh]ealth(z|.?[Cc]heck)?(View)?|live(z|ness)|alive|readyz?|readiness|ping)'
+  doubtful: '(?i)(.*[-_/.:])?(health\w*|status\w?|live\w*|ready|readiness|ping|probes?|heartbeat|startup\w*|up|ok|hc|metrics)(/\w*)?'
 
 # How requests are counted and timed. `used_for` are technologies, then `http` or `grpc`, and the two kinds of client;
 # alerts try these, and `import prometheus` tries all, in this order. `counted_by` is the server itself unless stated: its
 # times begin after the queue. A `gateway` sees only what comes from outside. With `caller`, the series also tell who calls.
-# Probes and scrapes are no requests: they are found by the labels in `routes`, or by the matchers `without_probes`.
+# Probes and scrapes are no requests: they are found by the labels in `routes` and `views`, or by the matchers `without_probes`.
 # Where other libraries have the same `shared_name`, the label of `failed` tells them apart.
 conventions:
   - name: envoy
@@ -80,14 +91,14 @@ conventions:
     requests: django_http_responses_total_by_status_view_method_total
     histogram: django_http_requests_latency_seconds_by_view_method
     failed: status=~"5.."
-    routes: [view]
-    probes: 'prometheus-django-metrics|health_check:.*|(.*[.:])?(?:[Hh]ealth(z|.?[Cc]heck)?(View)?|livez|liveness|readyz?|readiness|ping)'
+    views: [view]
     service: [$target]
   - name: flask  # prometheus-flask-exporter
     used_for: [flask, http]
     histogram: flask_http_request_duration_seconds
     failed: status=~"5.."
-    routes: [path]
+    routes: [path, url_rule]  # as its `group_by` says
+    views: [exported_endpoint, endpoint]  # the Prometheus operator has an `endpoint` too
     service: [$target]
   - name: grpc-prometheus
     used_for: [grpc]
@@ -287,12 +298,15 @@ queries:
     - >-
       clamp_min(sum(kafka_consumergroup_lag{topic="$topic", consumergroup="$group"} - 1), 0)
       / sum(rate(kafka_consumergroup_current_offset{topic="$topic", consumergroup="$group"}[5m]))
-  rabbitmq-wait:
+  rabbitmq-wait:  # a queue has no counters while no consumer has got a message
     - >-
-      sum(rabbitmq_queue_messages_ready{queue="$topic"}) / (sum(rate(rabbitmq_channel_messages_acked_total{queue="$topic"}[5m]))
+      sum(rabbitmq_queue_messages_ready{queue="$topic"})
+      / ((sum(rate(rabbitmq_channel_messages_acked_total{queue="$topic"}[5m])) or vector(0))
       + (sum(rate(rabbitmq_channel_messages_delivered_total{queue="$topic"}[5m])) or vector(0)))
     - >-
-      sum(rabbitmq_detailed_queue_messages_ready{queue="$topic"}) / (sum(rate(rabbitmq_detailed_queue_messages_acked_total{queue="$topic"}[5m]))
+      sum(rabbitmq_detailed_queue_messages_ready{queue="$topic"})
+      / ((sum(rate(rabbitmq_detailed_queue_messages_acked_total{queue="$topic"}[5m]))
+      or 0 * count(rabbitmq_detailed_queue_messages_acked_total{queue!=""}))
       + (sum(rate(rabbitmq_detailed_queue_messages_delivered_total{queue="$topic"}[5m])) or vector(0)))
   # Consumers that assign their partitions themselves are never members.
   kafka-consumers:

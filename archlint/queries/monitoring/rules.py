@@ -12,7 +12,7 @@ from archlint.analysis.operations.platforms import platform_of
 from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.plugin import show
 from archlint.queries.monitoring.objectives import Objective, distinct_names, duration, objectives_of
-from archlint.queries.monitoring.series import Series, first_of
+from archlint.queries.monitoring.series import Series, first_of, idle
 from archlint.queries.slo import USUAL_WINDOW
 from archlint.records import dataclass
 from archlint.system.elements import Component, Flow, stated
@@ -106,7 +106,7 @@ def _of_objective(objective: Objective, name: str, series: Series, analyses: Ana
     total = (one.rate() if limit is None else one.timed_rate() for one in requests)
     bad = (one.failure_rate() if limit is None else one.slow_rate(limit) for one in requests)
     yield Recording("slo:requests:rate5m", first_of(total), labels)
-    yield Recording("slo:bad_requests:rate5m", first_of(bad), labels)
+    yield Recording("slo:bad_requests:rate5m", first_of([*bad, *idle(requests, is_timed=limit is not None)]), labels)
     burns = _burns(objective)
     for window in sorted({window for _, long, _ in burns for window in (long, _short(long))}):
         yield Recording(f"slo:bad_requests:ratio_rate{duration(window)}", _share("bad", name, window), labels)

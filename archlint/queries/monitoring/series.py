@@ -48,6 +48,18 @@ class Requests:
             bucket=f"{self.bucket}, {matchers}" if matchers else self.bucket,
         )
 
+    def probe_matchers(self) -> list[str]:
+        """Those that leave out the routes of probes."""
+        found = MATCHER.finditer(self.convention.without_probes)
+        return [matcher[0] for matcher in found if matcher[1] in self.convention.routes and matcher[0] in self.counted]
+
+    def without(self, matchers: Iterable[str]) -> Requests:
+        selectors = [self.counted, self.failed, self.timed, self.bucket]
+        for matcher in matchers:
+            selectors = [selector.replace(f", {matcher}", "") for selector in selectors]
+        counted, failed, timed, bucket = selectors
+        return replace(self, counted=counted, failed=failed, timed=timed, bucket=bucket)
+
     def successful(self) -> Requests:
         """All of them, where no single matcher tells failures."""
         failed = self._failure_matchers()
@@ -117,6 +129,12 @@ class Requests:
 
     def _buckets(self, matcher: str) -> str:
         return f"{self.bucket}, {matcher}}}"
+
+
+def idle(served: Iterable[Requests], *, is_timed: bool) -> list[str]:
+    """0 if probes are counted. A service that has had nothing else is measured, but its requests have no series."""
+    probed = (requests.without(probes) for requests in served if (probes := requests.probe_matchers()))
+    return [f"0 * count({requests.bucket + '}' if is_timed else requests.with_status()})" for requests in probed]
 
 
 def _summed(selector: str) -> str:
@@ -201,6 +219,8 @@ class Series:
             convention.configured(self._settings)
             for convention in self._mapping.conventions
             if not self.is_configured() and convention not in usual and convention.counted_by != "caller"
+            # Its job may scrape a proxy of another technology too.
+            if self.exporter is None or "$exporter" not in convention.service
             # A configured `service` would replace the matcher that chooses one reporter.
             if "service" not in self._settings or "," not in convention.service[0]
         ]
@@ -238,11 +258,12 @@ class Series:
         found = self._used_for(*lineage, "grpc" if speaks_grpc else "http")
         if _OWN_METRICS.isdisjoint(self._settings):
             return sorted(found, key=lambda convention: set(lineage).isdisjoint(convention.used_for))
-        # Metrics of its own take the labels of a convention that has these names, else those of the first.
-        names = {self.setting("histogram").removesuffix("_bucket"), self.setting("requests")} - {""}
-        same = [convention for convention in found if names & {convention.histogram, convention.requests}]
-        probes = ", ".join(convention.without_probes for convention in same or found[:1])
-        routes = tuple(dict.fromkeys(label for convention in same or found[:1] for label in convention.routes))
+        # Metrics of its own take the labels of the first convention, and of those that have their names after a prefix.
+        names = (self.setting("histogram").removesuffix("_bucket"), self.setting("requests"))
+        endings = {each: (each.requests, each.histogram or each.requests) for each in found}
+        same = [each for each in found if each is found[0] or any(name.endswith(endings[each]) for name in names)]
+        probes = ", ".join(convention.without_probes for convention in same)
+        routes = tuple(dict.fromkeys(label for convention in same for label in convention.routes))
         return [replace(found[0], without_probes=probes, routes=routes)]
 
     def _used_for(self, *uses: str) -> list[Convention]:
@@ -274,9 +295,15 @@ class Series:
         """One for each alternative of the selectors that it names."""
         variants = [template]
         for name in dict.fromkeys(_SELECTOR.findall(template)):
-            selectors = (self._settings[name],) if name in self._settings else self._mapping.selectors[name]
-            variants = [variant.replace(f"${name}", selector) for variant in variants for selector in selectors]
+            variants = [text.replace(f"${name}", selector) for text in variants for selector in self._selectors(name)]
         return variants
+
+    def _selectors(self, name: str) -> Iterable[str]:
+        if name in self._settings:
+            return [self._settings[name]]
+        product = "|".join((*self.exporter.runs, *self.exporter.short)) if self.exporter else "exporter"
+        templates = (template.replace("$product", product) for template in self._mapping.selectors[name])
+        return dict.fromkeys(variant for template in templates for variant in self._variants(template))
 
     def _fill(self, template: str, topic: str = "", group: str = "") -> str:
         name = self._settings.get("name", self.component.name)

@@ -11,7 +11,7 @@ from archlint.analysis.technology import runs
 from archlint.analysis.values import Known
 from archlint.knowledge.technology import Signal, Technology
 from archlint.plugin import show
-from archlint.queries.monitoring.series import Requests, Series, first_of
+from archlint.queries.monitoring.series import Requests, Series, first_of, idle
 from archlint.queries.runbook.model import Look
 from archlint.records import replace
 from archlint.system.elements import Broker, Component, Consume, Element, Job, Service, given, stated
@@ -117,7 +117,8 @@ def _of_callers(series: Series) -> Iterator[Look]:
 
 def _of_time(shows: str, requests: Sequence[Requests], q: float, limit: float, why: str) -> Look:
     """The alert counts slow requests: a quantile is interpolated within its bucket, and can be far too high."""
-    look = _look(shows, [one.quantile(q) for one in requests], f"above {show(limit, 's')} ({why})", limit, known=False)
+    quantiles = [*(one.quantile(q) for one in requests), *idle(requests, is_timed=True)]
+    look = _look(shows, quantiles, f"above {show(limit, 's')} ({why})", limit, known=False)
     slow = first_of(f"({one.slow_rate(limit)}) / {one.timed_rate()}" for one in requests)
     return replace(look, fires=f"({slow}) > {1 - q:.6g}")
 
@@ -170,7 +171,8 @@ def _of_requests(series: Series, analyses: Analyses) -> Iterator[Look]:
     if not isinstance(component, Service) or analyses.load.only_consumes(component):
         return
     requests = series.timed()
-    shows, failing = "share of requests that fail", [one.failure_share() for one in series.served()]
+    shows, served = "share of requests that fail", series.served()
+    failing = [*(one.failure_share() for one in served), *idle(served, is_timed=False)]
     promise = analyses.objectives.availability(component)
     if promise is not None:
         allowed = 1 - promise.value

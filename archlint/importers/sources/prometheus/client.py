@@ -37,7 +37,7 @@ AT_ONCE = 4
 PAUSES = (1, 2, 4, 8, 16)
 """Seconds after each 429, unless the server names them."""
 GATEWAY_PAUSES = (1, 2, 4)
-"""Seconds after each 502 or 504."""
+"""Seconds after each 502, 503 or 504 of a gateway."""
 LONGEST_PAUSE = 60
 TOKEN, PASSWORD = "ARCHLINT_PROMETHEUS_TOKEN", "ARCHLINT_PROMETHEUS_PASSWORD"
 
@@ -100,6 +100,7 @@ class Client:
         self._timeout = access.timeout
         self._deadline = time.monotonic() + TIMEOUTS_IN_TOTAL * access.timeout
         self._at_once, self._extras = AT_ONCE, _WHOLE_ANSWERS
+        self._takes_extras: set[str] = set()
         self.asked = 0
         proxies = ProxyHandler({} if parts.hostname in _LOOPBACK else None)
         tls = [HTTPSHandler(context=_trusting(access.ca_file))] if parts.scheme == "https" else []
@@ -148,7 +149,10 @@ class Client:
         self.asked += 1
         extras = self._extras
         answer = self._retried(path, form | extras)
-        if answer.status == 400 and extras:  # Google's server refuses parameters that it does not know
+        if answer.status == 200:
+            self._takes_extras.add(path)
+        # Google's server refuses parameters that it does not know. Others mean by 422 that a query is too large.
+        elif extras and (answer.status == 400 or (answer.status == 422 and path not in self._takes_extras)):
             answer = self._retried(path, form)
             if answer.status == 200:
                 self._extras = {}
@@ -160,7 +164,9 @@ class Client:
         request, limited, failed = Request(address, body, self._headers), iter(PAUSES), iter(GATEWAY_PAUSES)
         while True:
             answer = self._answer(request)
-            pause = next({429: limited, 502: failed, 504: failed}.get(answer.status, iter(())), None)
+            # Prometheus itself answers 503 with JSON, for a query that takes too long.
+            is_gateway = answer.status in (502, 504) or (answer.status == 503 and not answer.body.startswith(b"{"))
+            pause = next(limited, None) if answer.status == 429 else next(failed, None) if is_gateway else None
             asked = answer.headers.get("Retry-After", "").strip()
             if pause is None or (seconds := int(asked[:9]) if asked.isdecimal() else pause) > LONGEST_PAUSE:
                 return answer

@@ -14,7 +14,6 @@ from archlint.importers.sources.prometheus.unmatched import own_metrics
 from archlint.knowledge.metrics.figures import figure_rules
 from archlint.knowledge.metrics.mapping import Convention
 from archlint.production.parts import Origin
-from archlint.queries.monitoring.promql import one_of
 
 _MEASURED = Origin(ParsedFile("", ""), 0, 0).based_on("measured")
 _MOST_JOBS = 100
@@ -30,11 +29,11 @@ def draft_observed(draft: Draft, matching: Matching) -> None:
             graph.add(name, _MEASURED)
         scraped |= own
     brokers: dict[str, list[str]] = {}
-    for exporter, job, _ in matching.exporters():
-        name = job.rpartition("/")[2].removesuffix("-exporter").removesuffix("-metrics")
+    for found in matching.exporters():
+        exporter, name = found.exporter, found.name.removesuffix("-exporter").removesuffix("-metrics")
         name = graph.add(name, _MEASURED, exporter.section, exporter.technology)
         if exporter.queues:
-            brokers[name] = queues_of(exporter, one_of("job", [job]), matching)
+            brokers[name] = queues_of(exporter, found.matchers, matching)
     for convention in conventions_of_callers(matching):
         _add_calls(graph, convention, matching)
     _add_other_services(graph, matching)
@@ -47,12 +46,14 @@ def draft_observed(draft: Draft, matching: Matching) -> None:
 
 def _add_other_services(graph: Graph, matching: Matching) -> None:
     """Jobs with metrics of requests that no convention names: the measurement then prints the line for each."""
-    used = {dict(row).get("job") for rows in matching.servers().values() for _, row in rows}
-    used |= {target["job"] for exporter in figure_rules().exporters for target in matching.targets(exporter)}
-    jobs = sorted(set(matching.history.values_of("job", 'up{job!=""}')) - used)
-    for at, job in enumerate(jobs):
-        if at < _MOST_JOBS and own_metrics(f"{{{one_of('job', [job])}}}", matching):
-            graph.add(job.rpartition("/")[2], _MEASURED)
+    servers = matching.servers()
+    used = {*servers, *(name_in(row, ["job"]) for rows in servers.values() for _, row in rows)}
+    targets = [target for exporter in figure_rules().exporters for target in matching.targets(exporter)]
+    programs = {matching.program_of(dict(row)) for row in matching.history.rows('up{job!=""}', matching.naming)}
+    others = (program for program in programs - set(map(matching.program_of, targets)) if program[1] not in used)
+    for at, (matchers, job) in enumerate(sorted(others)):
+        if at < _MOST_JOBS and own_metrics(f"{{{matchers}}}", matching):
+            graph.add(job, _MEASURED)
         else:
             matching.note_of(
                 "jobs that are left out, as no metrics of requests were found: {}. Add services by hand", job

@@ -46,6 +46,8 @@ def _expecting(field: str, element: Element, topic: Topic, kinds: set[str], matc
         return figures
     if not any(rule.field == field for rule in _rules(topic.broker, kinds)):
         why = "the broker does not count it apart from the others"
+    elif exporter.queues and topic.name.partition("/")[2] in _values(exporter.queues[0], matching):
+        why = f"no sample shows {'a backlog that has left' if isinstance(element, Consume) else 'a new message'}"
     else:
         why = "no samples show it" + f". If messages passed, {exporter.without_queues}" * bool(exporter.without_queues)
     name = f"{element.owner.name} on {topic.name}" if isinstance(element, Consume) else topic.name
@@ -58,9 +60,12 @@ def queues_of(exporter: Exporter, matchers: str, matching: Matching) -> list[str
     if instances := matching.history.values_of("instance", f"{matching.metric(exporter.metric)}{{{matchers}}}"):
         others = (found[0] for found in MATCHER.finditer(matchers) if found[1] != "job")
         matchers = ", ".join((*others, one_of("instance", instances)))
-    selectors = [with_matchers(selector, matchers) for selector in exporter.queues]
-    labels = [next(MATCHER.finditer(selector))[1] for selector in selectors]
-    return sorted({name for pair in zip(labels, selectors, strict=True) for name in matching.history.values_of(*pair)})
+    return sorted({name for queues in exporter.queues for name in _values(with_matchers(queues, matchers), matching)})
+
+
+def _values(selector: str, matching: Matching) -> list[str]:
+    """Of its first label."""
+    return matching.history.values_of(next(MATCHER.finditer(selector))[1], selector)
 
 
 def _note_queues(broker: Broker, exporter: Exporter, matching: Matching) -> None:

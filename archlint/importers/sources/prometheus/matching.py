@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
@@ -12,8 +13,8 @@ from archlint.knowledge.metrics.mapping import Convention, MetricMapping
 from archlint.queries.monitoring.promql import MATCHER, first_selector, metric_of, one_of, with_matchers
 from archlint.queries.monitoring.series import Series
 from archlint.queries.monitoring.unwatched import grouped_notes
-from archlint.records import replace
-from archlint.system.elements import Component
+from archlint.records import dataclass, replace
+from archlint.system.elements import Cache, Component, Datastore
 
 MOST_LISTED = 10
 """A Prometheus may hold hundreds of other teams' services."""
@@ -25,6 +26,17 @@ class AmbiguousError(Exception):
     """The series of a component are those of several environments; the message has the configuration that chooses."""
 
 
+@dataclass(frozen=True, slots=True)
+class Scraped:
+    """The exporters of one technology in one job, or in one program of a shared job."""
+
+    exporter: Exporter
+    name: str
+    matchers: str
+    instances: tuple[str, ...]
+    unmatched: tuple[str, ...]
+
+
 class Matching:
     """`notes` is what a user should know of the run, in order and each once."""
 
@@ -33,9 +45,14 @@ class Matching:
         self._notes: dict[str, None] = {}
         self._grouped: list[tuple[str, str]] = []
         self._matched: defaultdict[str, set[Row]] = defaultdict(set)
+        self._shared_jobs, self._naming_selectors = _shared_jobs(history, mapping), mapping.selectors
         templates = [template for each in self._of_services() for template in (*each.service, *each.caller)]
-        self.naming = (*self.naming_labels(templates), "server_port")
+        self.naming = (*self.naming_labels(templates), "server_port", *self._shared_jobs)
         """All labels that may name a component."""
+        self.in_shared_jobs = [f'{one_of("job", jobs)}, {label}="$name"' for label, jobs in self._shared_jobs.items()]
+        """Selectors that the alerts do not try."""
+        more = {key: (*mapping.selectors[key], *self.in_shared_jobs) for key in ("target", "exporter")}
+        self.mapping = replace(mapping, selectors={**mapping.selectors, **more})
 
     def note(self, text: str) -> None:
         self._notes[text] = None
@@ -56,7 +73,7 @@ class Matching:
         return Series(component, self.mapping)
 
     def naming_labels(self, templates: Iterable[str]) -> list[str]:
-        variants = (variant for text in templates for variant in self.mapping.selectors.get(text[1:], (text,)))
+        variants = (variant for text in templates for variant in self._naming_selectors.get(text[1:], (text,)))
         return list(dict.fromkeys(found[1] for text in variants for found in MATCHER.finditer(text) if "$" in found[3]))
 
     def narrowing(self, query: str, series: Series) -> str | None:
@@ -96,41 +113,75 @@ class Matching:
             if convention.counted_by != "caller":
                 labels = self.naming_labels(convention.service)
                 metric = self.metric(convention.requests)
-                for row in self.history.rows(self.all_of(convention, convention.service), (*labels, "instance")):
-                    if name := name_in(row, labels):
-                        found[name].append((metric, row))
+                selector, own = self.all_of(convention, convention.service), (*labels, "instance")
+                for row in self.history.rows(selector, (*own, *self._shared_jobs)):
+                    name, (_, program) = name_in(row, labels), self.program_of(dict(row))
+                    name = program if name == name_in(row, ["job"]) else _without_affixes(name, convention)
+                    if name:
+                        found[name].append((metric, frozenset(pair for pair in row if pair[0] in own)))
         return found
 
-    def exporters(self) -> Iterator[tuple[Exporter, str, bool]]:
-        """Each with its job, and whether a component has matched that. No second job of the same instances."""
-        matched = {dict(row).get("job") for rows in self._matched.values() for row in rows}
+    def program_of(self, target: Mapping[str, str]) -> tuple[str, str]:
+        """The matchers and the name of a scraped program: those of its job, unless that has several."""
+        job = target.get("job", "")
+        for label, jobs in self._shared_jobs.items():
+            if job in jobs and label in target:
+                return f"{one_of('job', [job])}, {one_of(label, [target[label]])}", target[label]
+        return one_of("job", [job]), job.rpartition("/")[2]
+
+    def found_by(self, component: Component, key: str, metric: str) -> str:
+        """The first alternative of the selector `key` that has this metric. Empty for none, or for a configured one."""
+        series = self.series(component)
+        for template in () if series.setting(key) else self.mapping.selectors[key]:
+            if self.history.exists(series.filled(f"{metric}{{{template}}}")[0]):
+                return template
+        return ""
+
+    def exporters(self) -> Iterator[Scraped]:
+        """No second job of the same instances."""
+        rows = (dict(row) for rows in self._matched.values() for row in rows)
+        matched = {(row.get("job"), row.get("instance", row.get("job"))) for row in rows}
         for exporter in figure_rules().exporters:
-            targets = self.targets(exporter)
-            for job in sorted({target["job"] for target in targets} - _copies(targets, "job")):
-                yield exporter, job, job in matched
+            targets, programs = self.targets(exporter), defaultdict[tuple[str, str], dict[str, bool]](dict)
+            copies = _copies(targets, "job")
+            for target in sorted(targets, key=lambda target: target["instance"]):
+                job, instance = target["job"], target["instance"]
+                if job not in copies:
+                    programs[self.program_of(target)][instance] = (job, instance) in matched
+            for (matchers, name), instances in sorted(programs.items()):
+                unmatched = tuple(instance for instance, is_matched in instances.items() if not is_matched)
+                yield Scraped(exporter, name, matchers, tuple(instances), unmatched)
 
     def targets(self, exporter: Exporter, matchers: str = "") -> list[dict[str, str]]:
         selector = with_matchers(f'{self.metric(exporter.metric)}{{job!=""}}', matchers)
-        return [{"instance": dict(row)["job"], **dict(row)} for row in self.history.rows(selector, ("job", "instance"))]
+        rows = self.history.rows(selector, ("job", "instance", *self._shared_jobs))
+        return [{"instance": dict(row)["job"], **dict(row)} for row in rows]
 
-    def match_exporter(self, component: Component) -> None:
+    def match_exporter(self, component: Component) -> bool:
         """By its name. Else the only exporter of a technology is that of its only component, as in the alerts."""
         series = self.series(component)
         if series.exporter is None:
-            return
+            return False
         for selector in series.filled(f"{series.exporter.metric}{{$exporter}}"):
-            if rows := self.history.rows(selector, ("job",)):
+            if rows := self.history.rows(selector, ("job", "instance")):
                 self._matched[metric_of(selector)] |= rows
-                return
+                nodes = sorted({dict(row).get("instance", "") for row in rows})
+                if isinstance(component, Datastore | Cache) and len(nodes) > series.most_exporters():
+                    self.note(
+                        f"{', '.join(nodes[:MOST_LISTED])} count as the nodes of {component.name}. "
+                        "If they are separate servers, give each a component, and its `exporter` in `metrics`"
+                    )
+                return True
         if not series.takes_only_exporter():
-            return
+            return False
         targets = self.targets(series.exporter, series.as_caller(['job!=""'])[0])
         jobs, instances = ({target[label] for target in targets} for label in ("job", "instance"))
         if len(instances) == 1 or (len(jobs) == 1 and len(instances) <= series.most_exporters()):
             own = {**self.mapping.components.get(component.name, {}), "exporter": one_of("job", jobs)}
             self.mapping = replace(self.mapping, components={**self.mapping.components, component.name: own})
             self.note_of("matched as the only exporter of its technology: {}", f"job `{min(jobs)}` to {component.name}")
-            self.match_exporter(component)
+            return self.match_exporter(component)
+        return False
 
     def metric(self, name: str) -> str:
         return self.mapping.rename.get(name, name)
@@ -148,6 +199,27 @@ class Matching:
         without_job = frozenset(pair for pair in row if pair[0] != "job")
         is_copy = len(without_job) == 1 and any(label == "instance" for label, _ in without_job)
         return any((without_job if is_copy else row) <= other for other in self._matched[metric])
+
+
+def _shared_jobs(history: History, mapping: MetricMapping) -> dict[str, set[str]]:
+    """By each label that tells the programs of a job apart: these jobs. The label that tells the most is first."""
+    programs = defaultdict(set)
+    for target in map(dict, history.rows('up{job!=""}', ("job", *mapping.program_labels))):
+        for label in target.keys() & mapping.program_labels:
+            programs[label, target["job"]].add(target[label])
+    jobs: dict[str, set[str]] = {}
+    for label, job in sorted(programs, key=lambda key: (-len(programs[key]), mapping.program_labels.index(key[0]))):
+        if len(programs[label, job]) > 1:
+            jobs.setdefault(label, set()).add(job)
+    return jobs
+
+
+def _without_affixes(name: str, convention: Convention) -> str:
+    """The backend `be_shop` of a proxy is the service `shop`."""
+    for matcher in MATCHER.finditer(convention.service[0]):
+        if matcher[2] == "=~" and (found := re.fullmatch(matcher[3][1:-1].replace("$name", "(?P<name>.+?)"), name)):
+            return found["name"]
+    return name
 
 
 def _choosing(label: str, value: str) -> str:

@@ -26,8 +26,8 @@ from archlint.manifest.loading import Loaded
 from archlint.manifest.text.credentials import without_credentials
 from archlint.queries.monitoring.series import unused_names
 from archlint.records import replace
+from archlint.system.elements import Broker, Component, Job, Network, Service, System, Topic
 from archlint.system.elements import Client as Users
-from archlint.system.elements import Component, Job, Network, Service, System, Topic
 from archlint.system.workspace import link
 
 _MOSTLY = 0.9
@@ -38,7 +38,7 @@ class Monitoring:
 
     def __init__(self, client: Client, window: Span, mapping: MetricMapping, catalogue: Catalogue) -> None:
         self._history, self._catalogue = History(client, window, mapping), catalogue
-        self._matching = Matching(self._history, mapping)
+        self._mapping = mapping
         self._edges: Edges | None = None
         self._done = ""
 
@@ -58,18 +58,18 @@ class Monitoring:
     def edges(self, system: System) -> Edges:
         """They go by names, and so hold after calls were added to the manifest."""
         if self._edges is None:
-            self._edges = find_edges(system, self._checked)
+            self._edges = find_edges(system, self._matching)
         return self._edges
 
     @cached_property
-    def _checked(self) -> Matching:
+    def _matching(self) -> Matching:
         if not self._history.names:
             window = shown_time(self._history.window.seconds)
             raise UsageError(f"Prometheus has no data in the window of {window}; check --until, and --tenant")
-        return self._matching
+        return Matching(self._history, self._mapping)
 
     def figures(self, system: System) -> list[Figure]:
-        matching = self._checked
+        matching = self._matching
         for note in unused_names(matching.mapping, [system]):
             matching.note(note)
         edges = self.edges(system)
@@ -77,8 +77,8 @@ class Monitoring:
         calls = CallFigures(matching, requests.served, edges)
         components = [each for each in system.components.values() if not isinstance(each, Topic | Users | Job)]
         figures, unmeasured = [], []
-        for component in components:
-            matching.match_exporter(component)
+        # A note on its queues says why a broker with an exporter has no figures.
+        brokers = [each for each in components if matching.match_exporter(each) and isinstance(each, Broker)]
         for at, component in enumerate(components):
             self._done = f", {at} of {len(components)} components"
             callers = {caller: sources for (caller, callee), sources in edges.items() if callee == component.name}
@@ -88,7 +88,8 @@ class Monitoring:
                 matching.note(str(error))
                 continue
             figures += own
-            if not (component in requests.counted or component.consumes if isinstance(component, Service) else own):
+            is_seen = component in requests.counted or component.consumes if isinstance(component, Service) else own
+            if not is_seen and component not in brokers:
                 unmeasured.append(component)
         figures += filter(None, [requests.growth(system)])
         note_unmatched(components, unmeasured, matching)
@@ -120,4 +121,4 @@ class Monitoring:
             self._matching.note(f"`{name}` is not read: its name has no unit. Have Prometheus add the suffixes")
 
     def draft_components(self, draft: Draft) -> None:
-        draft_observed(draft, self._checked)
+        draft_observed(draft, self._matching)

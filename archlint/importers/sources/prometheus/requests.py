@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from archlint.importers.sources.prometheus.figures import TOLERANCE, Figure, written
 from archlint.importers.sources.prometheus.history import DAY, HOUR, History
 from archlint.importers.sources.prometheus.matching import Matching, setting_line
-from archlint.importers.sources.prometheus.routes import is_misleading, note_mixed_flows, note_probes
+from archlint.importers.sources.prometheus.routes import is_misleading, note_mixed_flows, note_probes, probes_of
 from archlint.importers.sources.prometheus.traffic import (
     Traffic,
     availability,
@@ -63,6 +63,11 @@ class RequestFigures:
         sources = with_data(series.possibly_served(), series, self._matching)
         traffic = traffic_of(sources, self._history)
         if traffic is None:
+            if sources or any(probes_of(source, self._history) for source in series.served()):
+                self.counted.add(component)
+                self._matching.note_of(
+                    "the metrics of {} show no load: they have no request but probes", component.name
+                )
             yield from self.of_callee(component, callers)
             return
         self.counted.add(component)

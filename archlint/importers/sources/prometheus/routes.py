@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from difflib import get_close_matches
 
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.importers.sources.prometheus.figures import Figure, proportion
 from archlint.importers.sources.prometheus.history import History
-from archlint.importers.sources.prometheus.matching import MOST_LISTED, Matching, toml_line
+from archlint.importers.sources.prometheus.matching import MOST_LISTED, Matching, setting_line, toml_line
 from archlint.importers.sources.prometheus.traffic import Traffic, availability
-from archlint.queries.monitoring.promql import MATCHER, negated, one_of
+from archlint.queries.monitoring.promql import negated, one_of, with_matchers
 from archlint.queries.monitoring.series import Requests
 from archlint.system.elements import Component, Element, Flow, stated
 
@@ -24,16 +25,24 @@ def routes_of(source: Requests, history: History) -> tuple[str, list[str]]:
 
 
 def note_probes(component: Component, source: Requests, matching: Matching) -> None:
-    label, _ = routes_of(source, matching.history)
-    if source.convention.routes and not label:
+    """Those that are left out, and the routes that count although they sound like probes."""
+    label, routes = routes_of(source, matching.history)
+    own = matching.series(component).setting("labels")
+    if source.convention.routes and not label and "!" not in own:
         matching.note_of("the requests of {} have no label for the route: probes count as load", component.name)
-    for matcher in MATCHER.finditer(source.convention.without_probes):
-        if matcher[1] == label and matcher[0] in source.counted:
-            for row in sorted(
-                map(dict, matching.history.rows(source.counted.replace(matcher[0], negated(matcher[0])), [label])),
-                key=str,
-            ):
-                matching.note_of("left out as probes and scrapes: {}", f"{row.get(label)} of {component.name}")
+    for probe in probes_of(source, matching.history):
+        matching.note_of("left out as probes and scrapes: {}", f"{probe} of {component.name}")
+    if doubtful := [route for route in routes if re.fullmatch(matching.mapping.probes["doubtful"], route)]:
+        line = setting_line(component.name, "labels", ", ".join(filter(None, (own, negated(one_of(label, doubtful))))))
+        matching.note(f"the load of {component.name} includes {', '.join(doubtful)}. To leave out probes: {line}")
+
+
+def probes_of(source: Requests, history: History) -> list[str]:
+    matchers = source.probe_matchers()
+    selectors = {matcher: with_matchers(source.without(matchers).counted, negated(matcher)) for matcher in matchers}
+    return [
+        route for key, selector in selectors.items() for route in history.values_of(key.partition("!")[0], selector)
+    ]
 
 
 def note_mixed_flows(entry: Component, flows: list[Flow], source: Requests, matching: Matching) -> None:

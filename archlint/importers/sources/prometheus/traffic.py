@@ -10,7 +10,7 @@ from archlint.importers.sources.prometheus.figures import TOLERANCE, Basis, Figu
 from archlint.importers.sources.prometheus.history import HOUR, MINUTE, History, Rate, Span
 from archlint.importers.sources.prometheus.matching import AmbiguousError, Matching
 from archlint.manifest.grammar import decimal
-from archlint.queries.monitoring.promql import increase_over
+from archlint.queries.monitoring.promql import increase_over, negated, with_matchers
 from archlint.queries.monitoring.series import Requests, Series, first_of
 from archlint.records import dataclass, replace
 from archlint.system.elements import Element
@@ -60,8 +60,15 @@ def with_data(candidates: Iterable[Requests], series: Series, matching: Matching
                 raise
             continue
         if narrowing is not None:
-            found.append(requests.narrowed(narrowing))
+            found.append(_shortened(requests, matching.history).narrowed(narrowing))
     return found
+
+
+def _shortened(requests: Requests, history: History) -> Requests:
+    """Without the patterns of probes that no series has: each origin shows the query."""
+    matchers = requests.probe_matchers()
+    everything = requests.without(matchers).counted
+    return requests.without(each for each in matchers if not history.exists(with_matchers(everything, negated(each))))
 
 
 def traffic_of(sources: Sequence[Requests], history: History) -> Traffic | None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Sequence
 from difflib import get_close_matches
+from itertools import islice
 
 from archlint.analysis.technology import runs
 from archlint.importers.sources.prometheus.history import History
@@ -35,11 +36,9 @@ def note_unmatched(components: Sequence[Component], unmeasured: Sequence[Compone
         matching.note(f"the requests of `{name}` match no component. To match them: {line}")
     if len(names) > MOST_LISTED:
         matching.note(f"{len(names) - MOST_LISTED} more services match no component")
-    unmatched = [(exporter, job) for exporter, job, is_matched in matching.exporters() if not is_matched]
-    for exporter, job in unmatched[:MOST_LISTED]:
-        fitting = [component.name for component in unmeasured if runs(component, *exporter.runs)]
-        line = setting_line(fitting[0] if len(fitting) == 1 else "NAME", "exporter", one_of("job", [job]))
-        matching.note(f"the exporter of {exporter.technology} in job `{job}` matches no component. To match it: {line}")
+    for note in islice(_of_exporters(unmeasured, matching), MOST_LISTED):
+        matching.note(note)
+    _note_shared_jobs(components, unmeasured, matching)
     for service in services[:MOST_LISTED]:
         note_own_metrics(service, matching)
     if unmeasured:
@@ -47,9 +46,39 @@ def note_unmatched(components: Sequence[Component], unmeasured: Sequence[Compone
         matching.note(f"no known metrics show the load of {listed}; `metrics` in archlint.toml states other names")
 
 
+def _of_exporters(unmeasured: Sequence[Component], matching: Matching) -> Iterator[str]:
+    """One line for a job; one for each of its instances, if they are those of several components."""
+    for scraped in filter(lambda scraped: scraped.unmatched, matching.exporters()):
+        fitting = [component.name for component in unmeasured if runs(component, *scraped.exporter.runs)]
+        choices = {f"in job `{scraped.name}`": scraped.matchers}
+        if len(scraped.instances) > 1 and (len(fitting) > 1 or scraped.unmatched != scraped.instances):
+            choices = {f"at `{at}`": f"{scraped.matchers}, {one_of('instance', [at])}" for at in scraped.unmatched}
+        for place, matchers in choices.items():
+            named = fitting if len(fitting) == len(choices) == 1 else [name for name in fitting if name in matchers]
+            line = setting_line(named[0] if len(named) == 1 else "NAME", "exporter", matchers)
+            yield f"the exporter of {scraped.exporter.technology} {place} matches no component. To match it: {line}"
+
+
+def _note_shared_jobs(components: Sequence[Component], unmeasured: Sequence[Component], matching: Matching) -> None:
+    """The alerts go by jobs: they need a line for what only another label names."""
+    targets = {each.name: matching.found_by(each, "target", "up") for each in components if isinstance(each, Service)}
+    is_for_all = len(set(targets.values()) - {""}) == 1
+    for component in components:
+        series, template, keys = matching.series(component), "", ("components", component.name, "target")
+        if series.exporter and not series.takes_only_exporter():
+            template, keys = matching.found_by(component, "exporter", series.exporter.metric), (*keys[:2], "exporter")
+        elif is_for_all or component not in unmeasured:  # else the line for its metrics has it
+            template = targets.get(component.name, "")
+        if template in matching.in_shared_jobs:
+            line = toml_line(["target"] if is_for_all and component.name in targets else keys, template)
+            matching.note_of(f"found in a job of several programs: {{}}. For the alerts, state: {line}", component.name)
+
+
 def note_own_metrics(service: Component, matching: Matching) -> None:
-    series = matching.series(service)
-    settings = own_metrics(series.filled("{$target}")[0], matching)
+    series, target = matching.series(service), matching.found_by(service, "target", "up")
+    settings = own_metrics(series.filled(f"{{{target or '$target'}}}")[0], matching)
+    if settings and target in matching.in_shared_jobs:
+        settings["target"] = target
     if "labels" in settings and series.setting("labels"):
         settings["labels"] += f", {series.setting('labels')}"
     if settings:
@@ -110,7 +139,7 @@ def _without_probes(selector: str, labels: Collection[str], matching: Matching) 
         probes = [
             value
             for value in matching.history.values_of(label, selector)
-            if re.fullmatch(matching.mapping.probes, value)
+            if re.fullmatch(matching.mapping.probes["routes"], value)
             or any(matcher[1] == label and not accepts(matcher, value) for matcher in known)
         ]
         if probes:
