@@ -19,6 +19,7 @@ ROUNDS = 5
 """The least time of each run counts: a busy machine only adds to it."""
 COMMITS = (
     ("nothing deployed changed", "README.md", "", "More.\n", 0.15),
+    ("a source file added", "src/part1/added.py", "", "pass\n", 0.15),
     ("one release changed", "releases/production/shop7.yaml", "replicaCount: 4", "replicaCount: 1", 0.3),
 )
 
@@ -39,7 +40,9 @@ def measured() -> Iterator[tuple[tuple[str, float | None], float]]:
         yield ("`check --no-cache`", None), check(folder, *SOURCES, "--no-cache").processor
         yield ("`check`, filling the cache", None), check(folder, *SOURCES).processor
         for title, file, old, new, aim in COMMITS:
+            (folder / file).touch()
             (folder / file).write_text((folder / file).read_text("utf-8").replace(old, new), "utf-8")
+            subprocess.run(["git", "add", file], cwd=folder, check=True)
             kept, fresh = check(folder, *GATE), check(folder, *GATE, "--no-cache")
             assert kept.output == fresh.output
             yield (f"the gate, {title}", aim), kept.processor

@@ -246,6 +246,15 @@ def test_a_commit_that_touches_nothing_deployed_drafts_nothing(work, format):
     assert work(*SOURCES, *GATE, format=format) == (0, 0)
 
 
+def test_with_an_empty_cache_such_a_commit_is_judged_once(work, monkeypatch):
+    edit(*EDITS[0])
+    cached, judge = [], session.check_linked
+    monkeypatch.setattr(session, "check_linked", lambda *given: cached.append(given[1].cache) or judge(*given))
+    assert work(*SOURCES, *GATE) == (1, 3)
+    assert cached == [False, False, True]
+    assert work(*SOURCES) == (0, 0)
+
+
 def add(name: str, text: str = "") -> None:
     Path(name).parent.mkdir(parents=True, exist_ok=True)
     Path(name).write_text(text)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from functools import partial
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import Admits, Standing
@@ -58,6 +57,15 @@ class _Kept:
     """Its ignores and waivers."""
 
 
+@dataclass(frozen=True, slots=True)
+class _Judged:
+    side: Side
+    settings: set[str]
+    """The files whose settings were asked for."""
+    standings: dict[tuple[str, ...], Standing]
+    """Of its ignores and waivers."""
+
+
 class ReportCache:
     """Takes the place of `judge`. A kept report serves both sides of a comparison, or the older one."""
 
@@ -71,14 +79,19 @@ class ReportCache:
         self._memory = memory if memory is not None and memory.store is not None else None
         self._key = self._key_of(sources, request)
         self._report = self._of_both_sides()
+        self._older: _Judged | None = None
 
     def __call__(self, sources: Sequence[Source], request: Request, admits: Admits) -> Side:
         if self._report is not None:
             return Side(self._report, sources, {})
-        is_own = sources is self._sources and request.tree is self._request.tree
-        if self._memory is None or not is_own:
-            judge = partial(self._judge, self._settings_of, self._registry)
-            return self._older_side(sources, request, admits) or judge(sources, request, admits)
+        if self._memory is None or not (sources is self._sources and request.tree is self._request.tree):
+            return self._older_side(sources, request, admits) or self._judged(sources, request, admits).side
+        judged = self._same_as_older(request) or self._judged(sources, request, admits)
+        if self._key and self._is_of_its_files(judged):
+            self._memory.put_under(self._key, _answers(judged.side.drafts), encoded(self._to_keep(judged)))
+        return judged.side
+
+    def _judged(self, sources: Sequence[Source], request: Request, admits: Admits) -> _Judged:
         names: set[str] = set()
         standings: dict[tuple[str, ...], Standing] = {}
 
@@ -90,10 +103,19 @@ class ReportCache:
             standings[identity] = admits(identity)
             return standings[identity]
 
-        side = self._judge(settings_of, self._registry, sources, request, admitted)
-        if self._key and set(standings.values()) <= {"old"} and self._is_of_its_files(side):
-            self._memory.put_under(self._key, _answers(side.drafts), encoded(self._to_keep(side, names, standings)))
-        return side
+        judged = _Judged(self._judge(settings_of, self._registry, sources, request, admitted), names, standings)
+        if self._key and _is_older(request) and self._key_of(sources, request) == self._key:
+            self._older = judged
+        return judged
+
+    def _same_as_older(self, request: Request) -> _Judged | None:
+        """Where the older side has the same manifests, and the drafter gives its very drafts again."""
+        older = self._older
+        if older is None or not all(draft.reads.holds_for(request.tree) for draft in older.side.drafts.values()):
+            return None
+        drafts = _drafts(self._sources, request)
+        is_same = all(name in drafts and drafts[name].reads is own.reads for name, own in older.side.drafts.items())
+        return older if is_same and self._is_of_its_files(older) else None
 
     def _key_of(self, sources: Sequence[Source], request: Request) -> str:
         """Of all but the files of the drafts. Empty where the run is not to be kept."""
@@ -115,26 +137,27 @@ class ReportCache:
         keys = {at: settings_key(own) for at, own in {id(own): own for own in settings.values()}.items()}
         return tuple((name, keys[id(own)]) for name, own in settings.items())
 
-    def _is_of_its_files(self, side: Side) -> bool:
+    def _is_of_its_files(self, judged: _Judged) -> bool:
         """Whether any run on these files gives this report, whatever it is compared with and whatever it allows."""
-        report = side.report
+        side, report = judged.side, judged.side.report
         checks = all_checks(self._settings_of(source.name) for source in self._sources)
         of_changes = {check.code for check in checks if check.subject in OF_CHANGES}
         is_joined = len(side.drafts) == sum(map(is_live, self._sources))
         if not is_joined or report.faults or report.summary.no_verdict or not report.summary.components:
             return False
         is_compared = any(finding.code in of_changes for finding in (*report.findings, *report.subsumed))
-        return not is_compared and all(draft.reads.is_repeatable for draft in side.drafts.values())
+        is_repeatable = all(draft.reads.is_repeatable for draft in side.drafts.values())
+        return not is_compared and is_repeatable and set(judged.standings.values()) <= {"old"}
 
-    def _to_keep(self, side: Side, names: Iterable[str], admitted: Iterable[tuple[str, ...]]) -> _Kept:
-        report, scope = side.report, side.report.scope
+    def _to_keep(self, judged: _Judged) -> _Kept:
+        side, report, scope = judged.side, judged.side.report, judged.side.report.scope
         return _Kept(
             report.findings, report.subsumed, report.not_evaluated, report.summary, tuple(report.sources.items()),
             tuple(report.questions), report.notes, report.drafted, report.inventory, report.source_errors,
             tuple(scope.systems), None if scope.named is None else tuple(scope.named),
             tuple((system, tuple(codes)) for system, codes in scope.codes_of.items()),
             tuple(scope.undecided(scope.codes)), tuple(path for own in side.drafts.values() for path in own.drawn_from),
-            self._settings_keys(sorted(names)), tuple(admitted),
+            self._settings_keys(sorted(judged.settings)), tuple(judged.standings),
         )  # fmt: skip
 
     def _kept(self, key: str, reads: Recording, changed: Collection[str] = ()) -> _Kept | None:
@@ -157,15 +180,13 @@ class ReportCache:
 
     def _older_side(self, sources: Sequence[Source], request: Request, admits: Admits) -> Side | None:
         """It is drafted, for the rules for changes. The run that let it pass has judged it."""
-        is_older = request.revision is not None and request.tree is request.revision.tree
-        if not is_older or not (key := self._key_of(sources, request)):
+        if not _is_older(request) or not (key := self._key_of(sources, request)):
             return None
-        drafts, reads = Drafts(), Recording(request.tree)
-        loaded_from(list(filter(is_live, sources)), request, drafts)
-        reads.answers = _answers(drafts.of)
+        drafts, reads = _drafts(sources, request), Recording(request.tree)
+        reads.answers = _answers(drafts)
         if (kept := self._kept(key, reads)) is None or any(admits(identity) != "old" for identity in kept.admitted):
             return None
-        return Side(self._report_of(kept, sources), sources, drafts.of)
+        return Side(self._report_of(kept, sources), sources, drafts)
 
     def _report_of(self, kept: _Kept, sources: Sequence[Source]) -> Report:
         checks = all_checks(self._settings_of(source.name) for source in sources)
@@ -184,6 +205,15 @@ class ReportCache:
             rules=self._registry.rules(checks), scope=scope, questions=kept.questions, notes=kept.notes,
             drafted=kept.drafted, inventory=kept.inventory, subsumed=kept.subsumed, source_errors=kept.source_errors,
         )  # fmt: skip
+
+
+def _is_older(request: Request) -> bool:
+    return request.revision is not None and request.tree is request.revision.tree
+
+
+def _drafts(sources: Sequence[Source], request: Request) -> dict[str, Draft]:
+    loaded_from(list(filter(is_live, sources)), request, drafts := Drafts())
+    return drafts.of
 
 
 def _answers(drafts: Mapping[str, Draft]) -> dict[Read, object]:
