@@ -35,6 +35,7 @@ if TYPE_CHECKING:
     from archlint.engine.running.outcomes import Outcomes
     from archlint.manifest.load_multiplier import LoadMultiplier
     from archlint.manifest.text.reader import Document
+    from archlint.manifest.validation import Known
 
 
 @dataclass(frozen=True, slots=True)
@@ -175,8 +176,10 @@ def trials_of(
     """What tries answers to the questions of the report."""
     from archlint.engine.asking.trials import Trials
 
+    known: Known = {}
+
     def analyses_of(document: Document) -> Analyses:
-        return linked_files([load_document(document)], Request(report.today), catalogue).analyses
+        return linked_files([load_document(document, known=known)], Request(report.today), catalogue).analyses
 
     return Trials(document_of, analyses_of, settings_of, (*report.findings, *report.subsumed))
 

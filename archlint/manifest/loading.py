@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.manifest.text.problems import Place, Problem, Related
 from archlint.manifest.text.reader import Document, read
-from archlint.manifest.validation import validate
+from archlint.manifest.validation import Known, validate
 from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
@@ -37,12 +37,12 @@ def load(source: bytes, name: str, overrides: Overrides | None = None) -> Loaded
     return load_document(read(source, name), overrides)
 
 
-def load_document(document: Document, overrides: Overrides | None = None) -> Loaded:
+def load_document(document: Document, overrides: Overrides | None = None, known: Known | None = None) -> Loaded:
     """As `load`, of a file that has been read: for many assumptions about one file."""
     if document.data is None or any(problem.code in _UNREADABLE for problem in document.problems):
         return Loaded(document, None, _placed(document.problems, document))
     if overrides is None:
-        manifest, problems = validate(document)
+        manifest, problems = validate(document, known)
         return _loaded(document, manifest, problems)
     return _assumed(document, overrides)
 

@@ -17,14 +17,17 @@ from archlint.manifest.text.short_forms import COMPONENTS
 if TYPE_CHECKING:
     from archlint.manifest.text.reader import Document
 
+Known = dict[tuple[str, str], tuple[object, Any]]
+"""By model and name: what an earlier version of a document stated of a component or flow, and its spec."""
 
-def validate(document: Document) -> tuple[Manifest | None, list[Problem]]:
+
+def validate(document: Document, known: Known | None = None) -> tuple[Manifest | None, list[Problem]]:
     """The manifest, or None and all that is wrong with it, ordered by place.
 
     A valid manifest never meets pydantic: its values are those of `specs`, equal to the models' attribute by
     attribute, which is why the sections of a Manifest are typed as models.
     """
-    manifest, problems = _validated(document)
+    manifest, problems = _validated(document, known)
     problems += _needing_files(document.data or {})
     return None if problems else manifest, problems
 
@@ -40,9 +43,9 @@ def _needing_files(data: dict[str, Any]) -> Iterator[Problem]:
                 yield Problem("MAN002", f"`{key}` {need}", (section, name, key), "key", hint=hint)
 
 
-def _validated(document: Document) -> tuple[Manifest | None, list[Problem]]:
+def _validated(document: Document, known: Known | None) -> tuple[Manifest | None, list[Problem]]:
     try:
-        return compiled(document.data or {}), []
+        return compiled(document.data or {}, known), []
     except (ValueError, KeyError):  # what deviates from the plans is for the models to word
         pass
     from archlint.manifest.diagnosis import diagnose
@@ -50,26 +53,31 @@ def _validated(document: Document) -> tuple[Manifest | None, list[Problem]]:
     return diagnose(document)
 
 
-def compiled(stated: dict[str, Any]) -> Manifest:
+def compiled(stated: dict[str, Any], known: Known | None = None) -> Manifest:
     """The manifest of a tree. Raises ValueError or KeyError, without words, where the tree is not valid."""
     sections: dict[str, Any] = {}
     if "defaults" in stated:
         sections["defaults"] = _section(SECTIONS["defaults"], stated["defaults"])
     for key, value in merge_defaults(stated).items():
         if key not in sections:
-            sections[key] = _section(SECTIONS[key], value)
+            sections[key] = _section(SECTIONS[key], value, known)
     for key, section in SECTIONS.items():
         if section.required and key not in sections:
             raise Deviation
     return manifest_of(sections)
 
 
-def _section(section: Section, value: Any) -> Any:
+def _section(section: Section, value: Any, known: Known | None = None) -> Any:
     read = specs.section_reader(section.model)
     if section.shape == "one":
         return read(value)
     if section.shape == "list" and isinstance(value, list):
         return [read(item) for item in value]
     if section.shape == "named" and isinstance(value, dict) and all(map(ELEMENT_NAME.fullmatch, value)):
-        return {name: read(item) for name, item in value.items()}
+        if known is None:
+            return {name: read(item) for name, item in value.items()}
+        for name, item in value.items():
+            if (section.model, name) not in known or known[section.model, name][0] != item:
+                known[section.model, name] = item, read(item)
+        return {name: known[section.model, name][1] for name in value}
     raise Deviation

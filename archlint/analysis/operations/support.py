@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime
 import re
-from collections import defaultdict
 from functools import cache
 
 from archlint.knowledge.dates import date_of
@@ -53,7 +52,7 @@ class Support:
 
 def support_of(technology: str, engine: str = "", release: Release = ()) -> Support | None:
     """None also where `release` leaves the end open, as Redis 7 does."""
-    rows = _table().get((technology, engine), [])
+    rows = _rows(technology, engine)
     if rows and release[: len(rows[0][0])] < rows[0][0][: len(release)]:
         return rows[0][1]
     return next((support for version, support in rows if release[: len(version)] == version), None)
@@ -61,7 +60,7 @@ def support_of(technology: str, engine: str = "", release: Release = ()) -> Supp
 
 def is_release(technology: str, version: str) -> bool:
     """Whether the table has a row of its own for that version."""
-    return any(own and _release(version)[: len(own)] == own for own, _ in _table().get((technology, ""), []))
+    return any(own and _release(version)[: len(own)] == own for own, _ in _rows(technology, ""))
 
 
 def support_of_runtime(host: str, runtime: str) -> tuple[str, Support] | None:
@@ -103,14 +102,14 @@ def _release(version: str) -> Release:
 
 
 @cache
-def _table() -> dict[tuple[str, str], list[tuple[Release, Support]]]:
-    terms = {(row[0], row[1]): (row[2], row[3]) for row in rows_of("support_terms.tsv")}
-    table = defaultdict(list)
+def _rows(technology: str, engine: str) -> list[tuple[Release, Support]]:
+    terms = {row[1]: (row[2], row[3]) for row in rows_of("support_terms.tsv") if row[0] == technology}
+    terms_of_provider = terms.get(engine) or terms.get("", ("", ""))
+    rows = []
     for name in ("support.tsv", "support_by_hand.tsv"):
-        for technology, engine, version, *days in rows_of(name):
+        for version, *days in (row[2:] for row in rows_of(name) if row[0] == technology and row[1] == engine):
             end, *last = map(datetime.date.fromisoformat, days)
-            terms_of_provider = terms.get((technology, engine)) or terms.get((technology, ""), ("", ""))
             is_of_all = not engine and not version
             support = Support(end, last[0] if last else None, *terms_of_provider, is_of_all, end > date_of(name))
-            table[technology, engine].append((_release(version), support))
-    return dict(table)
+            rows.append((_release(version), support))
+    return rows

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
+from functools import lru_cache
 
 from archlint.manifest.text.tokens import tokens
 
@@ -71,6 +72,7 @@ def names_a_secret(name: str) -> bool:
     return re.search(_SECRET, name[-_LONGEST_NAME:].lower()) is not None
 
 
+@lru_cache(maxsize=1024)  # findings repeat their routes, remedies and figures
 def without_credentials(text: str) -> str:
     """The text with HIDDEN for each credential."""
     return _replaced(text, lambda length: HIDDEN)
