@@ -593,6 +593,14 @@ def test_a_store_starts_empty_although_it_keeps_its_block(gate, name, text, edit
     assert [why in message for message in messages] == ([True] if why else [])
 
 
+def test_the_hook_sees_a_deletion_whose_file_stays_on_the_disk(gate, monkeypatch):
+    commit({"main.tf": IN_IRELAND.replace(SOUND, KEYS), "db.tf": SOUND})
+    git("rm", "--cached", "db.tf")
+    write({".gitignore": "db.tf\n"})
+    monkeypatch.setenv("PRE_COMMIT", "1")
+    assert codes(gate(*FILES)) == ["CHG001"]
+
+
 def test_a_plan_that_only_forgets_passes(archlint):
     change = {"type": "aws_kms_key", "name": "old", "change": {"actions": ["forget"]}}
     write({"plan.json": json.dumps({"format_version": "1.2", "planned_values": {}, "resource_changes": [change]})})
@@ -664,6 +672,7 @@ def test_a_line_of_json_names_the_figure_that_differs(gate):
     [
         (["""- Pattern: '{"name": {"S": ["a"]}, "b": 1}'"""], {"Pattern": '{"name": {"S": ["a"]}, "b": 1}'}),
         (["Name: !Sub '${Stack}-jobs'"], {"Name": "!Sub '${Stack}-jobs"}),
+        (["  c2VjcmV0IGtleQ=="], {}),
         (["Nodes:", "  Type: Number", "  Default: 2"], {"Nodes": "2"}),
         (['{"ParameterKey": "Nodes",', ' "ParameterValue": "2"}'], {"Nodes": "2"}),
     ],
@@ -687,7 +696,9 @@ def test_queues_are_named_once_and_without_routes(archlint):
     function["Environment"] = {"Variables": {"TABLE": {"Ref": "Sent"}}}
     resources["Send"] = {"Type": "AWS::Serverless::Function", "Properties": function}
     write({"template.json": json.dumps({"Transform": "AWS::Serverless-2016-10-31", "Resources": resources})})
-    text = archlint("check", *FILES, "--select", "PRM072", "--format", "concise").out
+    text = archlint("check", *FILES, "--select", "PRM072,OPS082", "--format", "concise").out
+    assert "this rests on the default of Lambda for batch" in text
+    assert "consumes[" not in text
     assert "Send gets some messages of Mail more than once" in text
     assert "Same cause in its messages from Sms\n" in text
 

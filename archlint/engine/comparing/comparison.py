@@ -128,10 +128,10 @@ class Comparison:
         return replace(finding, edits=found if is_placed else edits.in_files(self._changed, finding, found) or stated)
 
     @cached_property
-    def _changed(self) -> list[str]:
+    def _changed(self) -> tuple[str, ...]:
         """The changed files that a draft has read."""
         read = {name for side in (self.before, self.after) for draft in side.drafts.values() for name in draft.files}
-        return [name for name in self.changed if name in read]
+        return tuple(name for name in self.changed if name in read)
 
     def _is_fixed(self, finding: ReportedFinding) -> bool:
         """What the run could not read or judge again is not fixed, nor what lies outside of it."""

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Container, Iterable, Iterator, Sequence
-from functools import cached_property
-from itertools import starmap
+from collections.abc import Callable, Container, Iterable, Iterator
+from functools import cache, cached_property
+from itertools import islice, starmap
 from typing import Any
 
 from archlint.engine.comparing.lines import HEADING, ChangedFile, ChangedValue, shown, stated_on
@@ -17,6 +17,7 @@ from archlint.manifest.text.credentials import names_a_secret, without_credentia
 from archlint.manifest.text.problems import Path
 
 MOST = 3
+_TOO_MANY = 500
 _SAY_NOTHING = frozenset({"origins", "description", "waivers", "from"})
 _WORD = re.compile(r"[\w-]+(?:\.[\w-]+)*")
 _NAME = re.compile(r"`([^`]+)`|([\w-]+(?:\.[\w-]+)+)")
@@ -27,7 +28,7 @@ class Edits:
     """Of one system. `file` gives the lines of a file by its name."""
 
     def __init__(self, pair: Pair, file: Callable[[str], ChangedFile]) -> None:
-        self._pair, self._file = pair, file
+        self._pair, self._file, self._unmoved = pair, file, cache(lambda names: _unmoved(names, file))
 
     @cached_property
     def by_route(self) -> dict[Route, Edit]:
@@ -65,11 +66,11 @@ class Edits:
         return tuple(nearest or self._distinct(named) or (others if len(others) <= MOST else ()))[:MOST]
 
     def in_files(
-        self, names: Sequence[str], finding: ReportedFinding, derived: Iterable[Edit] = ()
+        self, names: tuple[str, ...], finding: ReportedFinding, derived: Iterable[Edit] = ()
     ) -> tuple[Edit, ...]:
         """The changed values of some files, if few: what a derived value was, what a finding names or holds, or all."""
         figures, named, public = {edit.before for edit in derived}, _names_in(finding), _WORD.findall(finding.message)
-        values = _unmoved([(name, value) for name in names for value in self._file(name).values])
+        values = self._unmoved(names)
 
         def edit(name: str, value: ChangedValue) -> Edit:
             file = self._file(name)
@@ -81,7 +82,7 @@ class Edits:
         meant = (edit(name, value) for name, value in values if not named.isdisjoint((value.old, value.new)))
         block = self._file(finding.file).block_at(finding.place.line) if not finding.is_removed else ()
         inside = (edit(name, value) for name, value in values if name == finding.file and value.line in block)
-        choices = map(self._distinct, (same, meant, inside, starmap(edit, values)))
+        choices = (self._distinct(islice(own, _TOO_MANY)) for own in (same, meant, inside, starmap(edit, values)))
         return next((tuple(few) for few in choices if 0 < len(few) <= MOST), ())
 
     def at(self, finding: ReportedFinding) -> tuple[Edit, ...]:
@@ -115,8 +116,8 @@ class Edits:
     def _on_lines(self, places: Iterable[tuple[str, int]], public: Container[str] = ()) -> Iterator[Edit]:
         """For values that are no field of a manifest, such as the name of a port."""
         for name, line in places:
-            values = self._file(name).values if self._file(name).old else ()
-            yield from (_worded(name, own, public) for own in values if own.line == line and own.new is not None)
+            values = self._file(name).values.get(line, ()) if self._file(name).old else ()
+            yield from (_worded(name, own, public) for own in values if own.new is not None)
 
     def _edit(self, route: Route, value: str, old: tuple[str, int] | None, new: tuple[str, int] | None) -> Edit | None:
         """In the words of the file where one figure of its line differs, else in those of a manifest."""
@@ -131,14 +132,16 @@ class Edits:
             keys = [key for key, text in before.items() if key != HEADING and now.get(key, text) != text]
         if len(keys) == 1 and (figure := shown(keys[0], before[keys[0]])):
             return Edit(*new, keys[0], figure)
-        if not value and len(route) > 2 and len(written := list(self._on_lines([new]))) == 1:
+        written = list(self._on_lines([new])) if not value and len(route) > 2 else []
+        if len(written) == 1 and written[0].before != "different":  # that may be a variable: see `was_unknown`
             return written[0]
         name = ".".join(filter(None, route[1:] or route))
         return Edit(*new, name, "different" if value and names_a_secret(route[-1]) else value)
 
 
-def _unmoved(values: Sequence[tuple[str, ChangedValue]]) -> list[tuple[str, ChangedValue]]:
-    """Without those that go in one place and come in another."""
+def _unmoved(names: Iterable[str], file: Callable[[str], ChangedFile]) -> list[tuple[str, ChangedValue]]:
+    """The changed values of some files, without those that go in one place and come in another."""
+    values = [(name, value) for name in names for line in file(name).values.values() for value in line]
     gone = {(value.key, value.old) for _, value in values if value.new is None}
     moved = gone.intersection((value.key, value.new) for _, value in values if value.old is None)
     return [(name, own) for name, own in values if (own.old and own.new) or (own.key, own.old or own.new) not in moved]

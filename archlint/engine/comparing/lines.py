@@ -27,7 +27,8 @@ _LONGEST_LINE = 4000
 _LINE_END = re.compile(r"\r\n|\r|\n")
 _COMMENT = re.compile(r"(?:^|\s)(?:#|//).*")
 _ASSIGNMENT = re.compile(
-    r"""(?:^[\s-]*|[{,]\s*)["']?([A-Za-z_][\w./-]*)["']?\s*(?::\s|=)\s*("[^"]*"|'[^']*'|\{\{.*|(?![\s{])(?:\$\{[^{}]*\}|[^,}])+)"""
+    r"""(?:^[\s-]*|[{,]\s*)["']?([A-Za-z_][\w./-]*)["']?\s*(?::\s|=(?!=))\s*"""
+    r"""("[^"]*"|'[^']*'|\{\{.*|(?![\s{])(?:\$\{[^{}]*\}|[^,}])+)"""
 )
 _HEADING = re.compile(r"""\s*(?:(?:\w+\s+)?(?:"[\w-]+"\s+)?"?([A-Za-z_][\w./-]*)"?\s*(?:[:=]?\s*\{(?!\{)|:\s*$))""")
 """`web:`, `module "db" {`."""
@@ -64,8 +65,12 @@ class ChangedFile:
         return {line: max(1, min(new.start, len(self.new))) for old, new in self._hunks for line in old}
 
     @cached_property
-    def values(self) -> list[ChangedValue]:
-        return [value for old, new in self._hunks for value in self._values_of(old, new)]
+    def values(self) -> dict[int, list[ChangedValue]]:
+        """By their lines in the new file."""
+        found: dict[int, list[ChangedValue]] = {}
+        for value in (value for old, new in self._hunks for value in self._values_of(old, new)):
+            found.setdefault(value.line, []).append(value)
+        return found
 
     def block_at(self, line: int) -> range:
         """A line of the new file, and those below it that are indented further."""
@@ -78,12 +83,13 @@ class ChangedFile:
         before = [(key, value) for at in old for key, value in stated_on(self.old, at).items()]
         after = [(at, key, value) for at in new for key, value in stated_on(self.new, at).items()]
         kept = set(before).intersection((key, value) for _, key, value in after)
-        gone = [pair for pair in before if pair not in kept]
+        gone: dict[str, list[str]] = {}
+        for key, value in (pair for pair in before if pair not in kept):
+            gone.setdefault(key, []).append(value)
         for line, key, value in (own for own in after if own[1:] not in kept):
-            may_pair = len(old) == len(new) if key == HEADING else len(old) <= _LONGEST_HUNK
-            at = next((at for at, pair in enumerate(gone) if pair[0] == key), None) if may_pair else None
-            yield ChangedValue(line, key, None if at is None else gone.pop(at)[1], value)
-        yield from (ChangedValue(self.deleted[old.start], key, value, None) for key, value in gone)
+            known = gone[key].pop(0) if gone.get(key) and (key != HEADING or len(old) == len(new)) else None
+            yield ChangedValue(line, key, known if len(old) <= _LONGEST_HUNK else known and "", value)
+        yield from (ChangedValue(self.deleted[old.start], key, own, None) for key in gone for own in gone[key])
         was, now = _code(self.old, old), _code(self.new, new)
         if was != now and len(kept) == len({*before, *(own[1:] for own in after)}):
             yield ChangedValue(new.start if new else self.deleted[old.start], "the line", was or None, now or None)

@@ -234,7 +234,12 @@ def _short_route(placed: Placed, finding: Finding) -> str:
 
 
 def _in_words(assumed: list[Placed], finding: Finding) -> str:
-    """`an estimate of flows.buy.peak and the default of HikariCP for calls[db].pool.size`"""
+    """`an estimate of flows.buy.peak and the default of HikariCP for calls[db].pool.size`
+
+    A field of the finding's own call or consumer stands for the same field of the others.
+    """
+    fields = tuple(f"].{_short_route(placed, finding)}" for placed in assumed)
+    assumed = [placed for placed in assumed if not _short_route(placed, finding).endswith(fields)]
     words = [
         f"an estimate of {_short_route(placed, finding)}"
         if _is_estimate(placed[1])

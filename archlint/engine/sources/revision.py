@@ -81,7 +81,9 @@ class Revision:
     @cached_property
     def _untracked(self) -> dict[str, Node]:
         status = self.repository.status() if self.is_hook else {}
-        return {os.path.normpath(self.repository.root / path): None for path, state in status.items() if state == "??"}
+        # After `git rm --cached`, a file that git ignores is on the disk, and is listed only as deleted.
+        paths = (self.repository.root / path for path, state in status.items() if state in ("??", "D "))
+        return {os.path.normpath(path): None for path in paths if os.path.lexists(path)}
 
     @cached_property
     def changed(self) -> list[str]:
