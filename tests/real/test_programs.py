@@ -197,6 +197,8 @@ def test_two_servers_in_one_job_and_a_doubtful_probe_get_their_lines(project):
     assert pages.replace("NAME", "pages") in project.notes
     shop = project.measure(manifest, static, f"{pages.replace('NAME', 'pages')}\n{probes}")
     assert (shop["caches"]["pages"]["hit_ratio"], shop["services"]["pricing"]["load"]["mean"]) == ("80%", "2/s")
+    project.measure("services: {billing: {}}\ncaches: {cache: {technology: redis}}", window(IN_ONE_JOB))
+    assert ("billing.name" in project.notes, "cache.exporter" in project.notes) == (False, False)  # no wrong guess
     project.measure("caches: {redis: {technology: redis}}", static)
     assert "127.0.0.1:9121, 127.0.0.1:9122 count as the nodes of redis" in project.notes
 

@@ -30,7 +30,8 @@ def note_unmatched(components: Sequence[Component], unmeasured: Sequence[Compone
         if normal(name) not in known and not any(matching.is_matched(metric, row) for metric, row in rows)
     ]
     services = [component for component in unmeasured if isinstance(component, Service)]
-    owners = {close: service.name for service in services for close in get_close_matches(service.name, names, 1, 0.5)}
+    unscraped = [service.name for service in services if not matching.found_by(service, "target", "up")]
+    owners = {close: name for name in unscraped for close in get_close_matches(name, names, 1, 0.5)}
     for name in sorted(names, key=lambda name: name not in owners)[:MOST_LISTED]:
         line = setting_line(owners.get(name, "NAME"), "name", name)
         matching.note(f"the requests of `{name}` match no component. To match them: {line}")
@@ -48,15 +49,17 @@ def note_unmatched(components: Sequence[Component], unmeasured: Sequence[Compone
 
 def _of_exporters(unmeasured: Sequence[Component], matching: Matching) -> Iterator[str]:
     """One line for a job; one for each of its instances, if they are those of several components."""
-    for scraped in filter(lambda scraped: scraped.unmatched, matching.exporters()):
-        fitting = [component.name for component in unmeasured if runs(component, *scraped.exporter.runs)]
-        choices = {f"in job `{scraped.name}`": scraped.matchers}
+    unmatched = [scraped for scraped in matching.exporters() if scraped.unmatched]
+    for scraped in unmatched:
+        exporter, choices = scraped.exporter, {scraped.name: scraped.matchers}
+        fitting = [component.name for component in unmeasured if runs(component, *exporter.runs)]
         if len(scraped.instances) > 1 and (len(fitting) > 1 or scraped.unmatched != scraped.instances):
-            choices = {f"at `{at}`": f"{scraped.matchers}, {one_of('instance', [at])}" for at in scraped.unmatched}
+            choices = {at: f"{scraped.matchers}, {one_of('instance', [at])}" for at in scraped.unmatched}
+        is_only = len(fitting) == len(choices) == sum(other.exporter is exporter for other in unmatched) == 1
         for place, matchers in choices.items():
-            named = fitting if len(fitting) == len(choices) == 1 else [name for name in fitting if name in matchers]
+            named = [name for name in fitting if is_only or name in place]
             line = setting_line(named[0] if len(named) == 1 else "NAME", "exporter", matchers)
-            yield f"the exporter of {scraped.exporter.technology} {place} matches no component. To match it: {line}"
+            yield f"the exporter of {exporter.technology} at `{place}` matches no component. To match it: {line}"
 
 
 def _note_shared_jobs(components: Sequence[Component], unmeasured: Sequence[Component], matching: Matching) -> None:
