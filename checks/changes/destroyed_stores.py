@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from archlint.checks.changes import volumes
 from archlint.checks.changes.differences import attribute, differs, edit_of
-from archlint.checks.changes.losses import DELETION, REPLACEMENT, consequences, loses_data, policy_of
+from archlint.checks.changes.losses import DELETION, REPLACEMENT, consequences, loses_data, policy_of, stopped
 from archlint.plugin import WARNING, check
 from archlint.production.changes import Change, Revisions
 from archlint.production.findings import Finding
@@ -100,7 +100,7 @@ def _deleted(old: Resource, new: Resource | None, store: Store, revisions: Revis
         what = "is no longer among the instances of its block, so the deploy deletes it"
         remedy = "Keep its key. Or add a `moved` block to its new key."
     elif address.scope not in revisions.after.scopes:
-        what = f"leaves the files with all of {address.scope or 'its root'}, so it is deleted or no longer managed"
+        what = f"goes with all else that {address.scope or 'its root'} deploys, so it is deleted or no longer managed"
     yield Finding(
         at=(sibling or old).origin,
         about=old.address if new is None else None,
@@ -144,7 +144,7 @@ def _relocated(old: Resource, new: Resource, store: Store, revisions: Revisions)
                 key=name,
                 summary=f"the {store.noun} {old.physical or old.label} starts empty",
                 message=f"The {store.noun} {new.address} moves from the {name} `{before}` to `{after}`, where it "
-                f"starts empty{consequences(old, store, None, revisions.before)}",
+                f"starts empty{stopped(old.address, revisions.before)}",
                 remedy=f"Keep the {name}. Or add a second {store.noun}, and copy the data.",
             )
 

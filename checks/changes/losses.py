@@ -52,9 +52,8 @@ def consequences(resource: Resource, store: Store, policy: str | None, productio
     impact = impact_of(resource.address, production)
     guards = [spelled(resource, name) for name, default in store.safeguards.items() if is_on(resource, name, default)]
     refusal = [f"`{guards[0]}` makes the deploy fail first"] if guards else []
-    return "".join(
-        f". {sentence}" for sentence in (*refusal, *_copies(resource, store, policy, impact), *stops(impact))
-    )
+    sentences = (*refusal, *_copies(resource, store, policy, impact))
+    return "".join(f". {sentence}" for sentence in sentences) + stopped(resource.address, production)
 
 
 def impact_of(address: Address, production: Production) -> Impact:
@@ -79,12 +78,13 @@ def _copies(resource: Resource, store: Store, policy: str | None, impact: Impact
         yield "No backup of it is stated"
 
 
-def stops(impact: Impact) -> Iterator[str]:
+def stopped(address: Address, production: Production) -> str:
+    """A sentence to follow another, on what needs a thing. Empty where nothing is known to."""
+    impact = impact_of(address, production)
     if impact.flows:
         flows = "this flow stops" if len(impact.flows) == 1 else "these flows stop"
-        yield f"Without it, {flows}: {listed(impact.flows)}"
-    elif impact.users:
-        yield f"It was used by {listed(impact.users)}"
+        return f". Without it, {flows}: {listed(impact.flows)}"
+    return f". It was used by {listed(impact.users)}" if impact.users else ""
 
 
 def listed(names: Sequence[str]) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.checks.changes.differences import bytes_of, differs, edit_of
-from archlint.checks.changes.losses import impact_of, stops
+from archlint.checks.changes.losses import stopped
 from archlint.production.certainty import is_certain
 from archlint.production.changes import Revisions
 from archlint.production.findings import Finding
@@ -33,7 +33,7 @@ def of_object(old: Object, new: Object | None, is_renamed: bool, revisions: Revi
             is_removed=new is None,
             summary=f"the {store.noun} {old.name} is deleted",
             message=f"The {store.noun} {old.name} {moves or 'leaves the files'}: the deploy deletes the old one, "
-            f"and its data unless the volume is retained{_stopped(_holder(old, revisions), revisions)}",
+            f"and its data unless the volume is retained{stopped(_holder(old, revisions), revisions.before)}",
             remedy="Keep its name and namespace. Or copy the data first.",
         )
 
@@ -47,14 +47,14 @@ def _is_kept(item: Object) -> bool:
 def _of_stateful_set(old: Object, new: Object | None, revisions: Revisions) -> Iterator[Finding]:
     """Its claims have its name, and outlive it unless it says otherwise."""
     deletes = old.spec["persistentVolumeClaimRetentionPolicy"]["whenDeleted"].text() == "Delete"
-    stopped = _stopped(old.address, revisions)
+    follows = stopped(old.address, revisions.before)
     if new is not None and new.kind == old.kind:
         what = f"is now called {new.name}" if new.name != old.name else f"moves to the namespace {new.namespace}"
         yield Finding(
             at=new.origin,
             summary=f"{new.name} starts with empty claims",
             message=f"{old} {what}, so its pods get new, empty claims; the old ones "
-            f"{'are deleted' if deletes else 'stay behind'}{stopped}",
+            f"{'are deleted' if deletes else 'stay behind'}{follows}",
             remedy="Keep its name and namespace. Or copy the data first.",
         )
     elif deletes and not revisions.is_out_of_sight(old):
@@ -62,7 +62,7 @@ def _of_stateful_set(old: Object, new: Object | None, revisions: Revisions) -> I
             at=old.origin,
             is_removed=True,
             summary=f"the claims of {old.name} are deleted",
-            message=f"{old} leaves the files, and `whenDeleted: Delete` deletes its claims{stopped}",
+            message=f"{old} leaves the files, and `whenDeleted: Delete` deletes its claims{follows}",
             remedy="Copy the data first. Or deploy `whenDeleted: Retain` before this change.",
         )
 
@@ -88,10 +88,6 @@ def _holder(item: Object, revisions: Revisions) -> Address:
     return item.address
 
 
-def _stopped(address: Address, revisions: Revisions) -> str:
-    return "".join(f". {sentence}" for sentence in stops(impact_of(address, revisions.before)))
-
-
 def of_compose(old: Resource, new: Resource, revisions: Revisions) -> Iterator[Finding]:
     """Docker keeps a volume that is no longer named."""
     before, after = old.get("name").part, new.get("name").part
@@ -102,6 +98,6 @@ def of_compose(old: Resource, new: Resource, revisions: Revisions) -> Iterator[F
             at=new.origin,
             summary=f"{new.label} starts with an empty volume",
             message=f"{new.label} gets a new, empty volume at {new.address.key}: {edit}. "
-            f"The data stays behind in the old one{_stopped(service, revisions)}",
+            f"The data stays behind in the old one{stopped(service, revisions.before)}",
             remedy="Give the volume its old name with `name:`. Or copy the data first.",
         )
