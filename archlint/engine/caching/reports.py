@@ -58,7 +58,7 @@ class _Kept:
 
 
 @dataclass(frozen=True, slots=True)
-class _Judged:
+class _Result:
     side: Side
     settings: set[str]
     """The files whose settings were asked for."""
@@ -79,7 +79,7 @@ class ReportCache:
         self._memory = memory if memory is not None and memory.store is not None else None
         self._key = self._key_of(sources, request)
         self._report = self._of_both_sides()
-        self._older: _Judged | None = None
+        self._older: _Result | None = None
 
     def __call__(self, sources: Sequence[Source], request: Request, admits: Admits) -> Side:
         if self._report is not None:
@@ -91,7 +91,7 @@ class ReportCache:
             self._memory.put_under(self._key, _answers(judged.side.drafts), encoded(self._to_keep(judged)))
         return judged.side
 
-    def _judged(self, sources: Sequence[Source], request: Request, admits: Admits) -> _Judged:
+    def _judged(self, sources: Sequence[Source], request: Request, admits: Admits) -> _Result:
         names: set[str] = set()
         standings: dict[tuple[str, ...], Standing] = {}
 
@@ -103,12 +103,12 @@ class ReportCache:
             standings[identity] = admits(identity)
             return standings[identity]
 
-        judged = _Judged(self._judge(settings_of, self._registry, sources, request, admitted), names, standings)
+        judged = _Result(self._judge(settings_of, self._registry, sources, request, admitted), names, standings)
         if self._key and _is_older(request) and self._key_of(sources, request) == self._key:
             self._older = judged
         return judged
 
-    def _same_as_older(self, request: Request) -> _Judged | None:
+    def _same_as_older(self, request: Request) -> _Result | None:
         """Where the older side has the same manifests, and the drafter gives its very drafts again."""
         older = self._older
         if older is None or not all(draft.reads.holds_for(request.tree) for draft in older.side.drafts.values()):
@@ -137,7 +137,7 @@ class ReportCache:
         keys = {at: settings_key(own) for at, own in {id(own): own for own in settings.values()}.items()}
         return tuple((name, keys[id(own)]) for name, own in settings.items())
 
-    def _is_of_its_files(self, judged: _Judged) -> bool:
+    def _is_of_its_files(self, judged: _Result) -> bool:
         """Whether any run on these files gives this report, whatever it is compared with and whatever it allows."""
         side, report = judged.side, judged.side.report
         checks = all_checks(self._settings_of(source.name) for source in self._sources)
@@ -149,7 +149,7 @@ class ReportCache:
         is_repeatable = all(draft.reads.is_repeatable for draft in side.drafts.values())
         return not is_compared and is_repeatable and set(judged.standings.values()) <= {"old"}
 
-    def _to_keep(self, judged: _Judged) -> _Kept:
+    def _to_keep(self, judged: _Result) -> _Kept:
         side, report, scope = judged.side, judged.side.report, judged.side.report.scope
         return _Kept(
             report.findings, report.subsumed, report.not_evaluated, report.summary, tuple(report.sources.items()),
