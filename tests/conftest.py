@@ -4,6 +4,7 @@ import gc
 import os
 from collections import Counter
 from functools import cache
+from pathlib import Path
 
 import pytest
 from hypothesis import HealthCheck, settings
@@ -29,6 +30,12 @@ def pytest_configure() -> None:
     os.environ["COLUMNS"] = ""  # readline exports 80, at which reports of child processes would wrap
     gc.set_threshold(50_000, 20, 100)
     visiting.NOTHING_TO_COMPUTE = ()  # a division by zero is a fault; test_extremes.py allows it again
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """To collect the other files takes half a minute."""
+    is_other = collection_path.match("test_*.py") and not collection_path.as_posix().endswith(LONG)
+    return (config.option.markexpr.startswith("long and") and is_other) or None
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -235,6 +235,12 @@ def work(archlint, monkeypatch):
     return check
 
 
+@pytest.fixture
+def fill(archlint):
+    """Only fills the cache."""
+    return lambda: archlint("check", "--today", "2026-11-15", *SOURCES)
+
+
 @pytest.mark.parametrize("format", ["json", "text", "full", "sarif"])
 def test_a_commit_that_touches_nothing_deployed_drafts_nothing(work, format):
     edit(*EDITS[0])
@@ -260,12 +266,12 @@ def add(name: str, text: str = "") -> None:
     Path(name).write_text(text)
 
 
-def test_files_that_no_reader_looks_for_come_and_go_without_a_draft(work):
+def test_files_that_no_reader_looks_for_come_and_go_without_a_draft(work, fill):
     add("archlint.toml", 'roles = {"modules" = "examples"}\n')
     add("docs/old.md")
     add("docs/index.md")
     commit()
-    work(*SOURCES)
+    fill()
     for name in ("NOTES.md", "docs/new.md", "docs/images/shop.png", "docs/node_modules/left/index.js"):
         add(name)
     Path("docs/old.md").unlink()
@@ -286,9 +292,9 @@ def test_files_that_no_reader_looks_for_come_and_go_without_a_draft(work):
     ],
     ids=lambda value: value[:30],
 )
-def test_a_file_that_a_reader_looks_for_is_seen_when_it_comes_and_when_it_goes(work, name, text):
+def test_a_file_that_a_reader_looks_for_is_seen_when_it_comes_and_when_it_goes(work, fill, name, text):
     edit("terraform/main.tf", r"= 7", "= 0")
-    work(*SOURCES)
+    fill()
     add(name, text)
     assert work(*SOURCES)[0] == 1
     Path(name).unlink()
@@ -307,8 +313,8 @@ def test_an_edit_renders_only_its_release_though_the_others_move(work):
 
 
 @pytest.mark.parametrize("step", EDITS_OF_PARTS, ids=lambda step: step[0])
-def test_an_edit_expands_only_the_overlays_and_roots_that_read_it(work, archlint, monkeypatch, step):
-    work(*SOURCES)
+def test_an_edit_expands_only_the_overlays_and_roots_that_read_it(work, fill, archlint, monkeypatch, step):
+    fill()
     edit(*step)
     expanded, build, evaluate = [], Builder._alone, expanding._outcome
     with monkeypatch.context() as counting:
@@ -319,18 +325,18 @@ def test_an_edit_expands_only_the_overlays_and_roots_that_read_it(work, archlint
     work(*SOURCES, *GATE)
 
 
-def test_a_kept_root_module_is_still_linked_to_one_that_is_evaluated_again(work, archlint):
-    work(*SOURCES)
+def test_a_kept_root_module_is_still_linked_to_one_that_is_evaluated_again(work, fill, archlint):
+    fill()
     edit("functions/main.tf", r"= 5", "= 900")
     findings = json.loads(archlint("check", *SOURCES, *GATE, "--format", "json").out)["findings"]
     new = [finding["message"] for finding in findings if not finding.get("suppressed")]
     assert any("events" in message and "15m" in message for message in new), new
 
 
-def test_the_older_revision_is_not_judged_again_and_its_ignores_still_count(work, monkeypatch):
+def test_the_older_revision_is_not_judged_again_and_its_ignores_still_count(work, fill, monkeypatch):
     edit("releases.yaml", r"replicas: 2", "replicas: 1  # archlint: ignore[LAW120] a tool")
     commit()
-    work(*SOURCES)
+    fill()
     edit("terraform/main.tf", r"= 7", "= 0")
     cached, judge = [], session.check_linked
     monkeypatch.setattr(session, "check_linked", lambda *given: cached.append(given[1].cache) or judge(*given))
@@ -338,28 +344,28 @@ def test_the_older_revision_is_not_judged_again_and_its_ignores_still_count(work
     assert cached == [False, False, True]
 
 
-def test_an_edit_behind_a_link_is_seen(work):
+def test_an_edit_behind_a_link_is_seen(work, fill):
     Path("terraform/main.tf").rename("database.txt")
     Path("terraform/main.tf").symlink_to("../database.txt")
     commit()
     edit("database.txt", r"= 7", "= 0")
-    work(*SOURCES)
+    fill()
     assert work(*SOURCES, *GATE) == (2, 0)
 
 
-def test_a_file_that_two_root_modules_link_to_may_leave_one(work):
+def test_a_file_that_two_root_modules_link_to_may_leave_one(work, fill):
     Path("shared.txt").write_text('resource "aws_db_instance" "shared" { backup_retention_period = 0 }\n')
     for root in ("functions", "terraform"):
         Path(root, "shared.tf").symlink_to("../shared.txt")
     commit()
-    work(*SOURCES)
+    fill()
     Path("functions/shared.tf").unlink()
     work(*SOURCES, *GATE)
     work(*SOURCES)
 
 
-def test_other_options_get_their_own_report(work):
-    work(*SOURCES)
+def test_other_options_get_their_own_report(work, fill):
+    fill()
     for options in (("--objective", "99.99%"), ("--ignore", "LAW"), ("--exclude", "terraform"), ("--env", "prod")):
         assert work(*SOURCES, *options)[0] == 1
 
@@ -371,12 +377,12 @@ def test_what_only_a_comparison_finds_is_not_kept(work):
     assert work(*SOURCES, *GATE)[0] == 1
 
 
-def test_kept_releases_use_up_the_steps_of_the_repository(work, archlint, monkeypatch):
+def test_kept_releases_use_up_the_steps_of_the_repository(work, fill, archlint, monkeypatch):
     steps, spend = [], budget.Budget.spend
     with monkeypatch.context() as counting:
         counting.setattr(budget.Budget, "spend", lambda self, count: steps.append(count) or spend(self, count))
         archlint("check", *SOURCES, "--no-cache")
-    work(*SOURCES)
+    fill()
     edit("terraform/main.tf", r"= 7", "= 0")
     monkeypatch.setattr(budget, "STEPS_OF_REPOSITORY", sum(steps) - 1)
     assert work(*SOURCES) == (1, 1)
@@ -419,8 +425,8 @@ def test_a_secret_that_was_tried_as_a_path_is_in_no_entry_that_opens_without_the
     assert all(os.path.isfile(path) for key in questions for path, _ in entries[key])
 
 
-def test_a_damaged_entry_is_a_miss(work, cache):
-    work(*SOURCES)
+def test_a_damaged_entry_is_a_miss(work, fill, cache):
+    fill()
     for entry in cache.iterdir():
         entry.write_bytes(entry.read_bytes()[:-1])
     assert work(*SOURCES) == (1, 3)
