@@ -132,8 +132,8 @@ class ReportedFinding:
     """Whether its component is named as a canary, a standby or a copy for tests."""
     alias: str = ""
     """Of a drafted finding: its other fingerprint, by names or by addresses. A baseline may have either."""
-    moved_from: tuple[str, ...] = ()
-    """Of a drafted finding: its fingerprints by the addresses that `moved` blocks have left."""
+    earlier: tuple[str, ...] = ()
+    """Of a drafted finding: the fingerprints that it had before `moved` blocks, or before its system had a manifest."""
     former_names: tuple[str, ...] = ()
     """Of its drafted component: those under which an earlier release drafted it."""
     edits: tuple[Edit, ...] = ()

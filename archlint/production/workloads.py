@@ -77,7 +77,8 @@ class Workload:
         address = self.item.address
         if self.kind != "Job":
             return address
-        return replace(address, name=without_tags(address.name, (own["image"].text() or "" for own in self.containers)))
+        images = (own["image"].text() or "" for own in (*self.containers, *self.pod["initContainers"].each()))
+        return replace(address, name=without_tags(address.name, images))
 
     @property
     def origin(self) -> Origin:

@@ -115,3 +115,88 @@ def test_sarif_and_the_full_report_name_the_rule_of_a_bundle(archlint, folder):
     (result,) = json.loads(archlint(*command, "sarif").out)["runs"][0]["results"]
     assert (result["ruleId"], result["properties"]["rule"]) == ("LIM190", "cpu-limit")
     assert "rule: LIM190/cpu-limit" in archlint(*command, "full").out
+
+
+QUEUE = """\
+variable "queue" {}
+resource "aws_sqs_queue" "jobs" { name = var.queue }
+resource "aws_lambda_function" "work" { timeout = 60 }
+resource "aws_lambda_event_source_mapping" "jobs" {
+  event_source_arn = aws_sqs_queue.jobs.arn
+  function_name    = aws_lambda_function.work.arn
+}
+"""
+
+
+def fingerprints(archlint, root):
+    findings = json.loads(archlint("check", "--from", "auto", ".", "--format", "json").out)["findings"]
+    return {own["fingerprint"] for own in findings if own["file"].startswith(root) and own["component"]}
+
+
+def test_fingerprints_outlast_neighbours_and_the_name_of_a_queue(archlint, folder):
+    write_root(folder / "pay", "orders", QUEUE)
+    before = fingerprints(archlint, "pay/")
+    write_root(folder / "audit", "backup", QUEUE)
+    (folder / "pay/terraform.tfvars").write_text('queue = "payments"')
+    assert len(before) > 2
+    assert fingerprints(archlint, "pay/") == before
+
+
+def test_a_baseline_of_the_files_holds_under_a_live_manifest(archlint, folder):
+    write_root(folder / "infra", "orders")
+    archlint("baseline", "write", "--from", "auto", ".", *BACKUPS)
+    (folder / "archlint.yaml").write_text("archlint: 1\nsystem: {name: shop}\nfrom: auto\n")
+    assert [archlint("check", *options).code for options in (BACKUPS, BACKUPS[:2])] == [0, 1]
+
+
+PODS = SERVICES.partition("---")[0].replace("spec: {template", "spec: {replicas: 3, template")
+CHART = {
+    "web/Chart.yaml": "{apiVersion: v2, name: web, version: 1.0.0}",
+    "web/values.yaml": "count: 3",
+    "web/templates/web.yaml": PODS.replace("replicas: 3", "replicas: {{ .Values.count }} "),
+}
+ONE = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec: {replicas: 1}\n"
+STORE = 'variable "az" { default = true }\nresource "aws_db_instance" "a" {\n engine = "mysql"\n multi_az = var.az\n}\n'
+INCLUDED = {
+    "patch": {
+        "kustomization.yaml": "{resources: [a.yaml], patches: [{path: mine.yaml}]}",
+        "a.yaml": PODS,
+        "mine.yaml": ONE,
+    },
+    "component": {
+        "app/kustomization.yaml": "{resources: [a.yaml], components: [../mine]}",
+        "app/a.yaml": PODS,
+        "mine/kustomization.yaml": "{kind: Component, replicas: [{name: web, count: 1}]}",
+    },
+    "values": {
+        **CHART,
+        "helmfile.yaml": "releases: [{name: web, chart: ./web, values: [mine.yaml]}]",
+        "mine.yaml": "count: 1",
+    },
+    "variables": {"main.tf": STORE, "mine.auto.tfvars": "az = false"},
+    "override": {"main.tf": STORE, "mine_override.tf": 'resource "aws_db_instance" "a" { multi_az = false }'},
+    "include": {
+        "compose.yaml": "include: [mine/db.yaml]\nservices: {web: {image: shop/web}}",
+        "mine/db.yaml": "services: {db: {image: 'postgres:17'}}",
+    },
+}
+
+
+@pytest.mark.parametrize("files", INCLUDED.values(), ids=INCLUDED)
+def test_a_role_keeps_out_what_production_includes(archlint, folder, files):
+    (folder / "shop.yaml").unlink()
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text)
+    assert "# from mine" in archlint("import", "auto", ".").out
+    (folder / "archlint.toml").write_text('roles = {"mine*" = "development"}')
+    result = archlint("import", "auto", ".")
+    assert (result.code, "# from mine" in result.out) == (0, False)
+
+
+def test_a_definition_of_a_removed_version_is_found_in_a_chart(archlint, folder):
+    definition = "apiVersion: apiextensions.k8s.io/v1beta1\nkind: CustomResourceDefinition\nmetadata: {name: a}\n"
+    for name, text in {**CHART, "web/templates/definition.yaml": definition}.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text)
+    assert codes(archlint, "web", "--select", "KUB004") == ["KUB004"]

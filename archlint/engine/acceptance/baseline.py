@@ -78,7 +78,7 @@ class Baseline:
         systems = {entry.system for entry in self.entries.values()}
         folders = sorted(systems) if report.drafted and systems.isdisjoint(report.scope.codes_of) else []
         entries, findings = dict(self.entries), (*report.findings, *report.subsumed)
-        in_use = {mark for finding in findings for mark in (finding.fingerprint, finding.alias, *finding.moved_from)}
+        in_use = {mark for finding in findings for mark in (finding.fingerprint, finding.alias, *finding.earlier)}
         by_route: dict[tuple[str, str, str], list[Entry]] = {}
         for entry in (entry for mark, entry in entries.items() if mark.startswith(OF_ADDRESSES) and mark not in in_use):
             by_route.setdefault((entry.system, entry.code, entry.route), []).append(entry)
@@ -90,7 +90,7 @@ class Baseline:
                         yield entry.fingerprint
 
         for finding in (finding for finding in findings if finding.fingerprint not in self.entries):
-            marks = chain([finding.alias, *finding.moved_from], _in_systems(finding, folders), at_route(finding))
+            marks = chain([finding.alias, *finding.earlier], _in_systems(finding, folders), at_route(finding))
             found = list(islice((mark for mark in marks if mark in entries), 1))
             found = found or [mark for mark in _under_former_names(finding, folders) if mark in entries]
             if found:

@@ -125,23 +125,29 @@ class Pair:
         return renamed_flows(*flows) | {drafted_flow(name): drafted_flow(own) for name, own in names.items()} | names
 
     @cached_property
-    def _kept_topics(self) -> set[str]:
-        """`jobs/jobs`, where the broker gets another name, and its topic keeps that of the queue."""
-        brokers = self.new.data.get("brokers", {}) if self.renames and self.new else {}
-        return {f"{old}/{old}" for old, new in self.renames.items() if old in brokers.get(new, {}).get("topics", ())}
+    def _topics(self) -> dict[str, str]:
+        """A topic keeps its name when its broker gets another. The only one of a queue is the same under any name."""
+        if self.revisions is None or self.old is None or self.new is None:
+            return {}
+        found: dict[str, str] = {}
+        for broker, stated in self.old.data.get("brokers", {}).items():
+            name = self.renames.get(broker, broker)
+            old, new = (list(own.get("topics", ())) for own in (stated, self.new.data.get("brokers", {}).get(name, {})))
+            pairs = (
+                zip(old, new, strict=True) if len(old) == len(new) == 1 else ((own, own) for own in old if own in new)
+            )
+            found |= {f"{broker}/{before}": f"{name}/{after}" for before, after in pairs}
+        return found
 
     def renamed(self, text: str) -> str:
         """A text of the old side, with the names of the new one."""
-        if self.renames and text in self._kept_topics:
-            broker, _, topic = text.partition("/")
-            return f"{self.renames[broker]}/{topic}"
-        return renamed(text, self.renames)
+        return self._topics.get(text) or renamed(text, self.renames)
 
     def moved(self, route: Route) -> Route:
-        if self.renames and route[2:3] == ("topics",) and len(route) > 3:
+        if route[2:3] == ("topics",) and len(route) > 3:
             broker, _, topic = self.renamed(f"{route[1]}/{route[3]}").partition("/")
             return route[0], broker, route[2], topic, *map(self.renamed, route[4:])
-        return tuple(map(self.renamed, route)) if self.renames else route
+        return tuple(map(self.renamed, route))
 
     def callers_of_lost_hosts(self) -> list[str]:
         from archlint.production.references import broken_references

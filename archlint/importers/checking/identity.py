@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+import re
+from collections.abc import Container, Iterable, Iterator, Mapping
 from itertools import islice
 
-from archlint.engine.fingerprint import OF_ADDRESSES, fingerprints, renamed, steps_of
+from archlint.engine.fingerprint import COMPONENT, OF_ADDRESSES, fingerprints, steps_of
 from archlint.engine.results import Report, ReportedFinding
+from archlint.importers.sources.cloud.topics import TOPICS
 from archlint.manifest.names import drafted_flow
 from archlint.production.charts import FORMER_NAMES
 from archlint.production.identity import NOWHERE, Address, Move, trail
@@ -14,6 +16,8 @@ from archlint.production.model import Production
 from archlint.records import replace
 
 _MOST_MOVES = 10
+_REFERENCE = re.compile(r"([A-Za-z0-9_.-]+)(/[A-Za-z0-9_.-]+)?")
+"""To a component, or to a topic of it."""
 
 
 def identified(
@@ -25,7 +29,13 @@ def identified(
     folder of the checkout, which is no identity.
     """
     own = [finding for finding in (*report.findings, *report.subsumed) if finding.system == system]
-    history = (_marks(own, "" if named is None else system, past) for past in _history(addresses, production.moves))
+    topics = {resource.address for resource in production.resources if resource.type in TOPICS}
+    queues = {name for name, address in addresses.items() if address in topics}
+    systems = ("",) if named is None else (system, "")  # a baseline may be older than the manifest
+    history: list[list[str]] = []
+    for names in (_Names(past, queues) for past in _history(addresses, production.moves)):
+        rows = [(finding.code, names.in_route(finding.path), names.in_text(finding.key)) for finding in own]
+        history += (fingerprints([(code, name, at, key) for code, at, key in rows], OF_ADDRESSES) for name in systems)
     marks = dict(zip(map(id, own), zip(*history, strict=True), strict=True))
 
     def marked(finding: ReportedFinding) -> ReportedFinding:
@@ -33,21 +43,39 @@ def identified(
             return finding
         mark, *earlier = dict.fromkeys(marks[id(finding)])
         if named is not None and (finding.component in named or finding.component not in addresses):
-            return replace(finding, alias=mark)
+            return replace(finding, alias=mark, earlier=(*earlier,))
         workload = production.workload_at(addresses.get(finding.component, NOWHERE))
         former = (name.text() or "" for name in workload.item.part[FORMER_NAMES].each()) if workload else ()
         gone = tuple(name for name in former if name not in addresses)
-        return replace(finding, fingerprint=mark, alias=finding.fingerprint, moved_from=(*earlier,), former_names=gone)
+        return replace(finding, fingerprint=mark, alias=finding.fingerprint, earlier=(*earlier,), former_names=gone)
 
     return replace(report, findings=tuple(map(marked, report.findings)), subsumed=tuple(map(marked, report.subsumed)))
 
 
-def _marks(findings: Sequence[ReportedFinding], system: str, addresses: Mapping[str, Address]) -> list[str]:
-    names = {name: address.identity for name, address in addresses.items()}
-    names |= {drafted_flow(name): identity for name, identity in names.items()}
-    routes = (" ".join(renamed(step, names) for step in steps_of(finding.path)) for finding in findings)
-    pairs = zip(findings, routes, strict=True)
-    return fingerprints(((own.code, system, route, renamed(own.key, names)) for own, route in pairs), OF_ADDRESSES)
+class _Names:
+    """Puts addresses in the place of names. `queues` are brokers that are their own only topic."""
+
+    def __init__(self, addresses: Mapping[str, Address], queues: Container[str]) -> None:
+        self._queues = queues
+        self._identities = {name: address.identity for name, address in addresses.items()}
+        self._identities |= {drafted_flow(name): identity for name, identity in self._identities.items()}
+
+    def in_route(self, route: str) -> str:
+        """Only where it names a component: one that is called `backup` changes no field of that name."""
+        steps = steps_of(route)
+        renamed = [self.in_text(step) if f"[{step}]" in route else step for step in steps]
+        if steps[0] in (COMPONENT, "flows") and steps[1:]:
+            renamed[1] = self.in_text(steps[1])
+            if steps[1] in self._queues and steps[2:3] == ("topics",) and steps[3:]:
+                renamed[3] = renamed[1]
+        return " ".join(renamed)
+
+    def in_text(self, text: str) -> str:
+        return _REFERENCE.sub(self._of_reference, text)
+
+    def _of_reference(self, found: re.Match[str]) -> str:
+        identity = self._identities.get(found[1], found[1])
+        return f"{identity}/{identity}" if found[2] and found[1] in self._queues else identity + (found[2] or "")
 
 
 def _history(addresses: Mapping[str, Address], moves: Iterable[Move]) -> Iterator[Mapping[str, Address]]:

@@ -42,6 +42,10 @@ class Sources:
             others += (thing for member, thing in found.items() if member not in kept)
         return others
 
+    def allows(self, file: SourceFile) -> bool:
+        """Whether the configuration lets a file be read that another includes."""
+        return not file.path or all(repository.allows(repository.path_of(file)) for repository in self.searched)
+
     def beside(self, path: str, file: SourceFile) -> SourceFile:
         """The file at `path`, which another file names.
 

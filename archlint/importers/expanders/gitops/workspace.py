@@ -94,7 +94,8 @@ class Workspace:
         """A values file. One that is missing is unknown, unless it is optional. `is_here`: of this repository."""
         path = self.path(folder, name.text() or UNKNOWN_TEXT)
         if path is not None:
-            return self.charts.values(path) or name.with_value(UNKNOWN)
+            is_read = self.repository.allows(path, VALUES)
+            return self.charts.values(path) or name.with_value(UNKNOWN) if is_read else name.with_value(None)
         wanted = self.repository.resolve(folder, name.text() or "")
         if is_here and not is_optional and is_certain(name) and wanted and self.repository.is_absent(wanted):
             self.repository.unread(wanted, VALUES, "a release names it, and it is not there", is_refused=True)

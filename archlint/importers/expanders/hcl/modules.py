@@ -73,7 +73,8 @@ class Modules:
 
     def module(self, folder: str) -> Module:
         if folder not in self._modules:
-            read = [(path, *self.read(path)) for path in self.paths_in(folder)]
+            paths = [path for path in self.paths_in(folder) if not _is_override(path) or self.repository.allows(path)]
+            read = [(path, *self.read(path)) for path in paths]
             faults = [(path, fault) for path, _, fault in read if fault]
             self._modules[folder] = Module(folder, (body for _, body, _ in read), faults)
         return self._modules[folder]

@@ -52,7 +52,7 @@ class VariableFiles:
         """Those that Terraform reads without being told, in its order."""
         paths = self._repository.files_in(folder)
         named = [path for path in paths if posixpath.basename(path) in ("terraform.tfvars", "terraform.tfvars.json")]
-        return named + [path for path in paths if path.endswith(_AUTOMATIC)]
+        return list(filter(self._repository.allows, named + [path for path in paths if path.endswith(_AUTOMATIC)]))
 
     def chosen(self, folder: str, module: Module) -> list[str]:
         """Those of the wanted environment, after those for all environments. The nearest folder that has any wins."""

@@ -106,10 +106,10 @@ class Layer:
             self._inflate(entry, spec)
         self._plug_ins(spec, "generators")
         for entry in self._each(spec, "components"):
-            if (path := self._local(entry)) is not None:
-                self._builder.enter(build, path)
-            else:
+            if (path := self._local(entry)) is None:
                 build.doubt(replicas=False)
+            elif self._repository.allows(path):
+                self._builder.enter(build, path)
 
     def _transform(self, spec: Part) -> None:
         build = self._build
@@ -200,7 +200,7 @@ class Layer:
                 gap = Gap(self._path, "patch", f"line {inline.origin.place.line} holds no patch: {error}", BUILD_IT)
         elif (path := self._repository.resolve(self._folder, name.text() or "")) and self._repository.is_file(path):
             self._build.paths[path] = None
-            if (read := self._builder.manifests.documents(path)) is not None:
+            if (read := self._builder.manifests.documents(path) if self._repository.allows(path) else ()) is not None:
                 return read
             gap = self._builder.manifests.gap(path, "patch")
         else:

@@ -140,6 +140,8 @@ class Project:
             except SourceError as error:
                 self._draft.error(f"include `{path}`: {error}", part.origin)
                 continue
+            if not self._sources.allows(included):
+                continue
             if folder is None:
                 folder, variables = self._surroundings(item, included, file, variables)
             try:
