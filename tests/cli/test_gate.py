@@ -272,6 +272,10 @@ VALUES = "replicaCount: 2, image: {repository: shop/search}"
         (WIKI | {"apps/search.yaml": application("search", VALUES)}, WIKI | {"apps/all.yaml": application("find")}),
         (WIKI | {"k8s/old.yaml": workload("old")}, WIKI | {"k8s/metrics.yaml": application("metrics")}),
         (WIKI | {"k8s/old.yaml": workload("old")}, WIKI | {"archive/old.yaml": workload("old")}),
+        (
+            WIKI | {"k8s/all.yaml": workload("web") + "---\n" + workload("old")},
+            WIKI | {f"k8s/{name}/all.yaml": workload("web") + "---\n" + workload("new") for name in ("prod", "dev")},
+        ),
     ],
     ids=[
         "production joins dev",
@@ -280,6 +284,7 @@ VALUES = "replicaCount: 2, image: {repository: shop/search}"
         "it was never read",
         "an unrelated chart",
         "retired",
+        "copied to each environment",
     ],
 )
 def test_what_takes_no_production_out_of_sight_is_no_loss(gate, before, after):

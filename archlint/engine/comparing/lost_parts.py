@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
+from pathlib import Path
 from posixpath import basename
 from typing import TYPE_CHECKING
 
+from archlint.engine.sources.discovery import display_name
 from archlint.engine.sources.inventory import Contents, Entry
 from archlint.records import replace
 
@@ -112,13 +114,19 @@ class LostParts:
         return _count(aside.environment, "\n".join(file.new)) > _count(aside.environment, "\n".join(file.old))
 
     def _moved_aside(self) -> Iterator[Entry]:
-        """The parts of other environments, examples and tests into which files of production have moved."""
+        """The parts of other environments, examples and tests into which files of production have moved.
+
+        Not so where production has got the file too, as when a base is copied into each overlay.
+        """
         files = map(self._file, dict.fromkeys(self._files_of_gone.values()))
-        deleted = [set(file.old) for file in files if file.old and not file.new]
+        read = self._pair.new_draft.drawn_from if self._pair.new_draft else ()
+        names = {display_name(Path(path)) for path in read}.intersection(self._changed)
+        still_read = [file for file in map(self._file, names) if not file.old]
+        deleted = [file for file in files if file.old and not file.new and not _has_moved(file, still_read)]
         for entry in self._after.entries if deleted else ():
             inside = (self._file(name) for name in self._changed if f"{name}/".startswith(f"{entry.path}/"))
-            added = (file.new for file in inside if not file.old) if entry.role not in _LOSE_NOTHING else ()
-            if any(len(old.intersection(new)) >= _MOVED * len(old) for new in added for old in deleted):
+            added = [file for file in inside if not file.old] if entry.role not in _LOSE_NOTHING else []
+            if any(_has_moved(file, added) for file in deleted):
                 yield entry
 
     def _aside_in_place(self) -> list[Entry]:
@@ -132,6 +140,11 @@ class LostParts:
             return list(map(_worded, news))
         unknown = () if fresh else dict.fromkeys(hidden)
         return [Entry(name, "unread", reason="what it deploys is not known") for name in unknown]
+
+
+def _has_moved(deleted: ChangedFile, others: Iterable[ChangedFile]) -> bool:
+    lines = set(deleted.old)
+    return any(len(lines.intersection(file.new)) >= _MOVED * len(lines) for file in others)
 
 
 def _worded(aside: Entry) -> Entry:
