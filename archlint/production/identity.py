@@ -84,7 +84,9 @@ def without_tags(name: str, images: Iterable[str]) -> str:
     for image in images:
         tag = image.rpartition("/")[2].partition(":")[2].lower()
         whole = tag.partition("@")[0].removeprefix("v")
-        for version in (whole, *re.findall(r"\d+(?:\.\d+)+", whole)) if any(map(str.isdigit, tag)) else ():
+        for version in (
+            (whole, *re.findall(r"\d{1,20}(?:\.\d{1,20}){1,5}", whole)) if any(map(str.isdigit, tag)) else ()
+        ):
             if spelled := "[-._]?".join(re.findall(r"[a-z0-9]+", version)):
                 name = re.sub(rf"[-.]v?{spelled}(?![a-z0-9])|^v?{spelled}[-.]", "", name)
         first, *others = name.split("-")

@@ -112,9 +112,9 @@ def test_a_message_arrives_as_the_weakest_quality_of_service_on_its_way_says(tmp
 
 
 def test_addresses_that_come_to_one_name_stay_apart(tmp_path: Path) -> None:
-    channels = {"a": {"address": "x/y"}, "b": {"address": "x-y"}, "c": {"address": "x/{n}"}, "d": {"address": "x/{m}"}}
+    channels = {"a": {"address": "a/y"}, "b": {"address": "a-y"}, "c": {"address": "x/{n}"}, "d": {"address": "x/{m}"}}
     topics = drafted("asyncapi", third(channels, servers=KAFKA), tmp_path).finished.data["brokers"]["bus"]["topics"]
-    assert list(topics) == ["x-y", "x-y-2", "x-n"]
+    assert list(topics) == ["a-y", "a-y-2", "x_n"]  # a manifest ignores a key that starts with `x-`
 
 
 @pytest.mark.parametrize(

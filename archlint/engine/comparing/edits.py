@@ -20,7 +20,7 @@ MOST = 3
 _TOO_MANY = 500
 _SAY_NOTHING = frozenset({"origins", "description", "waivers", "from"})
 _WORD = re.compile(r"[\w-]+(?:\.[\w-]+)*")
-_NAME = re.compile(r"`([^`]+)`|([\w-]+(?:\.[\w-]+)+)")
+_NAME = re.compile(r"`([^`]+)`|(?<![\w-])([\w-]+(?:\.[\w-]+)+)")
 """In a message: what is quoted, and addresses."""
 
 

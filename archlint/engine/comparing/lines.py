@@ -30,9 +30,9 @@ _ASSIGNMENT = re.compile(
     r"""(?:^[\s-]*|[{,]\s*)["']?([A-Za-z_][\w./-]*)["']?\s*(?::\s|=(?!=))\s*"""
     r"""("[^"]*"|'[^']*'|\{\{.*|(?![\s{])(?:\$\{[^{}]*\}|[^,}])+)"""
 )
-_HEADING = re.compile(r"""\s*(?:(?:\w+\s+)?(?:"[\w-]+"\s+)?"?([A-Za-z_][\w./-]*)"?\s*(?:[:=]?\s*\{(?!\{)|:\s*$))""")
+_HEADING = re.compile(r"""\s*(?:\w+\s+)?(?:"[\w-]+"\s+)?"?([A-Za-z_][\w./-]*)"?\s*+(?:[:=]?\s*\{(?!\{)|:\s*$)""")
 """`web:`, `module "db" {`."""
-_NAMED = re.compile(r"""[\s{-]*(?:variable\s+|name:\s*|"?ParameterKey"?:\s*)["']?([\w.-]+)""")
+_NAMED = re.compile(r"""^[\s{-]*(?:variable\s+|name:\s*|"?ParameterKey"?:\s*)["']?([\w.-]+)""")
 _NAMED_ABOVE = {"value": _NAMED, "default": _NAMED, "ParameterValue": _NAMED, "Default": _HEADING}
 """Keys that say nothing, with what finds the name that they belong to."""
 _FIGURE = re.compile(r"-?\d[\d.]{0,11}[A-Za-z%/]{0,4}|true|false")
