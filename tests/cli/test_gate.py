@@ -273,8 +273,8 @@ VALUES = "replicaCount: 2, image: {repository: shop/search}"
         (WIKI | {"k8s/old.yaml": workload("old")}, WIKI | {"k8s/metrics.yaml": application("metrics")}),
         (WIKI | {"k8s/old.yaml": workload("old")}, WIKI | {"archive/old.yaml": workload("old")}),
         (
-            WIKI | {"k8s/all.yaml": workload("web") + "---\n" + workload("old")},
-            WIKI | {f"k8s/{name}/all.yaml": workload("web") + "---\n" + workload("new") for name in ("prod", "dev")},
+            WIKI | {"k8s/all.yaml": REGION["prod-us/all.yaml"] + "---\n" + workload("old")},
+            WIKI | {f"k8s/{name}/all.yaml": REGION["prod-us/all.yaml"] + "---\n" + CLAIM for name in ("prod", "dev")},
         ),
     ],
     ids=[
