@@ -231,6 +231,15 @@ def test_to_remove_an_unread_module_excuses_no_edit_beside_it(gate):
     assert "OPS010" in codes(gate(*FILES))
 
 
+@pytest.mark.parametrize(("name", "found"), [("settings", []), ("options", [("CHG090", "error")])])
+def test_an_overlay_needs_the_config_map_that_it_merges(gate, name, found):
+    base = "resources: [web.yaml]\nnamePrefix: shop-\nconfigMapGenerator: [{name: settings, literals: [A=1]}]\n"
+    merged = "resources: [../base]\nconfigMapGenerator: [{name: settings, behavior: merge, literals: [A=2]}]\n"
+    commit({"base/kustomization.yaml": base, "base/web.yaml": workload("web"), "prod/kustomization.yaml": merged})
+    edit("base/kustomization.yaml", "settings, literals: [A=1]", f"{name}, literals: [B=1]")
+    assert [(own["code"], own["severity"]) for own in gate(*FILES)] == found
+
+
 def workload(name: str) -> str:
     pod = f"{{containers: [{{name: {name}, image: 'shop/{name}:1'}}]}}"
     return f"apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: {name}}}\nspec: {{template: {{spec: {pod}}}}}\n"

@@ -101,7 +101,7 @@ class Layer:
         self._configure(spec)
         for kind, key in (("ConfigMap", "configMapGenerator"), ("Secret", "secretGenerator")):
             for entry in self._each(spec, key):
-                generate(build, kind, entry, spec["generatorOptions"], self._open)
+                self._generate(kind, entry, spec["generatorOptions"])
         for entry in self._each(spec, "helmCharts"):
             self._inflate(entry, spec)
         self._plug_ins(spec, "generators")
@@ -110,6 +110,12 @@ class Layer:
                 build.doubt(replicas=False)
             elif self._repository.allows(path):
                 self._builder.enter(build, path)
+
+    def _generate(self, kind: str, entry: Part, options: Part) -> None:
+        named = (own.kind == kind and own.was_named(entry["name"].text() or "") for own in self._build.resources)
+        if entry["behavior"].text() in ("merge", "replace") and not any(named):
+            self._misses(entry["name"], f"line {entry.origin.place.line} changes a {kind} that is not there")
+        generate(self._build, kind, entry, options, self._open)
 
     def _transform(self, spec: Part) -> None:
         build = self._build
