@@ -28,8 +28,6 @@ HEADING = """\
 """
 ALWAYS = {"AWS::DynamoDB::Table": "KeySchema", "AWS::DynamoDB::GlobalTable": "KeySchema"}
 """The schemas call these conditional, for their order may change. Another key always replaces the table."""
-SIMPLE_TABLE = "AWS::Serverless::SimpleTable", {"TableName": "exact", "PrimaryKey.Name": "stated"}
-"""It has no schema: the transform of SAM makes these the `TableName` and the `KeySchema` of a table."""
 
 _TOKEN = re.compile(r'//[^\n]*|`[^`]*`|"(?:[^"\\\n]|\\.)*"|\'(?:[^\'\\]|\\.)\'|[{}]')
 _KEY = r'"(\w+)":\s*'
@@ -42,7 +40,6 @@ def of_cloudformation(package: Path, types: list[str]) -> Iterator[tuple[str, At
     schemas = package / "data" / "schemas"
     names = json.loads((schemas / "providers" / "us-east-1.json").read_text())
     release = next(package.parent.glob("cfn_lint-*")).name.removesuffix(".dist-info").replace("_", "-")
-    yield *SIMPLE_TABLE, "SamSimpleTable in aws/serverless-application-model"
     for type in filter(names.__contains__, types):
         schema = json.loads((schemas / "resources" / f"{names[type]}.json").read_text())
         paths = (path.removeprefix("/properties/") for path in schema.get("createOnlyProperties", ()))

@@ -15,18 +15,23 @@ INTERRUPTED = 130
 
 
 def exit_code(report: Report, fail_on: str = "error") -> int:
-    """2 for a plug-in that failed or no verdict, 3 for a check that failed, 1 for a broken file or findings."""
-    kinds = {fault.kind for fault in report.faults}
-    if "plug-in" in kinds or report.gaps:
+    """2 for a plug-in that failed or no verdict, 3 for a check that failed, 1 for a broken file or findings.
+
+    Objects without any component, such as Services alone, can fail by their findings. They cannot pass.
+    """
+    kinds, fails = {fault.kind for fault in report.faults}, _has_failing_finding(report, fail_on)
+    has_only_objects = report.drafted and not (report.inventory and report.inventory.is_unread)
+    if "plug-in" in kinds or (report.gaps and not (fails and has_only_objects)):
         return USAGE
     if kinds:
         return INTERNAL
-    if report.source_errors:
-        return FINDINGS
+    return FINDINGS if fails or report.source_errors else CLEAN
+
+
+def _has_failing_finding(report: Report, fail_on: str) -> bool:
     if fail_on == "never":
-        return CLEAN
+        return False
     from archlint.plugin import Severity  # a command without a report imports no checks
 
     level = Severity[fail_on.upper()]
-    failing = any(f.severity >= level and f.suppressed is None for f in report.findings)
-    return FINDINGS if failing else CLEAN
+    return any(f.severity >= level and f.suppressed is None for f in report.findings)

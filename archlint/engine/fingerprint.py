@@ -22,6 +22,7 @@ VERSION, OF_ADDRESSES = "v1", "v2"
 Route = tuple[str, ...]
 """The steps of a route, without indexes. A component may change its section, so all sections are COMPONENT."""
 COMPONENT = "component"
+ALARMS = ("operations", "alarms")
 _NAME = re.compile(r"[A-Za-z0-9_.-]+")
 
 _INDEX = re.compile(r'("(?:[^"\\]|\\.)*+"?)|\[[0-9]+\]')

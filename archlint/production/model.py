@@ -64,6 +64,8 @@ class Production:
     """What the workloads of all formats run; of several for one component, the first counts."""
     monitoring: list[Monitoring[Resource]] = field(default_factory=list)
     """Of each source that has alarms."""
+    alarms: dict[str, Address] = field(default_factory=dict)
+    """The broken ones by their names in the draft, which depend on their neighbours."""
     moves: list[Move] = field(default_factory=list)
     hidden: list[Address] = field(default_factory=list)
     """Roots, modules and blocks that may hold more resources than are known."""

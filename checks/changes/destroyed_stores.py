@@ -23,8 +23,8 @@ def store_destroyed(change: Change[Object | Resource], revisions: Revisions) -> 
 
     What it finds: with `--new-since`, a database, table, bucket, queue, stream, disk, log group, key or certificate
     that leaves the files, gets another address without `moved` (a label, a key, `count` to `for_each`, a logical id),
-    or has a changed attribute that forces its replacement, such as another KMS key or region. A claim, StatefulSet or
-    Compose volume that gets another name or namespace. A disk that shrinks.
+    or has a changed attribute that forces its replacement, such as another KMS key, region or project. A claim,
+    StatefulSet or Compose volume that gets another name or namespace. A disk that shrinks.
 
     Why it matters: the edit looks harmless, such as a typo in a label or a new name of the master user. The deploy
     deletes the store and makes an empty one. The finding says whether a copy is left, and which flows stop.

@@ -64,7 +64,8 @@ def node_port_taken(service: Object, production: Production) -> Iterator[Finding
     ports = _node_ports(service)
     for index, (number, protocol, origin) in enumerate(ports):
         near = (other for other in production.in_all_clusters() if not other.target.is_apart_from(service.target))
-        first, taken = next((other, at) for other in near for same, _, at in _node_ports(other) if same == number)
+        claims = [(other, at) for other in near for same, _, at in _node_ports(other) if same == number]
+        first, taken = claims[0]
         name = f"{first} in {first.namespace}" if first.namespace != service.namespace else str(first)
         if first is not service:
             message = f"{service} and {name} both ask for the node port {number}: the cluster refuses one of them"
@@ -72,8 +73,11 @@ def node_port_taken(service: Object, production: Production) -> Iterator[Finding
             message = f"Two ports of {service} ask for the node port {number}: the cluster refuses it"
         else:
             continue
+        addresses = [other.address for other, _ in claims]
         yield Finding(
             at=origin,
+            # The order of the files decides where it stands, but not what it is known by.
+            about=sorted(addresses, key=lambda address: address.identity)[addresses.index(service.address)],
             key=str(number),
             summary=f"node port {number} is taken twice",
             message=message,

@@ -556,6 +556,70 @@ def test_a_flow_that_loses_a_host_does_not_look_better_in_the_comment(archlint):
     )
 
 
+def test_a_baseline_holds_beside_a_component_that_is_named_like_a_key(archlint):
+    write({"k8s/web.yaml": workload("web")})
+    assert archlint("baseline", "write", "--from", "auto", ".", "--objective", "99.9%").code == 0
+    write({"k8s/new.yaml": workload("memory")})
+    options = ("--objective", "99.9%", "--baseline", ".archlint-baseline.json", "--format", "json")
+    findings = json.loads(archlint("check", "--from", "auto", "k8s", *options).out)["findings"]
+    assert {own["file"] for own in findings if own["code"] == "LIM190" and not own["suppressed"]} == {"k8s/new.yaml"}
+
+
+ALARM = """\
+resource "aws_cloudwatch_metric_alarm" "disk" {
+  namespace           = "AWS/RDS"
+  metric_name         = "FreeStorageSpace"
+  statistic           = "Average"
+  threshold           = 80
+  comparison_operator = "LessThanThreshold"
+  dimensions          = { DBInstanceIdentifier = "orders" }
+}
+"""
+
+
+def test_a_broken_alarm_is_not_taken_for_its_namesake(gate, archlint):
+    commit({"orders/main.tf": SOUND + ALARM})
+    assert archlint("baseline", "write", *FILES).code == 0
+    write({"billing/main.tf": SOUND + ALARM})
+    check = archlint("check", *FILES, "--baseline", ".archlint-baseline.json", "--format", "json")
+    for findings in (gate(*FILES), json.loads(check.out)["findings"]):
+        assert [own["file"] for own in findings if own["code"] == "OPS120" and not own["suppressed"]] == [
+            "billing/main.tf"
+        ]
+
+
+@pytest.mark.parametrize(
+    ("repeat", "value"),
+    [("for_each = toset(var.n)", '["a"]'), ("for_each = toset(var.n)", '["a", "b"]'), ("count = var.n", "2")],
+)
+def test_instances_that_only_become_known_add_and_fix_nothing(gate, archlint, repeat, value):
+    commit({"main.tf": 'variable "n" {}\n' + DATABASE.replace("  engine", f"  {repeat}\n  engine")})
+    write({"terraform.tfvars": f"n = {value}\n"})
+    assert gate(*FILES) == []
+    assert "fixed" not in archlint("check", "--new-since", "HEAD", *FILES).out
+    edit("main.tf", "multi_az                = true", "multi_az = false")
+    assert codes(gate(*FILES)) == ["LAW120"]
+
+
+def test_a_container_may_get_another_name(gate):
+    commit({"pod.yaml": POD % ("", "readinessProbe: {httpGet: {port: admin}}")})
+    edit("pod.yaml", "name: web, image", "name: server, image")
+    assert gate(*FILES) == []
+    edit("pod.yaml", "readinessProbe", "startupProbe")
+    assert codes(gate(*FILES)) == ["KUB001"]
+
+
+def test_a_merge_does_not_fix_what_its_branch_made_worse(archlint):
+    commit({**CHART, "archlint.yaml": LIVE, **replicas(4)})
+    git("checkout", "-b", "fewer")
+    commit(replicas(1))
+    git("checkout", "main")
+    commit({})
+    git("merge", "--no-commit", "--no-ff", "fewer")
+    result = archlint("check", "--new-since", "HEAD", "--fail-on", "warning")
+    assert (result.code, "fixed" in result.out) == (0, False)
+
+
 KEYS = 'resource "aws_kms_key" "old" {}\nresource "aws_kms_key" "other" { description = "other" }\n'
 ENCRYPTED = KEYS + SOUND.replace("}", "  kms_key_id = aws_kms_key.old.arn\n}")
 IN_IRELAND = 'provider "aws" {\n  region = "eu-west-1"\n}\n' + SOUND
@@ -564,6 +628,11 @@ Transform: AWS::Serverless-2016-10-31
 Resources:
   Carts: {Type: "AWS::Serverless::SimpleTable", Properties: {PrimaryKey: {Name: id, Type: String}}}
 """
+FULL_TABLE = """\
+Resources:
+  Carts: {Type: "AWS::DynamoDB::Table", Properties: {KeySchema: [{AttributeName: id, KeyType: HASH}]}}
+"""
+IN_PROJECT = 'provider "google" { project = "shop" }\nresource "google_storage_bucket" "a" {\n  name = "a"\n}\n'
 NAMED_TABLE = SIMPLE_TABLE.replace("{Primary", '{TableName: !Sub "${AWS::StackName}-carts-${AWS::Region}", Primary')
 SERVERLESS = """\
 service: shop
@@ -589,7 +658,13 @@ MOVED_KEY = 'moved {\n  from = aws_kms_key.old\n  to = aws_kms_key.main\n}\nreso
         ("main.tf", KEYS + SOUND, {KEYS + SOUND: ENCRYPTED}, None),  # the state may have that key already
         ("main.tf", IN_IRELAND, {"eu-west-1": "eu-west-2"}, "from the region `eu-west-1` to `eu-west-2`"),
         ("main.tf", IN_IRELAND, {"eu-west-1": "eu-west-2", "  engine": '  region = "eu-west-1"\n  engine'}, None),
-        ("template.yaml", SIMPLE_TABLE, {"Name: id": "Name: cart"}, "`PrimaryKey.Name` changes"),
+        ("template.yaml", SIMPLE_TABLE, {"Name: id": "Name: cart"}, "`KeySchema` changes"),
+        ("template.yaml", SIMPLE_TABLE, {SIMPLE_TABLE: FULL_TABLE}, None),
+        ("template.yaml", FULL_TABLE, {FULL_TABLE: SIMPLE_TABLE.partition(", Properties")[0] + "}\n"}, None),
+        ("template.yaml", SIMPLE_TABLE, {SIMPLE_TABLE: FULL_TABLE, "Name: id": "Name: cart"}, "`KeySchema` changes"),
+        ("main.tf", IN_PROJECT, {'"shop"': '"store"'}, "`project` changes from `shop` to `store`"),
+        ("main.tf", IN_PROJECT, {'"shop"': '"store"', "  name": '  project = "shop"\n  name'}, None),
+        ("main.tf", IN_PROJECT, {'"shop"': "var.project"}, None),
         ("template.yaml", NAMED_TABLE, {"-carts-": "-baskets-"}, "`TableName` changes"),
         ("template.yaml", NAMED_TABLE, {"${AWS::Region}": "eu-${Zone}"}, None),
         ("serverless.yml", SERVERLESS, {"shop": "store"}, "from the stack `shop` to `store`"),

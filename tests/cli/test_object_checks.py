@@ -41,7 +41,8 @@ def test_a_comment_accepts_a_finding_about_what_is_no_component(archlint, folder
 
 def test_a_baseline_follows_an_object_into_another_file(archlint, folder):
     assert archlint("baseline", "write", *FILES, "--reason", "another cluster").code == 0
-    (folder / "shop.yaml").rename(folder / "services.yaml")
+    (folder / "shop.yaml").unlink()
+    (folder / "services.yaml").write_text("---\n".join(reversed(SERVICES.split("---\n"))))
     assert archlint(*CHECK, "--baseline", ".archlint-baseline.json").code == 0
 
 
@@ -200,3 +201,27 @@ def test_a_definition_of_a_removed_version_is_found_in_a_chart(archlint, folder)
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_text(text)
     assert codes(archlint, "web", "--select", "KUB004") == ["KUB004"]
+
+
+def test_services_alone_fail_by_their_findings_and_never_pass(archlint, folder):
+    services = SERVICES.partition("---\n")[2]
+    (folder / "shop.yaml").write_text(services)
+    for level, code in (("warning", 1), ("never", 2)):
+        result = archlint("check", *FILES, "--fail-on", level)
+        assert (result.code, "KUB002" in result.out) == (code, True)
+    (folder / "shop.yaml").write_text(services.replace("30080", "30081", 1))
+    result = archlint(*CHECK)
+    assert (result.code, result.out, "describes a component" in result.err) == (2, "", True)
+
+
+@pytest.mark.parametrize(("version", "places"), [("v1beta1", [("chart/crds/carts.yaml", 2)]), ("v1", [])])
+def test_the_definitions_of_a_chart_have_an_api_version_too(archlint, folder, version, places):
+    (folder / "chart/crds").mkdir(parents=True)
+    (folder / "chart/templates").mkdir()
+    (folder / "shop.yaml").rename(folder / "chart/templates/shop.yaml")
+    (folder / "chart/Chart.yaml").write_text("{apiVersion: v2, name: shop, version: 1.0.0}\n")
+    (folder / "chart/crds/carts.yaml").write_text(
+        f"kind: CustomResourceDefinition\napiVersion: apiextensions.k8s.io/{version}\nmetadata: {{name: carts}}\n"
+    )
+    report = json.loads(archlint("check", "--from", "auto", ".", "--select", "KUB004", "--format", "json").out)
+    assert [(finding["file"], finding["line"]) for finding in report["findings"]] == places

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.accepted import Accepted
+from archlint.engine.acceptance.suppression import worsened
 from archlint.engine.acceptance.undecided import Undecided
 from archlint.engine.causes import distinct
 from archlint.engine.comparing.edits import Edits
@@ -82,13 +83,20 @@ class Comparison:
         """The report, in which old findings are suppressed by now, with the edits and with what became of the rest."""
         findings = tuple(self._with_edits(finding) for finding in report.findings)
         # What gives way to a finding that is as bad is not fixed.
-        harmed = {(finding.component, level) for finding in self.new for level in range(finding.severity + 1)}
+        revealed = tuple(finding for finding in findings if finding.fingerprint in self.revealed)
+        added = (*self.new, *(finding for finding in revealed if not self._hider(finding)))
+        harmed = {
+            (name, level)
+            for own in added
+            for name in (own.component, self.matching.pair(own.system).decided.get(own.component))
+            for level in range(own.severity + 1)
+        }
         gone = (finding for finding in self.matching.gone if (finding.component, finding.severity) not in harmed)
         since = Since(
             self.revision.revision,
             worse=frozenset(self.matching.old.keys() & {finding.fingerprint for finding in report.unsuppressed}),
             fixed=distinct(filter(self._is_fixed, gone)),
-            revealed=tuple(finding for finding in findings if finding.fingerprint in self.revealed),
+            revealed=revealed,
             is_same=bool(self.revision.commit) and not self.revision.changed and not report.assumptions,
             cut_off=frozenset(self._cut_off()),
         )
@@ -165,10 +173,12 @@ class Comparison:
         is_adopted = self._plain.pair(finding.system).old_draft is None
         if self.matching.stood(finding) and (finding.harm or is_adopted):
             return "the manifest only states more"
-        if worse := next((other for other in self.matching.gone if self._hid(other, finding)), None):
+        if worse := self._hider(finding):
             return f"a worse finding ({worse.code}) hid it"
         if pair.revisions is None:
             return ""
+        if self._stood_undecided(finding):
+            return "it was not known before whether this is deployed"
         found = edits.of(finding)
         lost = self.parts(pair.name).lost
         parts = (*lost, *self.parts(pair.name).regained)
@@ -183,6 +193,17 @@ class Comparison:
         if around:
             return edit.line in file.replaced and not any(part.is_refused for part in around)
         return edit.line in file.replaced or edit.line in file.deleted.values()
+
+    def _stood_undecided(self, finding: ReportedFinding) -> bool:
+        """What may not be deployed gets milder findings, so only their figures are compared."""
+        pair = self.matching.pair(finding.system)
+        name = pair.decided.get(finding.component)
+        same = (own for own in self.before.report.findings if (own.component, own.selector) == (name, finding.selector))
+        old = (own for own in same if self.matching.pair_of_old(own.system) is pair)
+        return name is not None and any(not worsened(finding.exposure, own.exposure) for own in old)
+
+    def _hider(self, finding: ReportedFinding) -> ReportedFinding | None:
+        return next((other for other in self.matching.gone if self._hid(other, finding)), None)
 
     def _hid(self, worse: ReportedFinding, finding: ReportedFinding) -> bool:
         """Whether a finding shows only because a worse one of its component is fixed.

@@ -7,7 +7,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from archlint.engine.comparing.facts import former, renamed_flows
-from archlint.engine.fingerprint import Route, renamed
+from archlint.engine.fingerprint import ALARMS, Route, renamed
 from archlint.engine.reporting import name_in
 from archlint.manifest.names import drafted_flow
 from archlint.manifest.text.reader import Document, read
@@ -143,7 +143,19 @@ class Pair:
         """A text of the old side, with the names of the new one."""
         return self._topics.get(text) or renamed(text, self.renames)
 
+    @cached_property
+    def _alarms(self) -> dict[str, str]:
+        """The new names of old alarms, as in `renames`."""
+        if self.revisions is None:
+            return {}
+        by_address = {address: name for name, address in self.revisions.after.alarms.items()}
+        old = {name: self.revisions.new_address(address) for name, address in self.revisions.before.alarms.items()}
+        names = {name: by_address[address] for name, address in old.items() if address in by_address}
+        return {name: f"former-{name}" for name in names.values()} | names
+
     def moved(self, route: Route) -> Route:
+        if route[:2] == ALARMS and route[2:]:
+            return *ALARMS, self._alarms.get(route[2], route[2]), *route[3:]
         if route[2:3] == ("topics",) and len(route) > 3:
             broker, _, topic = self.renamed(f"{route[1]}/{route[3]}").partition("/")
             return route[0], broker, route[2], topic, *map(self.renamed, route[4:])
@@ -156,6 +168,19 @@ class Pair:
             return []
         users = {use.user for use in broken_references(self.revisions) if use.kind == "host"}
         return [name for name, address in self.new_draft.addresses.items() if address in users]
+
+    @cached_property
+    def decided(self) -> dict[str, str]:
+        """The components whose `count`, `for_each` or condition is known now, each with its old stand-in."""
+        if self.revisions is None or self.old_draft is None or self.new_draft is None:
+            return {}
+        from archlint.production.certainty import Guess
+
+        before, after, moved = self.revisions.before.guesses(), self.revisions.after.guesses(), self.revisions.moved
+        old = self.old_draft.addresses.items()
+        blocks = {moved(own).block: name for name, own in old if before.get(own) is Guess.UNDECIDED}
+        new = ((name, own) for name, own in self.new_draft.addresses.items() if after.get(own) is not Guess.UNDECIDED)
+        return {name: blocks[own.block] for name, own in new if own.block in blocks}
 
     @cached_property
     def newly_known(self) -> set[tuple[str, int]]:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Container, Iterable, Iterator, Mapping
-from itertools import islice
+from itertools import islice, product
 
-from archlint.engine.fingerprint import COMPONENT, OF_ADDRESSES, fingerprints, steps_of
+from archlint.engine.fingerprint import ALARMS, COMPONENT, OF_ADDRESSES, fingerprints, steps_of
 from archlint.engine.results import Report, ReportedFinding
 from archlint.importers.sources.cloud.topics import TOPICS
 from archlint.manifest.names import drafted_flow
@@ -33,9 +33,14 @@ def identified(
     queues = {name for name, address in addresses.items() if address in topics}
     systems = ("",) if named is None else (system, "")  # a baseline may be older than the manifest
     history: list[list[str]] = []
-    for names in (_Names(past, queues) for past in _history(addresses, production.moves)):
-        rows = [(finding.code, names.in_route(finding.path), names.in_text(finding.key)) for finding in own]
-        history += (fingerprints([(code, name, at, key) for code, at, key in rows], OF_ADDRESSES) for name in systems)
+    alarms = {" ".join((*ALARMS, name)): address for name, address in production.alarms.items()}
+    for names in (_Names(past, queues) for past in _history({**addresses, **alarms}, production.moves)):
+        routes = [names.in_route(finding.path) for finding in own]
+        # A key such as `memory` may be a word, and older than the component of that name.
+        spellings = [names.in_text(finding.key) for finding in own], [finding.key for finding in own]
+        for name, keys in product(systems, spellings):
+            rows = [(finding.code, name, route, key) for finding, route, key in zip(own, routes, keys, strict=True)]
+            history.append(fingerprints(rows, OF_ADDRESSES))
     marks = dict(zip(map(id, own), zip(*history, strict=True), strict=True))
 
     def marked(finding: ReportedFinding) -> ReportedFinding:
@@ -68,6 +73,8 @@ class _Names:
             renamed[1] = self.in_text(steps[1])
             if steps[1] in self._queues and steps[2:3] == ("topics",) and steps[3:]:
                 renamed[3] = renamed[1]
+        elif steps[:2] == ALARMS and steps[2:]:
+            renamed[2] = self._identities.get(" ".join(steps[:3]), steps[2])
         return " ".join(renamed)
 
     def in_text(self, text: str) -> str:

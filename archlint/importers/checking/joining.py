@@ -46,10 +46,13 @@ class Joined:
     """A `Draft` of the engine. `finished` has the joined tree, with the origin of each part at which the files count.
 
     Without `is_written`, the manifest is the stand-in of `--from`. Raises JoinError where names clash.
+    Files without a component have a `refusal`: it is raised as UsageError, unless their objects have findings.
     """
 
-    def __init__(self, manifest: Document, imported: Imported, request: Request, is_written: bool = True) -> None:
-        self.imported, self.is_written, self._request = imported, is_written, request
+    def __init__(
+        self, manifest: Document, imported: Imported, request: Request, is_written: bool = True, refusal: str = ""
+    ) -> None:
+        self.imported, self.is_written, self._request, self._refusal = imported, is_written, request, refusal
         self._manifest, self.reads = manifest, imported.reads
         stated, draft = manifest.data or {}, replace(imported.loaded.document, name=manifest.name)
         matching = Matching(stated, draft.data or {})
@@ -91,6 +94,8 @@ class Joined:
 
     @cached_property
     def gap(self) -> str:
+        if self._refusal:
+            return "nothing describes a component"
         is_unread = self.imported.inventory is not None and self.imported.inventory.is_unread
         deploys = any(source in DEPLOYED for source in self.imported.source_of.values())
         return "nothing that deploys was read" if is_unread or (self.is_written and not deploys) else ""
@@ -109,7 +114,10 @@ class Joined:
         checks = ProductionChecks(now, self._older(), settings, self._request.check_timeout, relocation.weighed)
         named = self._named if self.is_written else None
         report = identified(report, now.system, self.addresses, named, self.production)
-        return relocation.report(*checks.applied(report))
+        report, found = checks.applied(report)
+        if self._refusal and not found:
+            raise UsageError(self._refusal)
+        return relocation.report(report, found)
 
     def _older(self) -> Deployed | None:
         """The files of the older revision under this manifest: what its `from` no longer names is not destroyed."""
@@ -159,9 +167,10 @@ class SourcesDrafter:
         imported = self.imported[request.tree]
         is_unread = imported.inventory is not None and imported.inventory.is_unread
         is_empty = not any(own.components or own.production.has_plan for own in self.imported.values())
-        if is_empty and not request.allow_empty and not is_unread:
-            raise UsageError(_nothing(self._asked, imported))
-        return Joined(manifest, imported, request, is_written=False)
+        refusal = _nothing(self._asked, imported) if is_empty and not request.allow_empty and not is_unread else ""
+        if refusal and not imported.production.objects:
+            raise UsageError(refusal)
+        return Joined(manifest, imported, request, is_written=False, refusal=refusal)
 
     def question(self, manifest: Document, request: Request) -> object:
         return self._objective, question_of(self._asked, self._choice or Choice(), request.tree)

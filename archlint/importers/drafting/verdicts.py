@@ -32,6 +32,7 @@ def state_alarms(draft: Draft, verdicts: AlarmVerdicts[Resource]) -> None:
         if (key := (str(resource.origin), broken.flaw, broken.series.spec.on)) not in names:
             name = as_name(resource.label).replace(".", "-") or "alarm"
             names[key] = f"{name}-{len(names) + 1}" if name in names.values() else name
+            draft.production.alarms.setdefault(names[key], resource.address)
             _state_alarm(draft.top.mapping("operations", "alarms", resource.origin), names[key], broken)
     for queue in verdicts.unwatched_queues():
         if queue.component is not None:

@@ -16,7 +16,7 @@ from archlint.importers.expanders.hcl.deployment import PLAN_ADVICE
 from archlint.importers.expanders.hcl.instances import Instance
 from archlint.importers.expanders.hcl.language.limits import Budget, LimitError, Share
 from archlint.importers.expanders.hcl.modules import Modules
-from archlint.importers.expanders.hcl.providers import least_major, regions_in
+from archlint.importers.expanders.hcl.providers import least_major, provided
 from archlint.importers.expanders.hcl.resources import Evaluated, evaluated, is_needed
 from archlint.importers.expanders.hcl.root_scopes import UNIT, RootScopes, Survey
 from archlint.importers.expanders.hcl.roots import Roots
@@ -114,10 +114,13 @@ def _outcome(folder: str, survey: Survey, share: Share, repository: Repository) 
 
 def _add_scope(outcome: _Outcome, scope: Scope, folder: str) -> None:
     """What is added before a limit is reached stays."""
-    instances, regions = list(_wanted_instances(scope)), dict(regions_in(scope, {}))
+    instances = list(_wanted_instances(scope))
+    regions, projects = (dict(provided(name, scope, {})) for name in ("region", "project"))
     root, major = posixpath.relpath(f"/{folder}", f"/{scope.repository.folder}"), least_major(scope, "aws")
     outcome.resources += (
-        evaluated(own, folder, root, regions.get(own.id), major) for own in instances if is_needed(own)
+        evaluated(own, folder, root, regions.get(own.id), projects.get(own.id), major)
+        for own in instances
+        if is_needed(own)
     )
     _tell_undrafted(instances, scope.repository)
     outcome.moves += moves_in(scope, folder)

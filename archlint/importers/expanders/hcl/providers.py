@@ -1,4 +1,4 @@
-"""What providers say of each resource: its region, also by those that its module was given, and their version."""
+"""What providers say of each resource, also those that its module was given: region, project and their version."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from archlint.importers.expanders.hcl.language.expressions import NO_NAMES
 from archlint.importers.expanders.hcl.language.syntax import Block, Expression, Index, Literal, Name, ObjectOf
 from archlint.importers.expanders.hcl.scope import Scope
 
-Regions = Mapping[str, str | None]
+Settings = Mapping[str, str | None]
 """By the name of a provider: `aws`, or `aws.west` with an alias."""
 _LEAST = re.compile(r"(?:^|,) ?(?:~>|>=?|=)? ?(\d{1,3})")
 
@@ -26,29 +26,29 @@ def least_major(scope: Scope, provider: str) -> int:
     return 0
 
 
-def regions_in(scope: Scope, given: Regions) -> Iterator[tuple[str, str | None]]:
-    """The id of each instance at any depth, with its region."""
-    regions = {**given, **dict(_configured(scope))}
+def provided(name: str, scope: Scope, given: Settings) -> Iterator[tuple[str, str | None]]:
+    """The id of each instance at any depth, with what its provider has for a setting."""
+    settings = {**given, **dict(_configured(name, scope))}
     for member in scope.members():
         if isinstance(member, Instance):
             named = member.block.attributes.get("provider")
-            yield member.id, regions.get(dotted(named.expression) if named else member.type.partition("_")[0])
+            yield member.id, settings.get(dotted(named.expression) if named else member.type.partition("_")[0])
         elif member.child is not None:
-            yield from regions_in(member.child, {**regions, **_passed(member.block, regions)})
+            yield from provided(name, member.child, {**settings, **_passed(member.block, settings)})
 
 
-def _configured(scope: Scope) -> Iterator[tuple[str, str]]:
+def _configured(name: str, scope: Scope) -> Iterator[tuple[str, str]]:
     for block in (block for body in scope.module.bodies for block in body.of("provider") if block.labels):
         body = Body(scope, block, NO_NAMES)
-        if "region" in block.attributes and isinstance(region := body.get("region").data, str):
+        if name in block.attributes and isinstance(setting := body.get(name).data, str):
             alias = f".{body.get('alias').text}" if "alias" in block.attributes else ""
-            yield block.labels[0] + alias, region
+            yield block.labels[0] + alias, setting
 
 
-def _passed(call: Block, regions: Regions) -> Regions:
+def _passed(call: Block, settings: Settings) -> Settings:
     passed = call.attributes["providers"].expression if "providers" in call.attributes else None
     entries = passed.entries if isinstance(passed, ObjectOf) else ()
-    return {dotted(inner): regions.get(dotted(outer)) for inner, outer, _ in entries}
+    return {dotted(inner): settings.get(dotted(outer)) for inner, outer, _ in entries}
 
 
 def dotted(expression: Expression) -> str:

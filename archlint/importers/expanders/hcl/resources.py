@@ -80,7 +80,9 @@ def is_needed(instance: Instance) -> bool:
     return instance.type.startswith(_CLOUDS) or instance.type.endswith("kafka_topic") or is_for_cluster(instance.type)
 
 
-def evaluated(instance: Instance, folder: str, root: str, region: str | None, aws_major: int) -> Evaluated:
+def evaluated(
+    instance: Instance, folder: str, root: str, region: str | None, project: str | None, aws_major: int
+) -> Evaluated:
     budget, entries = instance.scope.budget, {}
     try:
         for name in instance.body.names():
@@ -93,6 +95,8 @@ def evaluated(instance: Instance, folder: str, root: str, region: str | None, aw
         body = Value(OpenMap())
     part = _part(body, instance.origin, 0)
     _add_defaults(part, instance)
+    if project and not part["project"] and not part.value.is_open:
+        part.value.put("project", part.with_value(project))
     return Evaluated(
         id=instance.id,
         written_type=instance.type,

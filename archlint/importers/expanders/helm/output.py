@@ -21,7 +21,7 @@ _STRAY = re.compile(rf"^{UNKNOWN_TEXT}(?=apiVersion:|kind:|---|#)|(?:(?<=^---)|(
 _AFTER_KEY = re.compile(rf"^[ -]*\w[\w./-]*:(?={UNKNOWN_TEXT}$)")
 _DEFINITION = re.compile(r"kind: (?<![^\n]kind: )CustomResourceDefinition$", re.MULTILINE)
 """These are long, and say nothing of what runs."""
-_OLD_DEFINITION = "apiextensions.k8s.io/v1beta1"
+OLD_DEFINITION = "apiextensions.k8s.io/v1beta1"
 """But no cluster takes one of this version."""
 _ARGO = re.compile(r"kind: (?<![^\n]kind: )Application$", re.MULTILINE)
 _VALUES_AS_TEXT = re.compile(r"(?<= )(values:) \|[-+]?(?=\n)")
@@ -90,7 +90,7 @@ class Output:
         holes = sorted(self._holes)
         for start, end in zip(starts, [*starts[1:], len(self._text)], strict=True):
             self._offset = start
-            if _DEFINITION.search(self._text, start, end) and self._text.find(_OLD_DEFINITION, start, end) < 0:
+            if _DEFINITION.search(self._text, start, end) and self._text.find(OLD_DEFINITION, start, end) < 0:
                 continue
             try:
                 documents = _parsed(self._text[start:end])

@@ -5,6 +5,7 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Iterator
+from contextlib import suppress
 from typing import Any
 
 from archlint.importers.expanders.helm import builtin_objects
@@ -14,13 +15,13 @@ from archlint.importers.expanders.helm.gotpl_library import Fault
 from archlint.importers.expanders.helm.includes import Includes
 from archlint.importers.expanders.helm.interpreter import Body, Interpreter, Template, Templates
 from archlint.importers.expanders.helm.kept import Outcome, kept
-from archlint.importers.expanders.helm.output import Output
+from archlint.importers.expanders.helm.output import OLD_DEFINITION, Output
 from archlint.importers.expanders.helm.release import Release
 from archlint.importers.expanders.helm.traced import is_undecided, traced
 from archlint.importers.expanders.helm.values import flag_of, layered
 from archlint.importers.reading.expanded import as_undecided, placed
 from archlint.importers.selection.repository import Repository
-from archlint.production.parts import UNKNOWN_TEXT, Origin, Part
+from archlint.production.parts import UNKNOWN_TEXT, Origin, Part, SourceError
 from archlint.records import dataclass, replace
 
 TEMPLATE = "Helm template"
@@ -84,7 +85,8 @@ class Rendering:
         outcome = kept(memory, budget, charts, self._root.values, facts, self._rendered) if memory else self._rendered()
         for path, form, reason, advice, is_refused in outcome.unread:
             self._repository.unread(path, form, reason, advice, is_refused=is_refused)
-        return outcome
+        definitions = (document for own in instances if own.is_certain for document in _old_definitions(own.chart))
+        return replace(outcome, documents=[*outcome.documents, *definitions])
 
     def _rendered(self) -> Outcome:
         contexts = list(self._contexts(self._root, traced(self._root.values)))
@@ -238,6 +240,18 @@ def _innermost_first(instance: Instance) -> Iterator[Instance]:
     for subchart in instance.subcharts:
         yield from _innermost_first(subchart)
     yield instance
+
+
+def _old_definitions(chart: Chart) -> Iterator[Part]:
+    """Helm installs the files of `crds/` as they are. They are long, so only those that no cluster takes are parsed."""
+    names = (name for name in chart.names if name.startswith("crds/") and name.endswith((".yaml", ".yml", ".json")))
+    for file in (chart.file(name) for name in names if not chart.is_ignored(name)):
+        with suppress(SourceError):
+            for document in file.documents if file and OLD_DEFINITION in file.text else ():
+                if document["apiVersion"].text() == OLD_DEFINITION:
+                    kind, name = document["kind"].text(), document.at("metadata", "name").text()
+                    head = {"apiVersion": OLD_DEFINITION, "kind": kind, "metadata": {"name": name}}
+                    yield placed(head, chart.anchor or document["apiVersion"].origin)
 
 
 def _weighed(document: Part, guessed: list[str]) -> Part | None:

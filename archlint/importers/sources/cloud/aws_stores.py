@@ -252,7 +252,7 @@ def _recovery(resource: Resource, component: Component, cloud: Cloud) -> None:
 
 
 def _partition_keys(resource: Resource, component: Component, global_indexes: Value) -> None:
-    if key := _hash_key(resource.body) or resource.at("primary_key", "name"):
+    if key := _hash_key(resource.body):
         component.state("partition_key", key.text(), key.origin)
     for key in map(_hash_key, global_indexes.blocks()):
         if name := key.text():

@@ -54,7 +54,8 @@ def draft_from(sources: Sources, draft: Draft) -> None:
         path = sources.path_of(template.file)
         others = _of_other_environments(template, sources)
         for name, part in template.resources():
-            address = Address(CLOUDFORMATION, path, part["Type"].text() or "", name, modules=template.stacks)
+            type = part["Type"].text() or ""
+            address = Address(CLOUDFORMATION, path, sam.DEPLOYED_AS.get(type, type), name, modules=template.stacks)
             if name in others:
                 draft.production.hidden.append(address)
             else:
@@ -133,7 +134,7 @@ def _add(
 ) -> Resource:
     type = part["Type"].text() or ""
     properties = sam.with_globals(part, template)
-    resolved = template.resolved(properties)
+    resolved = sam.with_key_schema(type, template.resolved(properties), part.origin)
     _with_script(resolved, template.resolved(part["Metadata"][_INIT]))
     body = Value(resolved, cloud)
     scope = "" if is_only else _scope(template)

@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.sources import Sources
+from archlint.importers.reading.expanded import placed
 from archlint.importers.sources.cloud import access, aws_entries, aws_events, aws_messaging, topics
 from archlint.importers.sources.cloud.access import Grant
 from archlint.importers.sources.cloud.facts import state_count
@@ -26,6 +27,8 @@ TYPES: Mapping[str, str] = {
     "AWS::Serverless::GraphQLApi": "aws_appsync_graphql_api",
     "AWS::Serverless::Connector": "connector",
 }
+DEPLOYED_AS = {"AWS::Serverless::SimpleTable": "AWS::DynamoDB::Table"}
+"""What the transform makes under the same logical id, and so is the same resource."""
 _CREATED = {"SQS": "sqs", "SNS": "sns"}
 
 
@@ -39,6 +42,16 @@ def with_globals(resource: Part, template: Template) -> Part:
         shared = without(shared, name.text() or "")
     # What every function is told says of none that it uses it, unless its role is made elsewhere.
     return merged(properties, shared if properties["Role"] else without(shared, "Environment"))
+
+
+def with_key_schema(type: str, properties: Part, origin: Origin) -> Part:
+    """The key of a SimpleTable as the transform writes it. Without `PrimaryKey`, it is `id`."""
+    if type != "AWS::Serverless::SimpleTable":
+        return properties
+    key = properties["PrimaryKey"]
+    name = key["Name"] or key or "id"
+    schema = placed([{"AttributeName": name, "KeyType": "HASH"}], key.origin if key else origin)
+    return merged(properties, placed({"KeySchema": schema}, origin))
 
 
 @dataclass(frozen=True, slots=True)
