@@ -6,6 +6,7 @@ import json
 import shutil
 import socket
 import ssl
+import struct
 import subprocess
 import threading
 from contextlib import suppress
@@ -157,6 +158,17 @@ def test_a_passing_failure_of_a_gateway_is_tried_again(serve, write, monkeypatch
     pauses, failures = [], [504, 503, 502]
     monkeypatch.setattr(client.time, "sleep", pauses.append)
     server = serve(lambda h: h.reply(failures.pop(), PAGE) if failures else h.answer())
+    assert (write(server.url)[0], pauses) == (0, [1, 2, 4])
+
+
+def test_a_connection_that_breaks_is_tried_again(serve, write, monkeypatch):
+    def reset(h):
+        h.connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        h.connection.close()
+
+    pauses, breaks = [], [reset, FAILURES["half a body"][0], FAILURES["no body"][0]]
+    monkeypatch.setattr(client.time, "sleep", pauses.append)
+    server = serve(lambda h: breaks.pop()(h) if breaks else h.answer())
     assert (write(server.url)[0], pauses) == (0, [1, 2, 4])
 
 

@@ -37,7 +37,7 @@ AT_ONCE = 4
 PAUSES = (1, 2, 4, 8, 16)
 """Seconds after each 429, unless the server names them."""
 GATEWAY_PAUSES = (1, 2, 4)
-"""Seconds after each 502, 503 or 504 of a gateway."""
+"""Seconds after each 502, 503 or 504 of a gateway, and after each connection that breaks."""
 LONGEST_PAUSE = 60
 TOKEN, PASSWORD = "ARCHLINT_PROMETHEUS_TOKEN", "ARCHLINT_PROMETHEUS_PASSWORD"
 
@@ -45,6 +45,7 @@ _WHOLE_ANSWERS = {
     "partial_response": "false", "dedup": "true", "max_source_resolution": "0s",  # Thanos
     "deny_partial_response": "1", "nocache": "1",  # VictoriaMetrics, whose cache moves the times of a range
 }  # fmt: skip
+_BREAKS = (HTTPException, ConnectionResetError, ConnectionAbortedError, BrokenPipeError, ssl.SSLEOFError, zlib.error)
 _LOOPBACK = ("localhost", "127.0.0.1", "::1")
 
 
@@ -54,6 +55,10 @@ class ServerError(UsageError):
 
 class TooLargeError(ServerError):
     """The server may answer the same for a shorter time."""
+
+
+class BrokenOffError(ServerError):
+    """The server may answer the same query on a new connection."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -163,7 +168,13 @@ class Client:
         address, body = (url, encoded.encode()) if "query" in form else (f"{url}?{encoded}", None)
         request, limited, failed = Request(address, body, self._headers), iter(PAUSES), iter(GATEWAY_PAUSES)
         while True:
-            answer = self._answer(request)
+            try:
+                answer = self._answer(request)
+            except BrokenOffError:
+                if (pause := next(failed, None)) is None:
+                    raise
+                time.sleep(pause)
+                continue
             # Prometheus itself answers 503 with JSON, for a query that takes too long.
             is_gateway = answer.status in (502, 504) or (answer.status == 503 and not answer.body.startswith(b"{"))
             pause = next(limited, None) if answer.status == 429 else next(failed, None) if is_gateway else None
@@ -181,7 +192,10 @@ class Client:
         try:  # in a thread, because no timeout of a socket ends an answer that comes byte by byte
             return _started(self._send, request).result(self._timeout)
         except (OSError, HTTPException, ValueError, zlib.error) as error:
-            raise self._error(self._cause(error.reason if isinstance(error, URLError) else error)) from error
+            cause = error.reason if isinstance(error, URLError) else error
+            if isinstance(cause, _BREAKS):
+                raise self._error("broke off its answer, or does not speak HTTP", BrokenOffError) from error
+            raise self._error(self._cause(cause)) from error
 
     def _send(self, request: Request) -> _Answer:
         try:
@@ -207,8 +221,6 @@ class Client:
             return f"does not speak TLS as expected ({error.reason}); is it http://?"
         if isinstance(error, ConnectionRefusedError):
             return "refuses the connection; does it run, and on this port?"
-        if isinstance(error, HTTPException | ConnectionError | zlib.error):
-            return "broke off its answer, or does not speak HTTP"
         return f"cannot be reached: {self._quoted(getattr(error, 'strerror', None) or error)}"
 
     def _read(self, answer: _Answer) -> Any:
