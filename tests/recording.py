@@ -61,6 +61,8 @@ class Recording:
 WITH_PROXIES, WITH_A_POOLER = Recording(23), Recording(24)
 IN_ONE_JOB = Recording("pods")
 """Not of the lab: replicas, two stores of a kind, idle parts, other probes, and options of the libraries."""
+STATIC = Recording("static")
+"""Not of the lab: two databases on a server, short-lived channels, a consumer that hangs, and unshared workers."""
 
 
 def selector(labels):
@@ -71,7 +73,7 @@ def selector(labels):
 @cache
 def _busiest_first(metric):
     found = [row for row in (*WITH_PROXIES.series, *WITH_A_POOLER.series) if row[0]["__name__"] == metric]
-    found = found or [row for row in IN_ONE_JOB.series if row[0]["__name__"] == metric]
+    found = found or [row for row in (*IN_ONE_JOB.series, *STATIC.series) if row[0]["__name__"] == metric]
     return [labels for labels, _, _ in sorted(found, key=lambda row: -max(filter(None, row[2]), default=0))]
 
 

@@ -213,6 +213,7 @@ def _build_signal(record: Record) -> Signal:
         record.optional_text("of"),
         record.optional_text("unit") or "",
         record.texts("normal_in"),
+        record.flag("optional"),
     )
     record.done()
     return signal

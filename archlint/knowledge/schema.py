@@ -233,6 +233,7 @@ _SIGNAL: Mapping[str, Schema] = {
     "of": _text("Field of a component in a manifest, such as `connections.max`: the figure is a share of it"),
     "unit": _text("Unit of the figure, such as `s`"),
     "normal_in": _list_of({"enum": list(TECHNOLOGY_KINDS)}, "Kinds of component that pass the figure while healthy"),
+    "optional": {"type": "boolean", "description": "A usual setup may have no data for it, and no alert reports that"},
     "source": _refer("source", "The page of the exporter, or of the figure"),
 }
 

@@ -176,7 +176,8 @@ class Signal(NamedTuple):
     """What to look at when it does not work. The query is a template, as those of metrics/names.yaml.
 
     It is wrong `above` or `below` a figure: a share of the manifest's field `of`, where that is given. Components of
-    the kinds in `normal_in` pass that figure while they are healthy, and get no alert.
+    the kinds in `normal_in` pass that figure while they are healthy, and get no alert. A usual setup may have no
+    data for an `optional` one.
     """
 
     shows: str
@@ -187,6 +188,7 @@ class Signal(NamedTuple):
     of: str | None = None
     unit: str = ""
     normal_in: tuple[str, ...] = ()
+    optional: bool = False
 
 
 class Fit(NamedTuple):

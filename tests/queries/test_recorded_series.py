@@ -1,18 +1,23 @@
 """The selectors of the alerts against series of real programs. In tests/real/, a server evaluates the queries."""
 
 import re
+from itertools import pairwise
 
 import pytest
+import yaml
 
-from archlint.importers.sources.prometheus.exporters import longest_wait
+from archlint.cli.main import main
+from archlint.importers.sources.prometheus.exporters import database_of, longest_wait
 from archlint.importers.sources.prometheus.history import Backlog
+from archlint.importers.sources.prometheus.routes import route_matcher
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.metrics.figures import figure_rules
 from archlint.knowledge.metrics.mapping import built_in_mapping
 from archlint.manifest.loading import load
+from archlint.queries.monitoring.promql import first_selector, increase_over, rate_over
 from archlint.queries.monitoring.series import Series
 from archlint.system.workspace import link
-from tests.recording import IN_ONE_JOB, NOT_RUN, WITH_A_POOLER, WITH_PROXIES, as_exported
+from tests.recording import IN_ONE_JOB, NOT_RUN, STATIC, WITH_A_POOLER, WITH_PROXIES, as_exported
 
 SECONDS = 150
 MATCHERS = re.compile(r'(\w+)(=~|!~|!=|=)"([^"]*)"')
@@ -116,10 +121,70 @@ def test_a_burst_that_leaves_before_the_next_scrape_is_no_standstill():
     assert longest_wait(Backlog({0: 0, 15: 100, 30: 0}, {0: 0, 15: 0, 30: 10}, 15, True)) == pytest.approx(10)
 
 
+def load_rules(queue):
+    """Those of a queue of RabbitMQ whose series were recorded, each as its query and its `at_least`."""
+    rules = (rule for rule in figure_rules().figures if (rule.runs, rule.field) == (("rabbitmq",), "load.mean"))
+    filled = ([text.replace("$topic", queue) for text in (rule.query, rule.at_least)] for rule in rules)
+    return [queries for queries in filled if selected(STATIC, first_selector(queries[0]))]
+
+
+@pytest.mark.parametrize("queue", ["mails", "audit", "thumbs", "sms"])
+def test_rabbitmq_4_counts_the_messages_of_closed_channels(queue):
+    assert rate(STATIC, first_selector(load_rules(queue)[0][0])) == pytest.approx(STATIC.truth[queue], rel=0.1)
+
+
+def test_the_consumers_of_rabbitmq_3_count_the_messages_of_closed_channels():
+    (published, at_least), (taken, _) = load_rules("mixed")
+    counted = sum(max(points.values()) - min(points.values()) for points in selected(STATIC, first_selector(published)))
+    assert counted / SECONDS < STATIC.truth["mixed"] / 2
+    came = sum(rate(STATIC, selector) for selector in re.findall(r"\w+\{.*?\}", taken))
+    assert (at_least, came) == (taken, pytest.approx(STATIC.truth["mixed"], rel=0.1))
+    assert ("[65s])) / 65 " in rate_over(taken, 65), " / " in increase_over(taken, 65)) == (True, False)
+
+
+def test_a_store_is_the_only_database_with_its_name():
+    store = series_of(STATIC, "orders-db")
+    assert len(selected(STATIC, store.exporter.databases)) == 2
+    lists = ("billing orders", "shop Orders_production", "orders_test old-orders db", "orders orders_db")
+    assert [database_of(store.component, names.split()) for names in lists] == ["orders", "Orders_production", "", ""]
+
+
+def test_the_line_for_a_flow_has_each_id_of_its_route():
+    def of(path):
+        return selected(
+            STATIC, f'flask_http_request_duration_seconds_count{{job="shop", {route_matcher("path", path)}}}'
+        )
+
+    assert (len(of("/list/2")), len(of("/pay"))) == (3, 1)
+    assert route_matcher("path", "/v2/items/{id}") == 'path="/v2/items/{id}"'
+
+
+@pytest.mark.parametrize(("name", "is_unshared"), [("fl", True), ("shop", False)])
+def test_the_time_of_start_goes_back_among_workers_and_not_by_a_restart(name, is_unshared):
+    [starts] = selected(STATIC, first_selector(series_of(STATIC, name).named("unshared-workers")[0]))
+    times = list(filter(None, starts.values()))
+    assert (len(set(times)) > 1, sum(later < earlier for earlier, later in pairwise(times)) > 1) == (True, is_unshared)
+
+
+def test_alerts_see_what_waits_in_a_consumer_and_miss_nothing_that_is_healthy(tmp_path):
+    logical = STATIC.manifest.replace("billing-db: {technology: postgresql}", "billing: {runs_on: [orders-db]}")
+    (tmp_path / "archlint.yaml").write_text(f"archlint: 1\nsystem: {{name: shop}}\n{logical}")
+    assert main(["runbook", str(tmp_path / "archlint.yaml"), "-o", str(tmp_path / "pages")]) == 0
+    groups = yaml.safe_load((tmp_path / "pages/alerts.yaml").read_text())["groups"]
+    alerts = {rule["alert"]: rule["expr"] for group in groups for rule in group["rules"]}
+    waiting = alerts["thumbnailer_time_that_the_waiting_messages_of_thumbs_need"].partition("/")[0]
+    levels = [points for selector in re.findall(r"\w+\{.*?\}", waiting) for points in selected(STATIC, selector)]
+    assert max(points[max(points)] for points in levels) > 100
+    needed = [first_selector(query) for query in alerts["rabbitmq_3_is_not_measured"].split("absent(")[1:]]
+    assert [bool(selected(STATIC, selector.partition("{")[0] + '{job="rabbitmq-3"}')) for selector in needed] == [True]
+    assert ("orders_db_is_not_measured" in alerts, "billing_is_not_measured" in alerts) == (True, False)
+
+
 def test_each_built_in_query_has_names_and_labels_that_its_program_exports():
     mapping, rules, catalogue = built_in_mapping(), figure_rules(), Catalogue()
-    queries = [text for rule in rules.figures for text in (rule.query, rule.per, rule.unless)]
+    queries = [text for rule in rules.figures for text in (rule.query, rule.per, rule.unless, rule.at_least)]
     queries += [text for exporter in rules.exporters for text in (exporter.metric + "{}", *exporter.queues)]
+    queries += [exporter.databases for exporter in rules.exporters]
     queries += [text for texts in mapping.queries.values() for text in texts]
     for name in (name for exporter in rules.exporters for name in exporter.runs):
         queries += [signal.query for signal in catalogue.technology(name).signals]

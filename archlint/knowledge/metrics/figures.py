@@ -25,6 +25,7 @@ class FigureRule:
     query: str
     per: str
     unless: str
+    at_least: str
     because: str
     shows: str
 
@@ -44,6 +45,7 @@ class Exporter:
     queues: tuple[str, ...]
     without_queues: str
     short: tuple[str, ...]
+    databases: str
 
     @property
     def technology(self) -> str:
@@ -75,6 +77,7 @@ def _exporter(record: Record) -> Exporter:
         record.texts("queues"),
         record.optional_text("without_queues") or "",
         record.texts("short"),
+        record.optional_text("databases") or "",
     )
     record.done()
     return exporter
@@ -88,7 +91,7 @@ def _rule(record: Record) -> FigureRule:
         record.choice("take", get_args(Take)),
         record.choice("unit", get_args(Unit)),
         record.text("query"),
-        *(record.optional_text(key) or "" for key in ("per", "unless", "because", "shows")),
+        *(record.optional_text(key) or "" for key in ("per", "unless", "at_least", "because", "shows")),
     )
     record.done()
     return rule

@@ -8,7 +8,8 @@ pools:
   - {size: hikaricp_max_connections, hold: hikaricp_connection_usage_millis, label: pool}
 
 # `of` is the kind of element, and `runs` its technology. Of the rules for one field, the first that has data counts.
-# A rule is not used if a series matches `unless`. `take` says what is made of the values:
+# A rule is not used if a series matches `unless`, or if the query `at_least` counts more; `because` says why.
+# `take` says what is made of the values:
 #   last, median   of the last day with data      peak, mean   of a rate
 #   ratio          `query` over `per`             p99, slope   over the window
 #   highest        over the window                wait         the longest, of `query` messages that leave at the rate `per`
@@ -176,11 +177,26 @@ figures:
 
   # RabbitMQ, from /metrics/per-object or /metrics/detailed: the usual /metrics adds all queues up, and is needed for the alarms.
   - {of: topic, runs: [rabbitmq], field: load.peak, take: peak, unit: rate,
-     query: &rabbitmq-in 'sum(rate(rabbitmq_queue_messages_published_total{queue="$topic"}[5m]))'}
+     query: &rabbitmq-in 'sum(rate(rabbitmq_queue_exchange_messages_published_total{queue="$topic"}[5m]))'}
   - {of: topic, runs: [rabbitmq], field: load.mean, take: mean, unit: rate, query: *rabbitmq-in}
   - {of: topic, runs: [rabbitmq], field: load.peak, take: peak, unit: rate,
      query: &rabbitmq-routed 'sum(rate(rabbitmq_detailed_queue_exchange_messages_published_total{queue="$topic"}[5m]))'}
   - {of: topic, runs: [rabbitmq], field: load.mean, take: mean, unit: rate, query: *rabbitmq-routed}
+  # Older releases count by channel, and forget a channel when it closes. What came is then what has left, and what is still there.
+  - of: topic
+    runs: [rabbitmq]
+    field: load.peak
+    take: peak
+    unit: rate
+    query: &rabbitmq-by-channel sum(rate(rabbitmq_queue_messages_published_total{queue="$topic"}[5m]))
+    at_least: &rabbitmq-came >-
+      sum(delta(rabbitmq_queue_messages{queue="$topic"}[5m])) / 300
+      + sum(rate(rabbitmq_channel_messages_acked_total{queue="$topic"}[5m]))
+      + (sum(rate(rabbitmq_channel_messages_delivered_total{queue="$topic"}[5m])) or vector(0))
+    because: RabbitMQ forgets what was published on a channel that has closed
+  - {of: topic, runs: [rabbitmq], field: load.mean, take: mean, unit: rate, query: *rabbitmq-by-channel, at_least: *rabbitmq-came}
+  - {of: topic, runs: [rabbitmq], field: load.peak, take: peak, unit: rate, query: *rabbitmq-came}
+  - {of: topic, runs: [rabbitmq], field: load.mean, take: mean, unit: rate, query: *rabbitmq-came}
   - {of: topic, runs: [rabbitmq], field: load.peak, take: peak, unit: rate,
      query: &rabbitmq-acked 'sum(rate(rabbitmq_detailed_queue_messages_acked_total{queue="$topic"}[5m]))'}
   - {of: topic, runs: [rabbitmq], field: load.mean, take: mean, unit: rate, query: *rabbitmq-acked}
@@ -214,8 +230,10 @@ figures:
 # A metric that each exporter of a technology has, and the section of what it shows. One whose name ends in `_up` is 0
 # while the server does not answer; the others vanish. `queues` select the queues of a broker by their label, and
 # `without_queues` is the cure where they have no data. Jobs may have `short` names for the technology.
+# `databases` selects those of a server by their label. A rule whose query has that label can be narrowed to one of them.
 exporters:
-  - {runs: [postgresql], short: [postgres, pg], metric: pg_up, section: datastores}
+  - {runs: [postgresql], short: [postgres, pg], metric: pg_up, section: datastores,
+     databases: 'pg_stat_database_xact_commit{datname!~"|template[01]|postgres|rdsadmin|cloudsqladmin|azure_.*"}'}
   - {runs: *mysql, short: [mysqld], metric: mysql_up, section: datastores}
   - {runs: [mongodb], metric: mongodb_up, section: datastores}
   - {runs: [cassandra], metric: cassandra_endpoint_active, section: datastores}
@@ -233,4 +251,4 @@ exporters:
     metric: rabbitmq_identity_info
     section: brokers
     queues: ['rabbitmq_queue_messages_ready{queue!=""}', 'rabbitmq_detailed_queue_messages_ready{queue!=""}']
-    without_queues: have Prometheus scrape RabbitMQ at /metrics/per-object too, because /metrics adds all queues up
+    without_queues: have Prometheus scrape RabbitMQ at /metrics/per-object too, because /metrics adds all queues up. Keep /metrics for the alarms

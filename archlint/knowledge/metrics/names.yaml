@@ -274,6 +274,8 @@ queries:
       min($is_up or (up{$exporter} and on (job, instance) last_over_time($metric{$exporter}[1d])))
       or 0 * count(last_over_time($metric{$exporter}[1d]))
   process-restarts: ['sum(changes(process_start_time_seconds{$target}[10m]))']
+  # A time of start goes back only where several processes answer in turn. `$requests` is a counter that they keep.
+  unshared-workers: ['sum(resets(process_start_time_seconds{$target}[5m]) > 1 and on (job, instance) resets($requests[5m]) > 0)']
   available-replicas: ['sum(kube_deployment_status_replicas_available{deployment="$object"})']
   ready-pods: ['sum(kube_pod_status_ready{condition="true", pod=~"$object-.*"})']
   pod-restarts: ['sum(increase(kube_pod_container_status_restarts_total{pod=~"$object-.*"}[10m]))']
@@ -286,9 +288,14 @@ queries:
   probe-time: ['max(probe_duration_seconds{instance=~".*$name.*"})']
   kafka-lag: ['sum by (consumergroup) (kafka_consumergroup_lag{topic="$topic"})']
   kafka-group-lag: ['sum by (consumergroup) (kafka_consumergroup_lag{topic="$topic", consumergroup="$group"})']
+  # Without a limit on its prefetch, all messages wait in the consumer. Each consumer may be at work on one.
   rabbitmq-lag:
-    - 'sum(rabbitmq_queue_messages_ready{queue="$topic"})'
-    - 'sum(rabbitmq_detailed_queue_messages_ready{queue="$topic"})'
+    - >-
+      sum(rabbitmq_queue_messages_ready{queue="$topic"})
+      + (sum(rabbitmq_queue_messages_unacked{queue="$topic"} - rabbitmq_queue_consumers{queue="$topic"} > 0) or vector(0))
+    - >-
+      sum(rabbitmq_detailed_queue_messages_ready{queue="$topic"})
+      + (sum(rabbitmq_detailed_queue_messages_unacked{queue="$topic"} - rabbitmq_detailed_queue_consumers{queue="$topic"} > 0) or vector(0))
   # Seconds that the waiting messages need at the present rate. The marker of a transaction in Kafka waits forever.
   kafka-wait:
     - >-
@@ -300,11 +307,13 @@ queries:
       / sum(rate(kafka_consumergroup_current_offset{topic="$topic", consumergroup="$group"}[5m]))
   rabbitmq-wait:  # a queue has no counters while no consumer has got a message
     - >-
-      sum(rabbitmq_queue_messages_ready{queue="$topic"})
+      (sum(rabbitmq_queue_messages_ready{queue="$topic"})
+      + (sum(rabbitmq_queue_messages_unacked{queue="$topic"} - rabbitmq_queue_consumers{queue="$topic"} > 0) or vector(0)))
       / ((sum(rate(rabbitmq_channel_messages_acked_total{queue="$topic"}[5m])) or vector(0))
       + (sum(rate(rabbitmq_channel_messages_delivered_total{queue="$topic"}[5m])) or vector(0)))
     - >-
-      sum(rabbitmq_detailed_queue_messages_ready{queue="$topic"})
+      (sum(rabbitmq_detailed_queue_messages_ready{queue="$topic"})
+      + (sum(rabbitmq_detailed_queue_messages_unacked{queue="$topic"} - rabbitmq_detailed_queue_consumers{queue="$topic"} > 0) or vector(0)))
       / ((sum(rate(rabbitmq_detailed_queue_messages_acked_total{queue="$topic"}[5m]))
       or 0 * count(rabbitmq_detailed_queue_messages_acked_total{queue!=""}))
       + (sum(rate(rabbitmq_detailed_queue_messages_delivered_total{queue="$topic"}[5m])) or vector(0)))

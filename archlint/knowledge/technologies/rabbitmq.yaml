@@ -390,8 +390,8 @@ guarantees:
     source: {title: "RabbitMQ documentation: Queue length limit", url: "https://www.rabbitmq.com/docs/maxlength", year: 2026}
 
 signals:
-  - {shows: nodes that block publishers because memory is full, query: 'sum(rabbitmq_alarms_memory_used_watermark{$exporter})', above: 0, source: &exporter {title: "RabbitMQ documentation: Monitoring with Prometheus and Grafana", url: "https://www.rabbitmq.com/docs/prometheus", year: 2025}}
-  - {shows: nodes that block publishers because the disk is full, query: 'sum(rabbitmq_alarms_free_disk_space_watermark{$exporter})', above: 0, source: *exporter}
+  - {shows: nodes that block publishers because memory is full, query: 'sum(rabbitmq_alarms_memory_used_watermark{$exporter})', above: 0, optional: true, source: &exporter {title: "RabbitMQ documentation: Monitoring with Prometheus and Grafana", url: "https://www.rabbitmq.com/docs/prometheus", year: 2025}}
+  - {shows: nodes that block publishers because the disk is full, query: 'sum(rabbitmq_alarms_free_disk_space_watermark{$exporter})', above: 0, optional: true, source: *exporter}
   - {shows: messages that wait, query: 'max(sum by (job) (rabbitmq_queue_messages_ready{$exporter}))', above: 10000, source: *exporter}
 actions:
   - when: publishers are blocked, or messages wait

@@ -9,7 +9,7 @@ from collections.abc import Collection
 STRING = r'"(?:[^"\\]|\\.)*+"'
 MATCHER = re.compile(rf"(?<!\w)(\w++)\s*+(=~|!~|!=|=)\s*+({STRING})")
 _SELECTOR = re.compile(rf'(?<![\w:])[\w:]++\{{(?:{STRING}|[^"{{}}])*+\}}')
-_PART = re.compile(rf"{STRING}|\}}|\[5m\]|\brate\(")
+_PART = re.compile(rf"{STRING}|\}}|\[5m\]|\brate\(| / 300\b")
 _OPPOSITE = {"=": "!=", "!=": "=", "=~": "!~", "!~": "=~"}
 
 
@@ -58,13 +58,13 @@ def with_matchers(query: str, matchers: str) -> str:
 
 
 def rate_over(query: str, seconds: int) -> str:
-    """With another range than the five minutes of the mapping."""
-    return _replaced(query, {"[5m]": f"[{seconds}s]"})
+    """With another range than the five minutes of the mapping. The `delta` of a gauge is a rate by `/ 300`."""
+    return _replaced(query, {"[5m]": f"[{seconds}s]", " / 300": f" / {seconds}"})
 
 
 def increase_over(query: str, seconds: int) -> str:
     """Counts in place of rates. VictoriaMetrics divides a rate by the time that has data, and Prometheus does not."""
-    return _replaced(query, {"[5m]": f"[{seconds}s]", "rate(": "increase("})
+    return _replaced(query, {"[5m]": f"[{seconds}s]", "rate(": "increase(", " / 300": ""})
 
 
 def _replaced(query: str, parts: dict[str, str]) -> str:

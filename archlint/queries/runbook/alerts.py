@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.technology import runs
+from archlint.analysis.technology import runs, server_of
 from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.queries.monitoring.rules import (
     DOWN_FOR,
@@ -37,7 +37,9 @@ def alert_rules(pages: Sequence[RunbookPage], analyses: Analyses, mapping: Metri
             Alert(_name(page, words), query, DOWN_FOR, severity, summary, {})
             for words, query, summary in _losses(Series(component, mapping), analyses, is_entry=component in entries)
         )
-        alerts = (*losses, *_of_looks(page), *_unmeasured(page, unmeasured_for(component, analyses)))
+        # A logical store is watched with its server.
+        unmeasured = () if server_of(component) else _unmeasured(page, unmeasured_for(component, analyses))
+        alerts = (*losses, *_of_looks(page), *unmeasured)
         groups.append(RuleGroup(f"component {page.name}", page.name, analyses.ownership.on_call(component), alerts))
     return groups
 

@@ -3,24 +3,26 @@
 from __future__ import annotations
 
 import math
+import re
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from itertools import accumulate, groupby, pairwise
 
-from archlint.analysis.technology import runs, server_of
+from archlint.analysis.technology import logical_stores, runs, server_of
 from archlint.importers.sources.prometheus.client import Points
 from archlint.importers.sources.prometheus.figures import TOLERANCE, Basis, Figure, proportion, quantity, written
 from archlint.importers.sources.prometheus.history import DAY, Backlog, History
-from archlint.importers.sources.prometheus.matching import MOST_LISTED, Matching
+from archlint.importers.sources.prometheus.matching import MOST_LISTED, Matching, setting_line
 from archlint.importers.sources.prometheus.traffic import basis_of, mean_figure, peak_figure
 from archlint.knowledge.metrics.figures import Exporter, FigureRule, figure_rules
 from archlint.queries.monitoring.promql import MATCHER, first_selector, metric_of, one_of, with_matchers
 from archlint.records import replace
 from archlint.system.elements import Broker, Component, Consume, Element, Topic, stated
 
-_LOOKBACK = 300
+_LOOKBACK, _FEW = 300, 10
 _SHORTEST_SLOPE = 0.95 * DAY
 """Within a day, a size follows the load and the cleaning up."""
+_OF_ANY_DATABASE = {"db", "database", "store", "pg", "postgres", "postgresql", "prod", "production"}
 
 
 def exported_figures(component: Component, matching: Matching) -> Iterator[Figure]:
@@ -126,7 +128,10 @@ def _of_element(element: Element, host: Component, kinds: set[str], matching: Ma
         has_series[rule.field] = has_series.get(rule.field) or filled is not None
         if filled is None:
             continue
-        if filled.unless and matching.history.exists(filled.unless):
+        if filled.at_least and _counts_too_few(filled, matching.history):
+            if rule.because:
+                matching.note_of(f"the load of {{}} is counted at the consumers: {rule.because}", element.name)
+        elif filled.unless and matching.history.exists(filled.unless):
             refused.setdefault(rule.field, rule.because)
         elif rule.take == "slope" and matching.history.levels(filled.query)[1] < _SHORTEST_SLOPE:
             refused.setdefault(rule.field, "it needs a day of data")
@@ -141,6 +146,11 @@ def _of_element(element: Element, host: Component, kinds: set[str], matching: Ma
     for field, because in refused.items():
         if f":{field}." not in done:
             matching.note(f"`{field}` of {element.name} is not measured: {because}")
+
+
+def _counts_too_few(rule: FigureRule, history: History) -> bool:
+    """Two counters are read at different times, and so differ by a few."""
+    return history.total(rule.at_least) > history.total(rule.query) * (1 + TOLERANCE / 2) + _FEW
 
 
 def _note_missing(rules: Sequence[FigureRule], component: Component, matching: Matching) -> None:
@@ -166,12 +176,47 @@ def _filled(rule: FigureRule, element: Element, host: Component, matching: Match
     name = topic.name.partition("/")[2] if topic else ""
     queries = [
         series.filled(template or rule.query, topic=name, group=group)
-        for template in (rule.query, rule.per, rule.unless)
+        for template in (rule.query, rule.per, rule.at_least, rule.unless)
     ]
-    for query, per, unless in zip(*queries, strict=True):
-        if (narrowing := matching.narrowing(query, series)) is not None:
-            query, per = with_matchers(query, narrowing), with_matchers(per, narrowing)
-            yield replace(rule, query=query, per=per, unless=rule.unless and unless)
+    for *counts, unless in zip(*queries, strict=True):
+        if (narrowing := matching.narrowing(counts[0], series)) is not None:
+            narrowing = ", ".join(filter(None, (narrowing, _own_database(counts[0], host, matching))))
+            query, per, least = (with_matchers(count, narrowing) for count in counts)
+            yield replace(rule, query=query, per=per, at_least=rule.at_least and least, unless=rule.unless and unless)
+
+
+def _own_database(query: str, store: Component, matching: Matching) -> str:
+    """Its matcher, if the query adds up several and one has the name of the store. A note says what is counted."""
+    exporter, matchers = matching.series(store).exporter, list(MATCHER.finditer(first_selector(query)))
+    if exporter is None or not exporter.databases or logical_stores(store):
+        return ""
+    label = next(MATCHER.finditer(exporter.databases))[1]
+    if all(found[1] != label for found in matchers):
+        return ""
+    databases = databases_of(exporter, ", ".join(found[0] for found in matchers), matching)
+    if len(databases) < 2:
+        return ""
+    if own := database_of(store, databases):
+        matching.note_of("size and load are those of one database of the server: {}", f"`{own}` for {store.name}")
+        return one_of(label, [own])
+    labels = ", ".join(filter(None, (matching.series(store).setting("labels"), one_of(label, ["", "DATABASE"]))))
+    listed, line = ", ".join(databases[:MOST_LISTED]), setting_line(store.name, "labels", labels)
+    matching.note(f"size and load of {store.name} add up the databases {listed}. If it is only one of them: {line}")
+    return ""
+
+
+def databases_of(exporter: Exporter, matchers: str, matching: Matching) -> list[str]:
+    return _values(with_matchers(exporter.databases, matchers), matching) if exporter.databases else []
+
+
+def database_of(store: Component, databases: Sequence[str]) -> str:
+    """The only one with its name, as `orders` or `orders_production` for `orders-db`. Empty for none."""
+    own = [name for name in databases if _telling_words(name) == _telling_words(store.name) != set()]
+    return own[0] if len(own) == 1 else ""
+
+
+def _telling_words(name: str) -> set[str]:
+    return set(re.split("[-_]", name.lower())) - _OF_ANY_DATABASE
 
 
 def _figure(element: Element, rule: FigureRule, history: History) -> Figure | None:

@@ -23,7 +23,7 @@ _OF_VIRTUAL_HOSTS = ("vhost", "queue_vhost")
 
 
 class AmbiguousError(Exception):
-    """The series of a component are those of several environments; the message has the configuration that chooses."""
+    """The series of a component are those of several environments or processes; the message has the cure."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -19,6 +19,7 @@ from archlint.importers.sources.prometheus.traffic import (
     mean_time,
     peak_figure,
     percentiles,
+    refuse_unshared_workers,
     traffic_of,
     tries_per_request,
     with_data,
@@ -62,6 +63,9 @@ class RequestFigures:
             return  # its requests are probes
         sources = with_data(series.possibly_served(), series, self._matching)
         traffic = traffic_of(sources, self._history)
+        if sources:
+            refuse_unshared_workers(sources[0], series, self._history)
+            note_probes(component, traffic.sources[0] if traffic else sources[0], self._matching)
         if traffic is None:
             if sources or any(probes_of(source, self._history) for source in series.served()):
                 self.counted.add(component)
@@ -71,7 +75,6 @@ class RequestFigures:
             yield from self.of_callee(component, callers)
             return
         self.counted.add(component)
-        note_probes(component, traffic.sources[0], self._matching)
         convention = traffic.sources[0].convention
         is_called = any(isinstance(call.caller, Service) for call in component.incoming_calls)
         # Calls from within do not pass a gateway, and messages are load too.

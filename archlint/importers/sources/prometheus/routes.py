@@ -11,9 +11,11 @@ from archlint.importers.sources.prometheus.figures import Figure, proportion
 from archlint.importers.sources.prometheus.history import History
 from archlint.importers.sources.prometheus.matching import MOST_LISTED, Matching, setting_line, toml_line
 from archlint.importers.sources.prometheus.traffic import Traffic, availability
-from archlint.queries.monitoring.promql import negated, one_of, with_matchers
+from archlint.queries.monitoring.promql import in_string, negated, one_of, with_matchers
 from archlint.queries.monitoring.series import Requests
 from archlint.system.elements import Component, Element, Flow, stated
+
+_ID = re.compile(r"(?<=/)(\d++|[\da-fA-F-]{24,36})(?![^/])")
 
 
 def routes_of(source: Requests, history: History) -> tuple[str, list[str]]:
@@ -32,6 +34,11 @@ def note_probes(component: Component, source: Requests, matching: Matching) -> N
         matching.note_of("the requests of {} have no label for the route: probes count as load", component.name)
     for probe in probes_of(source, matching.history):
         matching.note_of("left out as probes and scrapes: {}", f"{probe} of {component.name}")
+    if len(with_ids := list(filter(_ID.search, routes))) > MOST_LISTED:
+        matching.note(
+            f"the routes of {component.name} contain ids, such as {with_ids[0]}. A rate misses the first request "
+            "of each: its load is too low, and alerts miss failures. Have its library label them by their template"
+        )
     if doubtful := [route for route in routes if re.fullmatch(matching.mapping.probes["doubtful"], route)]:
         line = setting_line(component.name, "labels", ", ".join(filter(None, (own, negated(one_of(label, doubtful))))))
         matching.note(f"the load of {component.name} includes {', '.join(doubtful)}. To leave out probes: {line}")
@@ -46,15 +53,24 @@ def probes_of(source: Requests, history: History) -> list[str]:
 
 
 def note_mixed_flows(entry: Component, flows: list[Flow], source: Requests, matching: Matching) -> None:
-    label, routes = routes_of(source, matching.history)
+    label, paths = routes_of(source, matching.history)
+    routes = {_ID.sub("*", path): path for path in paths}
     for flow in flows[:MOST_LISTED]:
         if routes:
             close = get_close_matches(flow.spec.operation or flow.name, routes, 1, 0.7)
-            cure = "" if close else f"Its routes are {', '.join(routes[:MOST_LISTED])}. "
-            cure += f"To match them: {toml_line(('flows', flow.name), one_of(label, close or ['ROUTE']))}"
+            cure = "" if close else f"Its routes are {', '.join(list(routes)[:MOST_LISTED])}. "
+            matcher = route_matcher(label, routes[close[0]] if close else "ROUTE")
+            cure += f"To match them: {toml_line(('flows', flow.name), matcher)}"
         else:
             cure = f"They have no known label for the route: state one in `metrics.flows.{flow.name}`"
         matching.note(f"the requests of {flow.name} are mixed with the others of {entry.name}. {cure}")
+
+
+def route_matcher(label: str, path: str) -> str:
+    """Some libraries have the path in place of the route: `/items/7` is one request of a flow."""
+    if not _ID.search(path):
+        return one_of(label, [path])
+    return f'{label}=~"{_ID.sub("[^/]+", in_string(path, is_pattern=True))}"'
 
 
 def is_misleading(whole: Figure, traffic: Traffic, served: Mapping[Element, Traffic], matching: Matching) -> bool:

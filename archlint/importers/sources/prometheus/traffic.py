@@ -10,7 +10,7 @@ from archlint.importers.sources.prometheus.figures import TOLERANCE, Basis, Figu
 from archlint.importers.sources.prometheus.history import HOUR, MINUTE, History, Rate, Span
 from archlint.importers.sources.prometheus.matching import AmbiguousError, Matching
 from archlint.manifest.grammar import decimal
-from archlint.queries.monitoring.promql import increase_over, negated, with_matchers
+from archlint.queries.monitoring.promql import first_selector, increase_over, negated, with_matchers
 from archlint.queries.monitoring.series import Requests, Series, first_of
 from archlint.records import dataclass, replace
 from archlint.system.elements import Element
@@ -62,6 +62,16 @@ def with_data(candidates: Iterable[Requests], series: Series, matching: Matching
         if narrowing is not None:
             found.append(_shortened(requests, matching.history).narrowed(narrowing))
     return found
+
+
+def refuse_unshared_workers(source: Requests, series: Series, history: History) -> None:
+    """Raises AmbiguousError. Each jump from the counter of one worker to that of another looks like a restart."""
+    for query in series.named("unshared-workers"):
+        if history.exists(first_selector(query)) and history.total(query.replace("$requests", source.counted)):
+            raise AmbiguousError(
+                f"{series.component.name} is not measured, and its alerts count wrongly: each scrape shows only one "
+                "of its workers. Switch on the multiprocess or cluster mode of its library, or scrape each worker"
+            )
 
 
 def _shortened(requests: Requests, history: History) -> Requests:

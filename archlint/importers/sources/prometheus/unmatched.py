@@ -7,7 +7,8 @@ from collections.abc import Collection, Iterator, Sequence
 from difflib import get_close_matches
 from itertools import islice
 
-from archlint.analysis.technology import runs
+from archlint.analysis.technology import runs, server_of
+from archlint.importers.sources.prometheus.exporters import database_of, databases_of
 from archlint.importers.sources.prometheus.history import History
 from archlint.importers.sources.prometheus.matching import MOST_LISTED, Matching, setting_line, toml_line
 from archlint.knowledge.metrics.mapping import unit_of
@@ -23,6 +24,10 @@ _OF_OTHERS = re.compile("client|outgoing|outbound|upstream|^(promhttp|prometheus
 
 
 def note_unmatched(components: Sequence[Component], unmeasured: Sequence[Component], matching: Matching) -> None:
+    for store in unmeasured:
+        if server := server_of(store):
+            matching.note_of(f"the load and size of {{}} are measured only with {server.name}", store.name)
+    unmeasured = [component for component in unmeasured if not server_of(component)]
     known = {normal(matching.series(component).setting("name") or component.name) for component in components}
     names = [
         name
@@ -48,18 +53,21 @@ def note_unmatched(components: Sequence[Component], unmeasured: Sequence[Compone
 
 
 def _of_exporters(unmeasured: Sequence[Component], matching: Matching) -> Iterator[str]:
-    """One line for a job; one for each of its instances, if they are those of several components."""
+    """One line for a job; one for each of its instances or databases, if they are those of several components."""
     unmatched = [scraped for scraped in matching.exporters() if scraped.unmatched]
     for scraped in unmatched:
         exporter, choices = scraped.exporter, {scraped.name: scraped.matchers}
-        fitting = [component.name for component in unmeasured if runs(component, *exporter.runs)]
+        fitting = [component for component in unmeasured if runs(component, *exporter.runs)]
         if len(scraped.instances) > 1 and (len(fitting) > 1 or scraped.unmatched != scraped.instances):
             choices = {at: f"{scraped.matchers}, {one_of('instance', [at])}" for at in scraped.unmatched}
-        is_only = len(fitting) == len(choices) == sum(other.exporter is exporter for other in unmatched) == 1
+        is_only = len(choices) == sum(other.exporter is exporter for other in unmatched) == 1
         for place, matchers in choices.items():
-            named = [name for name in fitting if is_only or name in place]
-            line = setting_line(named[0] if len(named) == 1 else "NAME", "exporter", matchers)
-            yield f"the exporter of {exporter.technology} at `{place}` matches no component. To match it: {line}"
+            named = [store.name for store in fitting if (is_only and len(fitting) == 1) or store.name in place]
+            databases = databases_of(exporter, matchers, matching) if is_only else []
+            held = [store.name for store in fitting if database_of(store, databases)]
+            for name in held or (named if len(named) == 1 else ["NAME"]):
+                line = setting_line(name, "exporter", matchers)
+                yield f"the exporter of {exporter.technology} at `{place}` matches no component. To match it: {line}"
 
 
 def _note_shared_jobs(components: Sequence[Component], unmeasured: Sequence[Component], matching: Matching) -> None:
