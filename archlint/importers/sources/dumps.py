@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.selection.purposes import purpose_of
 from archlint.importers.selection.repository import Repository
+from archlint.knowledge.words import word_set
 
 _NAMED = "(?is:.*(?:backup|dump|cron))"
 _TOOLS = {
@@ -17,10 +18,7 @@ _TOOLS = {
 }
 _WORD = re.compile(r"[a-z0-9]+")
 _SETS_UP_NOTHING = (".md", ".rst", ".txt", ".sql")
-_OF_ANY_DATABASE = frozenset(
-    {"db", "database", "rds", "sql", "pg", "postgres", "postgresql", "mysql", "mariadb", "main", "default", "this",
-     "primary", "instance", "data", "app", "prod", "production"}
-)  # fmt: skip
+_OF_ANY_DATABASE = word_set("any database") | word_set("any database in a script")
 
 
 def state_dumps(draft: Draft, repositories: Sequence[Repository]) -> None:

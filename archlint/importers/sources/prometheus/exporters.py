@@ -15,6 +15,7 @@ from archlint.importers.sources.prometheus.history import DAY, Backlog, History
 from archlint.importers.sources.prometheus.matching import MOST_LISTED, Matching, setting_line
 from archlint.importers.sources.prometheus.traffic import basis_of, mean_figure, peak_figure
 from archlint.knowledge.metrics.figures import Exporter, FigureRule, figure_rules
+from archlint.knowledge.words import word_set
 from archlint.queries.monitoring.promql import MATCHER, first_selector, metric_of, one_of, with_matchers
 from archlint.records import replace
 from archlint.system.elements import Broker, Component, Consume, Element, Topic, stated
@@ -22,7 +23,7 @@ from archlint.system.elements import Broker, Component, Consume, Element, Topic,
 _LOOKBACK, _FEW = 300, 10
 _SHORTEST_SLOPE = 0.95 * DAY
 """Within a day, a size follows the load and the cleaning up."""
-_OF_ANY_DATABASE = {"db", "database", "store", "pg", "postgres", "postgresql", "prod", "production"}
+_OF_ANY_DATABASE = word_set("any database") | {"store"}
 
 
 def exported_figures(component: Component, matching: Matching) -> Iterator[Figure]:
