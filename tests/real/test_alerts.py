@@ -524,10 +524,16 @@ def test_a_service_behind_the_entry(fires):
     )
 
 
-@pytest.mark.parametrize("owner", ["{{ .Labels }} {{{ }}", "' \" \\ $(x) $labels", "Zahlung 💳", "1e3", "no", "a: #c"])
-def test_any_name_and_owner_is_valid_and_arrives_as_typed(archlint, promtool, owner):
+@pytest.mark.parametrize(
+    ("owner", "others"),
+    [
+        ("{{ .Labels }} {{{ }}", ["404", "a-b", "A_B", "x" * 70, "x" * 71, "null"]),
+        *((owner, []) for owner in ("' \" \\ $(x) $labels", "Zahlung 💳", "1e3", "no", "a: #c")),
+    ],
+)
+def test_any_name_and_owner_is_valid_and_arrives_as_typed(archlint, promtool, owner, others):
     slo = {"availability": "99.9%", "latency_p99": "1s"}
-    names = ["404", "a.b", "a-b", "A_B", "x" * 70, "x" * 71, "null"]
+    names = ["a.b", *others]
     manifest = {
         "system": {"name": "shop", "owner": owner},
         "services": {name: {"replicas": 2} for name in names},
