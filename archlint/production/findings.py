@@ -12,7 +12,7 @@ class Finding:
     """`at` is what the first remedy changes. `message`, `summary`, `remedy` and `assumes` are as for a manifest.
 
     Files hold passwords under any name, so a message quotes only names and numbers. `key` tells apart the findings of
-    one check about one thing; it enters the fingerprint, so it holds no line and no index.
+    one check about one thing; it enters the fingerprint, so it holds no line, index or name of a container.
     """
 
     at: Origin

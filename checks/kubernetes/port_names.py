@@ -81,7 +81,7 @@ def _of_probes(workload: Workload, container: Part) -> Iterator[Finding]:
         if _is_missing(port := action["port"], [container]):
             yield Finding(
                 at=action.made_at("port"),
-                key=f"{container['name'].text()}.{probe}",
+                key=f"{probe}.{port.text()}",
                 severity=severity,
                 summary=f"a probe of {workload.item.name} names no port",
                 message=f"The {probe} of {workload.item} names the port `{port.text()}`, but "

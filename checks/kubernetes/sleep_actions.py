@@ -60,7 +60,7 @@ def sleep_longer_than_grace_period(workload: Workload, production: Production) -
             if grace is not None and (seconds := action["sleep"]["seconds"].integer() or 0) > grace:
                 yield Finding(
                     at=action["sleep"].made_at("seconds"),
-                    key=f"{container['name'].text()}.{hook}",
+                    key=hook,
                     summary=f"Kubernetes refuses the sleep of {workload.item.name}",
                     message=f"Kubernetes refuses {workload.item}: its {hook} sleep of {seconds}s is longer than the "
                     f"{'' if stated else 'default '}grace period of {grace}s",

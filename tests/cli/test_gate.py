@@ -601,11 +601,20 @@ def test_instances_that_only_become_known_add_and_fix_nothing(gate, archlint, re
     assert codes(gate(*FILES)) == ["LAW120"]
 
 
-def test_a_container_may_get_another_name(gate):
+def test_a_container_may_get_another_name(archlint, gate):
     commit({"pod.yaml": POD % ("", "readinessProbe: {httpGet: {port: admin}}")})
+    archlint("baseline", "write", *FILES)
     edit("pod.yaml", "name: web, image", "name: server, image")
     assert gate(*FILES) == []
+    assert "KUB001" not in archlint("check", *FILES, "--baseline", ".archlint-baseline.json").out
     edit("pod.yaml", "readinessProbe", "startupProbe")
+    assert codes(gate(*FILES)) == ["KUB001"]
+
+
+def test_a_second_container_with_an_old_mistake_is_new(gate):
+    probe = "readinessProbe: {httpGet: {port: admin}}"
+    commit({"pod.yaml": POD % ("", probe)})
+    edit("pod.yaml", "{name: web, image", f"{{name: proxy, image: envoy, {probe}}}, {{name: web, image")
     assert codes(gate(*FILES)) == ["KUB001"]
 
 

@@ -111,11 +111,11 @@ def test_the_inventory_names_the_rule_for_variable_files(archlint, folder):
     assert (rules["infra/blue.tfvars"], rules["infra/staging.tfvars"]) == ("configured", "other-alternative")
 
 
-def test_sarif_and_the_full_report_name_the_rule_of_a_bundle(archlint, folder):
+def test_reports_name_the_rule_of_a_bundle(archlint, folder):
     command = "check", "--from", "auto", ".", "--select", "LIM190/cpu-limit", "--format"
     (result,) = json.loads(archlint(*command, "sarif").out)["runs"][0]["results"]
     assert (result["ruleId"], result["properties"]["rule"]) == ("LIM190", "cpu-limit")
-    assert "rule: LIM190/cpu-limit" in archlint(*command, "full").out
+    assert all("rule: LIM190/cpu-limit" in archlint(*command, form).out for form in ("full", "github"))
 
 
 QUEUE = """\

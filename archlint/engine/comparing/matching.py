@@ -22,18 +22,13 @@ class Matching:
         self._before, self._after = before, after
         self._names = before.former_systems(after)
         self._pairs: dict[str, Pair] = {}
-        self.old: dict[str, ReportedFinding] = {}
-        kept: set[int] = set()
-        for identity in (_identity, _in_any_container):
-            groups: dict[_Identity, tuple[list[ReportedFinding], list[ReportedFinding]]] = {}
-            for finding in (*after.report.findings, *after.report.subsumed):
-                if finding.fingerprint not in self.old:
-                    groups.setdefault(identity(finding, None), ([], []))[1].append(finding)
-            for finding in (*before.report.findings, *before.report.subsumed):
-                if id(finding) not in kept:
-                    groups.setdefault(identity(finding, self.pair_of_old(finding.system)), ([], []))[0].append(finding)
-            self.old |= {mark: finding for twins in groups.values() for mark, finding in _of_twins(*twins).items()}
-            kept = {id(finding) for finding in self.old.values()}
+        groups: dict[_Identity, tuple[list[ReportedFinding], list[ReportedFinding]]] = {}
+        for finding in (*after.report.findings, *after.report.subsumed):
+            groups.setdefault(_identity(finding), ([], []))[1].append(finding)
+        for finding in (*before.report.findings, *before.report.subsumed):
+            groups.setdefault(_identity(finding, self.pair_of_old(finding.system)), ([], []))[0].append(finding)
+        self.old = {mark: finding for twins in groups.values() for mark, finding in _of_twins(*twins).items()}
+        kept = {id(finding) for finding in self.old.values()}
         self.gone = [finding for finding in before.report.findings if id(finding) not in kept]
 
     def stood(self, finding: ReportedFinding) -> bool:
@@ -51,7 +46,7 @@ class Matching:
         return self.pair(self._names.get(system, system))
 
 
-def _identity(finding: ReportedFinding, pair: Pair | None) -> _Identity:
+def _identity(finding: ReportedFinding, pair: Pair | None = None) -> _Identity:
     """With a pair, that which an old finding would have now."""
     system, address = pair.name if pair else finding.system, finding.address
     if address is not None:
@@ -64,12 +59,6 @@ def _identity(finding: ReportedFinding, pair: Pair | None) -> _Identity:
         pair.moved(route) if pair else route,
         pair.renamed(finding.key) if pair else finding.key,
     )
-
-
-def _in_any_container(finding: ReportedFinding, pair: Pair | None) -> _Identity:
-    """The key of a finding on an object may name a container. What it says does not change with that name."""
-    system, selector, route, key = _identity(finding, pair)
-    return system, selector, route, finding.message if finding.address else key
 
 
 def is_worse(finding: ReportedFinding, before: ReportedFinding) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property
 
@@ -66,9 +67,14 @@ class ProductionChecks:
     def _visit(self, check: Check) -> None:
         for address, arguments in self._subjects(check.subject):
             findings: Iterable[object] = loaded(check).function(*arguments)
+            twins: Counter[str] = Counter()  # as of two containers with one mistake
             for finding in findings:
                 assert isinstance(finding, Finding)
-                reported = self._weigh(hidden(self._reported(check, finding, finding.about or address)), finding.at)
+                ordinal = 1
+                if finding.about is None and check.subject in OF_PRODUCTION:
+                    ordinal = twins[finding.key] = twins[finding.key] + 1
+                reported = self._reported(check, finding, finding.about or address, ordinal)
+                reported = self._weigh(hidden(reported), finding.at)
                 self._found.setdefault(reported.fingerprint, reported)
                 self._replaced.update((code, reported.component) for code in check.subsumes)
 
@@ -95,7 +101,7 @@ class ProductionChecks:
         assert self._before is not None
         return Revisions(self._before.production, self._now.production)
 
-    def _reported(self, check: Check, finding: Finding, address: Address) -> ReportedFinding:
+    def _reported(self, check: Check, finding: Finding, address: Address, ordinal: int) -> ReportedFinding:
         """What is no component has the route `files["its address"]`, and its scope in the key."""
         address = self._now.production.lasting(address)
         path, at = self._now.path_of(address), finding.at
@@ -113,8 +119,8 @@ class ProductionChecks:
             path=format_route(path or ("files", str(address)), self._now.data),
             component=str(path[1]) if path else "",
             system=self._now.system,
-            fingerprint=fingerprint(check.code, "", address.identity, finding.key, version=OF_ADDRESSES),
-            alias=fingerprint(check.code, "", address.identity, finding.key),
+            fingerprint=fingerprint(check.code, "", address.identity, finding.key, ordinal, OF_ADDRESSES),
+            alias=fingerprint(check.code, "", address.identity, finding.key, ordinal),
             remedy=finding.remedy,
             related=tuple(RelatedPlace(other.file.name, other.place, text) for other, text in finding.related),
             key=finding.key if path else f"{address.scope} {finding.key}".strip(),
