@@ -25,7 +25,7 @@ COMPONENT = "component"
 ALARMS = ("operations", "alarms")
 _NAME = re.compile(r"[A-Za-z0-9_.-]+")
 
-_INDEX = re.compile(r'("(?:[^"\\]|\\.)*+"?)|\[[0-9]+\]')
+_INDEX = re.compile(r'("(?>(?:[^"\\]|\\.)*)"?)|\[[0-9]+\]')
 """A quoted name, or an index: a name of digits only is quoted in routes."""
 
 

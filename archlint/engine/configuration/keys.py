@@ -45,7 +45,7 @@ class Matchers:
     """Label matchers of PromQL. One bad regular expression makes Prometheus refuse the whole file of rules."""
 
     def mistakes(self, value: object, path: Path) -> Iterator[Mistake]:
-        text = Text(pattern=f"{_MATCHER}(,{_MATCHER})*+", example='app="$name", namespace=~"prod.*"')
+        text = Text(pattern=f"{_MATCHER}(?>(,{_MATCHER})*)", example='app="$name", namespace=~"prod.*"')
         if mistakes := list(text.mistakes(value, path)):
             yield from mistakes
             return
@@ -145,7 +145,7 @@ class Anything:
 Kind: TypeAlias = Text | Matchers | Texts | Table | Fields | Anything
 """What a key takes."""
 
-_MATCHER = r""" *+[A-Za-z_][A-Za-z0-9_]*+ *+(=~|!~|!=|=) *+"((?:[^"\\\n]|\\[\\"])*+)" *+"""
+_MATCHER = r""" *+[A-Za-z_][A-Za-z0-9_]*+ *+(=~|!~|!=|=) *+"((?>(?:[^"\\\n]|\\[\\"])*))" *+"""
 _METRIC = Text(pattern="[A-Za-z_:][A-Za-z0-9_:]*", example="http_requests_total")
 _SERIES: Mapping[str, Kind] = {
     "convention": Text(),

@@ -16,7 +16,7 @@ _BLANK = re.compile(r"(?:\s|#[^\n]*)*")
 _BETWEEN = re.compile(r"(?:\s|,|#[^\n]*)*")
 _SPACE = re.compile(r"[ \t]*")
 _DOT = re.compile(r"[ \t]*\.[ \t]*")
-_KEY = re.compile(r'[A-Za-z0-9_-]+|"(?:[^"\\]|\\.)*+"?|\'[^\']*+\'?')
+_KEY = re.compile(r'[A-Za-z0-9_-]+|"(?>(?:[^"\\]|\\.)*)"?|\'[^\']*+\'?')
 _SCALAR = re.compile(
     r'"""(?:[^\\]|\\[\s\S])*?"""(?:"{0,2})'
     r"|'''[\s\S]*?'''(?:'{0,2})"

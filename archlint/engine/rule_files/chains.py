@@ -13,7 +13,7 @@ from archlint.engine.rule_files.fields import ITEM
 from archlint.records import NamedTuple
 
 _TOKEN = re.compile(
-    r"""(?P<text>[rRbB]{0,2}(?:"(?:[^"\\\n]|\\.)*+"?|'(?:[^'\\\n]|\\.)*+'?))"""
+    r"""(?P<text>[rRbB]{0,2}(?:"(?>(?:[^"\\\n]|\\.)*)"?|'(?>(?:[^'\\\n]|\\.)*)'?))"""
     r"""|(?P<number>\d[\w.]*)|(?P<name>[A-Za-z_]\w*)|(?P<space>\s+|//[^\n]*)|(?P<other>.)""",
     re.DOTALL,
 )

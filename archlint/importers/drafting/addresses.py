@@ -11,12 +11,12 @@ from archlint.records import dataclass
 
 _URL = re.compile(
     r"(?<![a-zA-Z0-9+.-])([a-zA-Z][a-zA-Z0-9+.-]*+)://"
-    r"([^\s\"'<>`]*+(?:[\"'](?![,;:)}\]])[^\s\"'<>`@]*+@[^\s\"'<>`]*+)*+)"
+    r"([^\s\"'<>`]*+(?>(?:[\"'](?![,;:)}\]])[^\s\"'<>`@]*+@[^\s\"'<>`]*+)*))"
 )
 """A password may have a quote in it: the address ends at one that no `@` follows."""
 _PORTED = re.compile(r"[^:@]*(?::\d*)?(?:,[^:@]*(?::\d*)?)*")
 _SECRETS = re.compile(
-    r"(?<![^\s,;])(?:[^\s,;@]*+@)++"
+    r"(?<![^\s,;])(?>(?:[^\s,;@]*+@)+)"
     r"|(?:password|passwd|pwd|pass|secret|token|key)\s*+=\s*+(?:\"[^\"]*+|'[^']*+|[^\s;&]*+)",
     re.IGNORECASE,
 )

@@ -11,7 +11,7 @@ _DURATIONS = (("d", 86_400), ("h", 3_600), ("m", 60))
 _BINARY = ("TiB", "GiB", "MiB", "KiB")
 _DECIMAL = ("TB", "GB", "MB", "kB")
 _GO_DURATION = re.compile(r"(?<!\d)(\d+(?:\.\d+)?)(ns|us|µs|ms|s|m|h|d)")
-_GO_DURATIONS = re.compile(rf"(?:{_GO_DURATION.pattern})++")
+_GO_DURATIONS = re.compile(rf"(?>(?:{_GO_DURATION.pattern})+)")
 _GO_UNITS = {
     "ns": Decimal("1e-9"), "us": Decimal("1e-6"), "µs": Decimal("1e-6"), "ms": Decimal("1e-3"),
     "s": Decimal(1), "m": Decimal(60), "h": Decimal(3_600), "d": Decimal(86_400),

@@ -11,7 +11,7 @@ from archlint.production.parts import Fields, Items, Part, SourceError, SourceFi
 
 MAX_DEPTH = 100
 
-_TOKEN = re.compile(r'"(?:[^"\\]|\\.)*+"?|[\[\]{},:]|[^\s\[\]{},:"]+', re.DOTALL)
+_TOKEN = re.compile(r'"(?>(?:[^"\\]|\\.)*)"?|[\[\]{},:]|[^\s\[\]{},:"]+', re.DOTALL)
 _Token = tuple[str, int, int]
 
 

@@ -54,9 +54,9 @@ _OF_USER = (
 )
 """`-u me:secret`, and not `--broker kafka:9092`."""
 _IN_QUERY = r"[?&;](?:code|key|j?session(?:_?id)?|X-(?:Amz|Goog)-[A-Za-z-]++)=([^\s&\"'`]++)"
-_RUN = r"(?:[^\s\"'`]|[\"'](?![\s,;:)}\]]|$))++"
+_RUN = r"(?>(?:[^\s\"'`]|[\"'](?![\s,;:)}\]]|$))+)"
 """Up to a blank or to the quote that ends a text: a password may have quotes in it."""
-_YAML = r"(?:[^,}\]`\r\n]|[,}\]](?![\s,}\]]|$))++"
+_YAML = r"(?>(?:[^,}\]`\r\n]|[,}\]](?![\s,}\]]|$))+)"
 _LINE = r"[^\r\n\"'`]++"
 _OF_HEADERS = ("authorization", "cookie")
 _QUOTES = r"(\\{0,4})([\"'])"

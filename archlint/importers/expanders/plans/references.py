@@ -9,7 +9,7 @@ from archlint.production.parts import Part
 from archlint.records import dataclass
 
 MAX_STEPS = 2_000
-_INDEX = re.compile(r"\[(?:\"((?:[^\"\\]|\\.)*+)\"?|([^\]]*+))\]?")
+_INDEX = re.compile(r"\[(?:\"((?>(?:[^\"\\]|\\.)*))\"?|([^\]]*+))\]?")
 _RENDERED = ("template_file", "template_cloudinit_config", "cloudinit_config")
 """Data sources that only put texts together."""
 _TARGETS = ("origin", "origins", "backends", "target_groups", "integrations", "routes")

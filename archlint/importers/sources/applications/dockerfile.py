@@ -14,7 +14,7 @@ from archlint.production.parts import Origin
 from archlint.production.programs import Environment, Value, by_shell
 from archlint.records import dataclass, field, replace
 
-_INSTRUCTION = re.compile(r"^[ \t]*+([A-Za-z]++)[ \t]++((?:[^\n\\]|\\[ \t\r]*+\n\s*+|\\)*+)", re.MULTILINE)
+_INSTRUCTION = re.compile(r"^[ \t]*+([A-Za-z]++)[ \t]++((?>(?:[^\n\\]|\\[ \t\r]*+\n\s*+|\\)*))", re.MULTILINE)
 _FOR_DEVELOPERS = ("dev", "test", "local", "debug")
 _DEBIAN = re.compile(
     r"(?:^|/)(?:(?:debian|ubuntu)(?::|$)|(?:python|ruby|node|golang|eclipse-temurin|aspnet)(?::[\d._]*+(?:-(?:slim|jre|jdk))?)?$)"

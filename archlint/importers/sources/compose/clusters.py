@@ -12,7 +12,7 @@ from archlint.importers.sources.compose.service import Service
 
 _NOT_CLUSTERED = frozenset({"prometheus", "dynamodb"})
 _ROLES = ("primary", "master", "leader", "replica", "slave", "secondary", "standby", "node", "server", "main")
-_BACKWARDS = re.compile(rf"(?:\d++[-_.]?|(?:{'|'.join(role[::-1] for role in _ROLES)})[-_.])*+")
+_BACKWARDS = re.compile(rf"(?>(?:\d++[-_.]?|(?:{'|'.join(role[::-1] for role in _ROLES)})[-_.])*)")
 """The numbers and roles that a name ends with, as they stand in the reversed name: that way each is read once."""
 _RANGE = re.compile(r"\{\d+\.\.\.\d+\}")
 _SAME = (

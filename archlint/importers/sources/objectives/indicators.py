@@ -11,12 +11,12 @@ from archlint.knowledge.metrics.mapping import PER_SECOND, unit_of
 from archlint.records import dataclass
 
 _STRING = r"""(?:"[^"]*+"|'[^']*+'|`[^`]*+`)"""
-_SELECTOR = re.compile(rf"(?<![\w:.])([\w:.]*+)\s*+\{{((?:{_STRING}|\{{\{{[^{{}}]*+\}}\}}|[^\"'`{{}}])*+)\}}")
+_SELECTOR = re.compile(rf"(?<![\w:.])([\w:.]*+)\s*+\{{((?>(?:{_STRING}|\{{\{{[^{{}}]*+\}}\}}|[^\"'`{{}}])*))\}}")
 _BOUND = re.compile(rf"\ble\s*+(=~|!~|!=|=)\s*+({_STRING})")
 _FRACTION = re.compile(r"histogram_(?:share\(|fraction\(\s*+(?:0|-Inf)\s*+,)\s*+([0-9]++(?:\.[0-9]++)?)\s*+,")
 _QUANTILE = re.compile(r"""(?:histogram_quantile\(|\bquantile\s*+=\s*+["'])\s*+(0?\.[0-9]++)""")
 _NUMBER = re.compile(r"[0-9]++(?:\.[0-9]++)?(?:e[-+]?[0-9]{1,2})?")
-_COMPARISON = re.compile(r"[<>]=?+\s*+(?:bool\b\s*+)?+(?!0(?![.\d]))")
+_COMPARISON = re.compile(r"[<>]=?+\s*+(?>(?:bool\b\s*+)?)(?!0(?![.\d]))")
 _STATUS_RANGE = re.compile(r"(?i)(?:code|status) ?[<>]")
 _OUTCOME = re.compile(rf"(?:code|status|outcome|result)\s*+(=~|!~|!=|=)\s*+({_STRING})")
 _SUCCESS = re.compile(r"(?i)[23].{1,2}|ok|success")

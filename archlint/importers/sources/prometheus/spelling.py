@@ -19,8 +19,8 @@ from archlint.records import dataclass
 _PARTS = ("_count", "_sum", "_bucket")
 _PLAIN = re.compile(r"[A-Za-z_:][A-Za-z0-9_:]*")
 _USE = re.compile(
-    rf'{STRING}|(?<![\w:])(?:(?P<function>\w++)\((?=[\w:]++\{{(?:{STRING}|[^"{{}}])*+\}}\[))?'
-    rf'(?P<metric>[\w:]++)\{{(?P<matchers>(?:{STRING}|[^"{{}}])*+)\}}(?(function)(?P<range>\[\w++\])\))'
+    rf'{STRING}|(?<![\w:])(?:(?P<function>\w++)\((?=[\w:]++\{{(?>(?:{STRING}|[^"{{}}])*)\}}\[))?'
+    rf'(?P<metric>[\w:]++)\{{(?P<matchers>(?>(?:{STRING}|[^"{{}}])*))\}}(?(function)(?P<range>\[\w++\])\))'
 )
 _GROUPING = re.compile(r"\bby \(([\w, ]*+)\)")
 

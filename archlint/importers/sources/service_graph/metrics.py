@@ -16,7 +16,7 @@ _SERIES = re.compile(
     re.MULTILINE,
 )
 _COUNTERS = ("traces_service_graph_request_total", "traces_service_graph_request")
-_LABEL = re.compile(r'\b([a-zA-Z_]\w*)="((?:[^"\\]|\\.)*+)"?')
+_LABEL = re.compile(r'\b([a-zA-Z_]\w*)="((?>(?:[^"\\]|\\.)*))"?')
 _ENDS = (
     (("client",), ("server",)),
     (

@@ -15,7 +15,9 @@ from archlint.records import dataclass, field
 
 Route = tuple[Value, Mapping[str, Value]]
 
-_TOKEN = re.compile(r"""#.*|[;\n]|(?:\$\{\w{1,80}\}|\{[$\w.:]{1,80}\}|"[^"]{0,2000}"|'[^']{0,2000}'|[^\s;{}])++|[{}]""")
+_TOKEN = re.compile(
+    r"""#.*|[;\n]|(?>(?:\$\{\w{1,80}\}|\{[$\w.:]{1,80}\}|"[^"]{0,2000}"|'[^']{0,2000}'|[^\s;{}])+)|[{}]"""
+)
 _VARIABLE = re.compile(r"\$\{(\w{1,80})\}|\{\$(\w{1,80})(?::([^{}]{0,80}))?\}|\$([A-Z_][A-Z_0-9]{0,80})")
 _OTHER_PROTOCOL = re.compile(r"^(?:uwsgi|fastcgi|grpc|scgi)_")
 _DEEPEST = 20
