@@ -6,7 +6,7 @@ import json
 import re
 from collections.abc import Collection
 
-STRING = r'"(?>(?:[^"\\]|\\.)*)"'
+STRING = r'(?<!\\)"(?>(?:[^"\\]|\\.)*)"'
 MATCHER = re.compile(rf"(?<!\w)(\w++)\s*+(=~|!~|!=|=)\s*+({STRING})")
 _SELECTOR = re.compile(rf'(?<![\w:])[\w:]++\{{(?>(?:{STRING}|[^"{{}}])*)\}}')
 _PART = re.compile(rf"{STRING}|\}}|\[5m\]|\brate\(| / 300\b")
