@@ -2,6 +2,7 @@
 
 import gc
 import os
+import sys
 from collections import Counter
 from functools import cache
 from pathlib import Path
@@ -9,6 +10,9 @@ from pathlib import Path
 import pytest
 from hypothesis import HealthCheck, settings
 
+import archlint
+from archlint.engine import plugins
+from archlint.engine.caching import keys
 from archlint.engine.running import visiting
 from archlint.knowledge import catalogue
 
@@ -30,6 +34,14 @@ def pytest_configure() -> None:
     os.environ["COLUMNS"] = ""  # readline exports 80, at which reports of child processes would wrap
     gc.set_threshold(50_000, 20, 100)
     visiting.NOTHING_TO_COMPUTE = ()  # a division by zero is a fault; test_extremes.py allows it again
+    plugins._entry_points_of = read_once(plugins._entry_points_of, sys.path)
+    keys._files = read_once(keys._files, archlint.__path__)
+
+
+def read_once(read, folders):
+    """Each run lists the libraries and archlint's own files. No test changes these; other folders are read again."""
+    lasting, kept = set(folders), cache(lambda folder: tuple(read(folder)))
+    return lambda folder: kept(folder) if folder in lasting else read(folder)
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:

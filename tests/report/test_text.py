@@ -56,6 +56,7 @@ def assert_nothing_is_cut(report):
             assert all(flat([own.message]) in whole and own.file in whole for own in findings if not own.cause)
 
 
+@pytest.mark.sampled
 @pytest.mark.parametrize("file", [*SYSTEMS, *RISKY], ids=lambda file: f"{file.parent.name}-{file.name.split('.')[0]}")
 def test_no_text_format_cuts_a_name_a_path_or_a_sentence(file):
     assert_nothing_is_cut(judged(file))
