@@ -32,6 +32,7 @@ def _issue(finding: ReportedFinding, report: Report, ordinal: int) -> dict[str, 
     """GitLab shows no `check_name`, so the code stands in the text; it merges issues of one fingerprint."""
     file, place = finding.annotated
     text = ". ".join([finding.message, *(edit.text for edit in finding.edits)])
+    text += f" ({finding.selector})" if finding.rule else ""
     return {
         "description": f"{finding.code}[{finding.name}] {visible(text)}",
         "check_name": finding.code,

@@ -133,6 +133,8 @@ def _items(fold: Fold, report: Report) -> Iterator[tuple[str, str]]:
         yield "related", f"{text_of(other.message)} ({where})"
     if fold.others:
         yield "also", text_of(fold.places)
+    if finding.rule:
+        yield "rule", code_of(finding.selector)
     yield from ((label, f"<{text}>" if label == "see" else text_of(text)) for label, text in advice(finding))
 
 
