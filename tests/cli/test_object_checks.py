@@ -115,7 +115,19 @@ def test_reports_name_the_rule_of_a_bundle(archlint, folder):
     command = "check", "--from", "auto", ".", "--select", "LIM190/cpu-limit", "--format"
     (result,) = json.loads(archlint(*command, "sarif").out)["runs"][0]["results"]
     assert (result["ruleId"], result["properties"]["rule"]) == ("LIM190", "cpu-limit")
-    assert all("rule: LIM190/cpu-limit" in archlint(*command, form).out for form in ("full", "github"))
+    for form in ("full", "github", "gitlab", "markdown"):
+        assert "LIM190/cpu-limit" in archlint(*command, form).out, form
+
+
+def test_the_limits_of_a_helper_are_not_those_of_the_main_container(archlint, folder):
+    helper = "{name: proxy, image: envoy, resources: {limits: {cpu: 1, memory: 1Gi}}}, "
+    (folder / "shop.yaml").write_text(SERVICES.replace("containers: [", f"containers: [{helper}"))
+    assert codes(archlint, ".", "--select", "LIM190/cpu-limit") == ["LIM190"]
+
+
+def test_a_comment_at_the_name_accepts_a_missing_limit(archlint, folder):
+    (folder / "shop.yaml").write_text(SERVICES.replace("web}", "web}  # archlint: ignore[LIM190/cpu-limit] a tool", 1))
+    assert codes(archlint, ".", "--select", "LIM190/cpu-limit,MAN014") == []
 
 
 QUEUE = """\

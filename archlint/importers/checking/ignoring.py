@@ -76,10 +76,10 @@ def _component_line(file: SourceFile, joined: Finished) -> Callable[[ReportedFin
         if finding.system != joined.data["system"]["name"]:
             return None
         try:
-            path = resolve(parse_route(finding.path), joined.data, absent=True)
+            path = resolve(parse_route(finding.path)[:2], joined.data, absent=True)
         except RouteError:
             return None
-        origin = joined.origins.get(path[:2]) if len(path) > 1 else None
+        origin = joined.origins.get(path) if len(path) > 1 else None
         return origin.place.line if origin is not None and origin.file.name == file.name else None
 
     return line_of

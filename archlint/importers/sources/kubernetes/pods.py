@@ -129,13 +129,13 @@ def _state_compute(component: Component, workload: Workload, defaults: Defaults)
 
 
 def _state_sums(component: Component, workload: Workload, which: str, defaults: Defaults) -> bool:
-    """Whether any container says anything of these."""
+    """Whether the main container says anything of these: those of a helper do not hold for it."""
     said = False
     for resource in ("cpu", "memory"):
         stated = [_compute(container, which, resource, defaults) for container in workload.containers]
         known = [(value, origin) for value, origin in stated if value is not None]
-        hidden = (container["resources"][which][resource] for container in workload.containers)
-        said = said or bool(known) or not all(map(is_certain, hidden))
+        own, _ = _compute(workload.main, which, resource, defaults)
+        said = said or own is not None or not is_certain(workload.main["resources"][which][resource])
         if not known or len(known) < len(stated):
             continue
         total, origin = sum((value for value, _ in known), Decimal(0)), known[0][1]
