@@ -51,6 +51,7 @@ class Deployment:
         folder = self.repository.resolve(posixpath.dirname(path), source.text or "") if is_local else None
         is_absent = folder is not None and not self.repository.is_folder(folder) and self.repository.is_absent(folder)
         advice = PLAN_ADVICE if is_local or path.endswith(".hcl") else INIT_ADVICE
+        advice = "correct its `source`" if is_absent else advice
         self.repository.unread(
             path, "Terraform module", f"`{name}` {where}", advice, is_refused=is_absent, subject=name
         )

@@ -22,6 +22,7 @@ from archlint.importers.expanders.hcl.root_scopes import UNIT, RootScopes, Surve
 from archlint.importers.expanders.hcl.roots import Roots
 from archlint.importers.expanders.hcl.scope import Scope
 from archlint.importers.expanders.hcl.side_by_side import wanted_members
+from archlint.importers.expanders.hcl.undeclared import tell_undeclared
 from archlint.importers.expanders.hcl.undrafted import is_undrafted
 from archlint.importers.selection.evidence import RootModule
 from archlint.importers.selection.isolation import in_isolation
@@ -103,6 +104,7 @@ def _outcome(folder: str, survey: Survey, share: Share, repository: Repository) 
             outcome.hidden.append(Address(TERRAFORM, folder))
         else:
             _add_scope(outcome, scope, folder)
+            tell_undeclared(scope, is_unit=folder in survey.units)
             repository.deploys(folder, survey.form_of(folder))
     except LimitError as error:
         budget.exceeded[str(error)] = None

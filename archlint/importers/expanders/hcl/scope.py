@@ -21,7 +21,7 @@ from archlint.importers.selection.environments import names_environment
 from archlint.production.parts import Origin
 from archlint.records import dataclass
 
-_OF_CALL = frozenset({"source", "version", "count", "for_each", "providers", "depends_on"})
+OF_CALL = frozenset({"source", "version", "count", "for_each", "providers", "depends_on"})
 _NOT_THE_MAIN_RESOURCE = re.compile("security_group|role|iam|kms|log|subnet|secret|policy|password|oidc|zone|parameter")
 
 
@@ -200,7 +200,7 @@ class Scope(ModuleEvaluator):
             found = found or sources.module(self.module.folder, source)
         body, child = Body(self, block, copy.names), None
         if (module := found or likely_module(source)) is not None:
-            inputs = {name: partial(body.get, name) for name in body.names() if name not in _OF_CALL}
+            inputs = {name: partial(body.get, name) for name in body.names() if name not in OF_CALL}
             child = Scope(self.deployment, module, Inputs(inputs, body.is_open), origin, (*self.calls, copy))
             child.is_guess = self.is_guess or found is None
         self._children.setdefault(key, []).append(Call(block, copy, origin, body, source, child, found is None))

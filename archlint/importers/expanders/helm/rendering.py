@@ -222,7 +222,8 @@ class Rendering:
             self._lose(chart, name, reason, "" if is_refused else RENDER_IT, is_refused=is_refused)
         elif interpreter.stopped and self._is_exact and not self._has_stopped:
             self._has_stopped = True  # one entry, for mostly the values of a pipeline are missing in many templates
-            reason, advice = f"{name} {interpreter.stopped}", "give the values of production with `--values`"
+            reason = f"{name} {interpreter.stopped}"
+            advice = "correct the template, or give the values of production with `--values`"
             self._outcome.unread.append((self._root.chart.path, CHART, reason, advice, True))
         guessed = interpreter.guessed if instance.is_certain else [str(text)]
         if any(map(_CHANGES_OTHERS.search, guessed)):

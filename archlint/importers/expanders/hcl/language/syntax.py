@@ -90,6 +90,21 @@ class Template:
 Expression = Literal | Broken | Name | Index | Splat | Call | Conditional | ListOf | ObjectOf | For | Template
 
 
+def parts_of(expression: Expression) -> tuple[Expression, ...]:
+    match expression:
+        case Index(source, other) | Splat(source, other):
+            return source, other
+        case Call(_, parts) | ListOf(parts) | Template(parts):
+            return parts
+        case Conditional(condition, then, otherwise):
+            return condition, then, otherwise
+        case ObjectOf(entries):
+            return tuple(part for key, value, _ in entries for part in (key, value))
+        case For(_, source, value, key, guard):
+            return tuple(part for part in (source, value, key, guard) if part is not None)
+    return ()
+
+
 class Attribute:
     """Most attributes of a repository are never asked for, so the expression is built when it is first needed."""
 
