@@ -363,6 +363,86 @@ def test_both_sides_are_read_for_the_same_environment(gate):
     assert any(note.startswith("staging is compared") for note in gate.report["notes"])
 
 
+def test_a_second_region_is_not_compared_with_the_first(gate):
+    commit(CHART | {"chart/values-prod-us.yaml": "replicaCount: 6\n"})
+    write({"chart/values-prod-eu.yaml": "replicaCount: 6\n"})
+    assert gate(*FILES) == []
+    edit("chart/values-prod-us.yaml", "6", "1")
+    assert codes(gate(*FILES)) == ["LAW120"]
+    commit({})
+    edit("chart/values-prod-us.yaml", "1", "0")
+    assert gate(*FILES) == []
+    assert "the change touches prod-us, which is not judged; run again with `--env prod-us`" in gate.report["notes"]
+
+
+def test_production_may_become_one_of_two_regions(gate):
+    provider = 'provider "aws" { region = "%s" }\n'
+    commit({"envs/production/main.tf": provider % "us-east-1" + SOUND})
+    git("mv", "envs/production", "envs/prod-us")
+    write({"envs/prod-eu/main.tf": provider % "eu-west-1" + SOUND})
+    assert gate(*FILES) == []
+
+
+def test_a_cluster_that_grows_does_not_take_the_place_of_another(gate):
+    commit({"clusters/oslo/main.tf": SOUND, "clusters/oslo/a.tf": "", "clusters/bern/main.tf": DATABASE})
+    write({"clusters/bern/a.tf": "", "clusters/bern/b.tf": ""})
+    assert gate(*FILES) == []
+
+
+def test_an_unused_object_may_move_to_another_environment(gate):
+    commit(CHART | {"k8s/flags.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: flags}}\n"})
+    Path("k8s/staging").mkdir()
+    git("mv", "k8s/flags.yaml", "k8s/staging")
+    assert gate(*FILES) == []
+
+
+MODULES = {
+    "main.tf": 'locals { days = 14 }\nmodule "db" {\n  source = "./db"\n  days = local.days\n}\n',
+    "db/main.tf": 'variable "days" {}\n' + SOUND.replace("= 14", "= var.days"),
+}
+
+
+@pytest.mark.parametrize(
+    ("file", "old", "new", "reason"),
+    [
+        ("main.tf", "= local.days", '= "${local.day}"', "`local.day` in main.tf is not declared"),
+        ("db/main.tf", "= var.days", "= max(var.days, var.least)", "`var.least` in main.tf is not declared"),
+        ("db/main.tf", "= var.days", "= var.days\n  kms_key_id = aws_kms_key.db.arn", "`aws_kms_key.db` in main.tf"),
+        ("db/main.tf", "{}", '{}\nvariable "size" {}', "`db` lacks the input `size`"),
+        ("main.tf", "  days =", "  size = 1\n  days =", "`db` has no input `size`"),
+        ("db/main.tf", "{}", '{}\nvariable "size" { default = null }', ""),
+        ("db/main.tf", "= var.days", '= var.days # var.old\n  tags = { note = "see local.old" }', ""),
+        ("db/main.tf", "= var.days", "= var.days\n  tags = { for module in [{ a = 1 }] : 1 => module.a }", ""),
+        ("db/main.tf", "{}", "{}\nmoved {\n  from = aws_db_instance.old\n  to = aws_db_instance.orders\n}", ""),
+    ],
+)
+def test_what_terraform_refuses_is_an_error(gate, file, old, new, reason):
+    commit(MODULES)
+    edit(file, old, new)
+    found = [(own["code"], own["severity"], reason in own["message"]) for own in gate(*FILES)]
+    assert found == [("CHG090", "error", True)] * bool(reason)
+
+
+def test_names_that_a_script_declares_stop_no_change(gate):
+    commit({"main.tf": SOUND.replace("= 14", "= local.days")})
+    write({"logs.tf": 'resource "aws_cloudwatch_log_group" "db" { name = local.name }\n'})
+    assert gate(*FILES) == []
+
+
+def test_the_placeholder_is_no_reason(gate):
+    commit(CHART | {"main.tf": SOUND})
+    write({"main.tf": "# archlint: ignore[CHG001] aws_db_instance.orders: REASON\n"})
+    edit("chart/values.yaml", "6", "1  # archlint: ignore[LAW120] REASON")
+    assert sorted(codes(gate(*FILES, "--allow-new-ignores"))) == ["CHG001", "LAW120"]
+
+
+def test_an_edit_shows_the_old_namespace(gate):
+    claim = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}}\n"
+    commit(CHART | {"k8s/claim.yaml": claim, "k8s/kustomization.yaml": "namespace: shop\nresources: [claim.yaml]\n"})
+    edit("k8s/kustomization.yaml", "shop", "web")
+    assert [edit["before"] for finding in gate(*FILES) for edit in finding["edits"]] == ["shop"]
+
+
 # The live manifest
 
 

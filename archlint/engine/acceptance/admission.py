@@ -13,6 +13,8 @@ from archlint.engine.results import EvidenceRow
 Standing = Literal["old", "new", "not-allowed", "not-exact"]
 COUNTING = ("old", "new")
 EXACT = "exact"
+PLACEHOLDER = "REASON"
+"""In the comment that a finding offers. Pasted as it is, it gives no reason."""
 
 Admits = Callable[[tuple[str, ...]], Standing]
 """Takes what identifies an ignore or a waiver: its system, what it names and where it acts; then EXACT, or nothing."""

@@ -10,7 +10,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 
-from archlint.engine.acceptance.admission import COUNTING, EXACT, Admits, Standing, everything, not_counted
+from archlint.engine.acceptance.admission import COUNTING, EXACT, PLACEHOLDER, Admits, Standing, everything, not_counted
 from archlint.engine.acceptance.targets import Target, Targets, shortened
 from archlint.engine.places import route_of
 from archlint.engine.reporting import name_in
@@ -138,7 +138,7 @@ class Ignores:
             reason=said.reason,
             mistakes=tuple([said.mistake, *mistakes] if said.mistake else mistakes),
         )
-        exact = EXACT if len(named) == 1 and said.reason else ""
+        exact = EXACT if len(named) == 1 and said.reason and said.reason != PLACEHOLDER else ""
         for name, read in named:
             if isinstance(read, Target):
                 standing = self._admits(("ignore", system.name, route_of(ignore), str(read), exact))

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from archlint.engine.acceptance.admission import not_counted
+from archlint.engine.acceptance.admission import PLACEHOLDER, not_counted
 from archlint.engine.results import EvidenceRow, ReportedFinding, Suppressed
 from archlint.manifest.text.credentials import without_credentials
 from archlint.plugin import Severity
@@ -52,9 +52,9 @@ class ChangeAcceptances:
         if not self._request.allow_new_ignores or finding.suppressed or finding.severity < Severity.WARNING:
             return finding
         if finding.code in self._codes:
-            where, text = "in a file that this change touches", f"{_thing(finding)}: REASON"
+            where, text = "in a file that this change touches", f"{_thing(finding)}: {PLACEHOLDER}"
         elif finding.harm and not finding.file.endswith(".json"):
-            where, text = f"above {finding.file}:{finding.place.line}", "REASON"
+            where, text = f"above {finding.file}:{finding.place.line}", PLACEHOLDER
         else:
             return finding
         hint = f"To accept it, write {where}: `# archlint: ignore[{finding.selector}] {text}`."
@@ -110,7 +110,7 @@ def _named(finding: ReportedFinding) -> re.Pattern[str]:
 
 
 def _has_reason(claim: _Claim, finding: ReportedFinding) -> bool:
-    return re.search(r"\w", _named(finding).sub("", claim.text)) is not None
+    return re.findall(r"\w+", _named(finding).sub("", claim.text)) not in ([], [PLACEHOLDER])
 
 
 def _shown(how: Suppressed, finding: ReportedFinding) -> Suppressed:

@@ -11,6 +11,7 @@ from operator import eq
 from typing import TYPE_CHECKING
 
 from archlint.engine.errors import UsageError
+from archlint.knowledge.words import word_set
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.manifest.text.decoding import decode_text
 from archlint.records import dataclass
@@ -35,6 +36,7 @@ _HEADING = re.compile(r"""\s*(?:\w+\s+)?(?:"[\w-]+"\s+)?"?([A-Za-z_][\w./-]*)"?\
 _NAMED = re.compile(r"""^[\s{-]*(?:variable\s+|name:\s*|"?ParameterKey"?:\s*)["']?([\w.-]+)""")
 _NAMED_ABOVE = {"value": _NAMED, "default": _NAMED, "ParameterValue": _NAMED, "Default": _HEADING}
 """Keys that say nothing, with what finds the name that they belong to."""
+_PLACE = re.compile(r"[a-z][a-z0-9-]{0,62}")
 _FIGURE = re.compile(r"-?\d[\d.]{0,11}[A-Za-z%/]{0,4}|true|false")
 
 
@@ -125,8 +127,9 @@ def _code(lines: list[str], hunk: range) -> str:
 
 
 def shown(key: str, value: str, public: Container[str] = ()) -> str:
-    """A value if it is a figure, or is printed anyway: all else may be a secret."""
-    return value if (_FIGURE.fullmatch(value) or value in public) and not names_a_secret(key) else ""
+    """A value if it is a figure, names a place, or is printed anyway: all else may be a secret."""
+    is_place = key in word_set("key of a place") and _PLACE.fullmatch(value)
+    return value if (_FIGURE.fullmatch(value) or is_place or value in public) and not names_a_secret(key) else ""
 
 
 def _equal_lines(old: list[str], new: list[str]) -> int:

@@ -38,6 +38,8 @@ class LostParts:
     def lost(self) -> list[Entry]:
         """A part that only adds to production hides nothing."""
         unread = [entry for entry in _only_in(self._after, self._before) if entry.is_refused or self._may_hold(entry)]
+        if self._loses_only_plain_objects:
+            return unread
         read_before, read = ({entry.path for entry in side.of("deploys")} for side in (self._before, self._after))
         aside = [entry for entry in self._newly_aside if entry.path in read_before - read and self._is_news(entry)]
         return [*unread, *map(_worded, (*aside, *self._moved_aside()))] or self._aside_in_place()
@@ -90,6 +92,14 @@ class LostParts:
 
         has_claims = any(address.type in ("PersistentVolumeClaim", "StatefulSet") for address in self._files_of_gone)
         return has_claims or bool(self._pair.revisions and any(broken_references(self._pair.revisions)))
+
+    @cached_property
+    def _loses_only_plain_objects(self) -> bool:
+        """Such as a ConfigMap that nothing uses. To set it aside hides no risk."""
+        from archlint.production.identity import KUBERNETES
+
+        is_plain = not self._components and all(address.format == KUBERNETES for address in self._files_of_gone)
+        return is_plain and not self._loses_what_is_needed
 
     def _is_deleted(self, address: Address) -> bool:
         return address in self._files_of_gone and bool(self._file(self._files_of_gone[address]).deleted)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
@@ -12,10 +13,14 @@ from archlint.engine.results import Report
 from archlint.engine.sources.discovery import Source, display_name, looked_in
 from archlint.engine.sources.files import Files
 from archlint.engine.sources.gitignore import Exclusion, Rules
+from archlint.engine.sources.inventory import Contents
 from archlint.engine.sources.old_manifests import old_manifests
 from archlint.engine.sources.revision import Revision
 from archlint.engine.sources.tree import DISK
+from archlint.knowledge.words import words_by_kind
 from archlint.manifest.loading import load
+
+_WORD = re.compile(r"[a-z0-9]+")
 
 
 def notes_on(revision: Revision, sources: Sequence[Source], request: Request, report: Report) -> Iterator[str]:
@@ -25,6 +30,7 @@ def notes_on(revision: Revision, sources: Sequence[Source], request: Request, re
     others = [*([request.baseline] if request.baseline else []), *request.rules]
     yield from changed_configuration(revision, request.configurations, names, others)
     yield from changed_technologies(revision, request.technologies)
+    yield from changed_regions(revision, report.inventory or Contents())
     if request.stand_in is None:
         places = looked_in(request.paths, request.stdin_filename)
         yield from no_longer_checked(revision, places, request.exclude, sources, report)
@@ -50,6 +56,17 @@ def changed_technologies(since: Revision, folders: Iterable[Path]) -> Iterator[s
     changed = [display_name(Path(file)) for file in files if _content(file, DISK) != _content(file, since)]
     if changed:
         yield f"{', '.join(changed)} changed since {since.name}; the new figures decide what is new"
+
+
+def changed_regions(since: Revision, inventory: Contents) -> Iterator[str]:
+    """Of several regions or clusters of production, one is read."""
+    production = words_by_kind("environment")["production"] if inventory.is_production else ()
+    for name in inventory.other_environments:
+        words = _WORD.findall(name.lower())
+        if set(words).intersection(production):
+            paths = (_WORD.findall(display_name(Path(path)).lower()) for path in since.changed)
+            if any(f" {' '.join(words)} " in f" {' '.join(path)} " for path in paths):
+                yield f"the change touches {name}, which is not judged; run again with `--env {name}`"
 
 
 def no_longer_checked(

@@ -35,6 +35,14 @@ class Entry:
 
 
 @dataclass(frozen=True, slots=True)
+class Displaced:
+    """A change lets the region `by` take the place of the one that is compared. It lacks `components`: name, file."""
+
+    by: str
+    components: tuple[tuple[str, str], ...]
+
+
+@dataclass(frozen=True, slots=True)
 class Contents:
     """`environments` were read and `other_environments` were not, both as the repository spells them."""
 
@@ -47,6 +55,7 @@ class Contents:
     """Whether a file that deploys gave a component."""
     alternatives: tuple[Entry, ...] = ()
     """Files of values or variables that a rule has decided on. They deploy nothing by themselves."""
+    displaced: Displaced | None = None
 
     @property
     def listed(self) -> list[Entry]:
