@@ -408,7 +408,7 @@ MODULES = {
         ("main.tf", "= local.days", '= "${local.day}"', "`local.day` in main.tf is not declared"),
         ("db/main.tf", "= var.days", "= max(var.days, var.least)", "`var.least` in main.tf is not declared"),
         ("db/main.tf", "= var.days", "= var.days\n  kms_key_id = aws_kms_key.db.arn", "`aws_kms_key.db` in main.tf"),
-        ("db/main.tf", "{}", '{}\nvariable "size" {}', "`db` lacks the input `size`"),
+        ("db/main.tf", "{}", '{}\nvariable "size" {}', "`db` needs the input `size`"),
         ("main.tf", "  days =", "  size = 1\n  days =", "`db` has no input `size`"),
         ("db/main.tf", "{}", '{}\nvariable "size" { default = null }', ""),
         ("db/main.tf", "= var.days", '= var.days # var.old\n  tags = { note = "see local.old" }', ""),

@@ -46,7 +46,7 @@ def _misfits(call: Call) -> Iterator[str]:
         return
     variables, given = call.child.module.variables, call.block.attributes
     required = (name for name, block in variables.items() if "default" not in block.attributes)
-    yield from (f"lacks the input `{name}`" for name in required if name not in given)
+    yield from (f"needs the input `{name}`" for name in required if name not in given)
     yield from (f"has no input `{name}`" for name in given if name not in variables and name not in OF_CALL)
 
 
