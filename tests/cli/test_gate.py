@@ -423,6 +423,16 @@ def test_what_terraform_refuses_is_an_error(gate, file, old, new, reason):
     assert found == [("CHG090", "error", True)] * bool(reason)
 
 
+def test_a_call_of_an_older_commit_needs_no_new_input(gate):
+    git("remote", "add", "origin", "https://example.org/acme/shop.git")
+    commit(
+        MODULES | {"main.tf": MODULES["main.tf"].replace("./db", "git::https://example.org/acme/shop.git//db?ref=v1")}
+    )
+    edit("db/main.tf", "{}", '{}\nvariable "size" {}')
+    assert gate(*FILES) == []
+    assert gate.report["summary"]["components"] == 1
+
+
 def test_names_that_a_script_declares_stop_no_change(gate):
     commit({"main.tf": SOUND.replace("= 14", "= local.days")})
     write({"logs.tf": 'resource "aws_cloudwatch_log_group" "db" { name = local.name }\n'})

@@ -42,7 +42,9 @@ def _is_whole(module: Module) -> bool:
 
 
 def _misfits(call: Call) -> Iterator[str]:
-    if call.child is None or call.block.is_open or not _is_whole(call.child.module):
+    """Only of a path: a source in git may name another commit than the one that is read."""
+    is_local = (call.source.text or "").startswith(".")
+    if call.child is None or not is_local or call.block.is_open or not _is_whole(call.child.module):
         return
     variables, given = call.child.module.variables, call.block.attributes
     required = (name for name, block in variables.items() if "default" not in block.attributes)
