@@ -11,6 +11,8 @@ import yaml
 
 from archlint.cli.main import main
 
+os.environ.setdefault("GOGC", "400")  # promtool spends a third of its time on collecting garbage
+
 
 @pytest.fixture(scope="session")
 def program():
