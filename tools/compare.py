@@ -94,7 +94,8 @@ def exported(revision: str) -> Path:
         folder.parent.mkdir(parents=True, exist_ok=True)
         unfinished = tempfile.mkdtemp(dir=folder.parent)
         with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
-            tar.extractall(unfinished, filter="data")
+            tar.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
+            tar.extractall(unfinished)
         os.rename(unfinished, folder)
     return folder
 
