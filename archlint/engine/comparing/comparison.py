@@ -114,7 +114,7 @@ class Comparison:
         for entry in dict.fromkeys(entry for entry in entries if entry.is_other_version):
             yield f"{entry.path} is in part not compared with {self.revision.revision}: {entry.reason}"
         for finding in distinct(own for own in self._unjudged if own.severity >= WARNING):
-            yield f"{finding.code} is no longer judged, because a value is not known now. Before: {finding.message}"
+            yield f"{finding.code} is no longer judged: it now needs an unknown value. Before: {finding.message}"
 
     def _cut_off(self) -> Iterator[tuple[str, str]]:
         """The systems and components that call a host which the change takes away."""
