@@ -38,7 +38,7 @@ class LostParts:
     def lost(self) -> list[Entry]:
         """A part that only adds to production hides nothing."""
         unread = [entry for entry in _only_in(self._after, self._before) if entry.is_refused or self._may_hold(entry)]
-        if self._loses_only_plain_objects:
+        if not self.vanished or self._loses_only_plain_objects:
             return unread
         read_before, read = ({entry.path for entry in side.of("deploys")} for side in (self._before, self._after))
         aside = [entry for entry in self._newly_aside if entry.path in read_before - read and self._is_news(entry)]
