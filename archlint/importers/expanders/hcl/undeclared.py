@@ -5,12 +5,12 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Iterator
-from itertools import islice
 
 from archlint.importers.expanders.hcl.language import syntax
 from archlint.importers.expanders.hcl.language.syntax import Attribute, Block, Expression, For, Index, Literal, Name
 from archlint.importers.expanders.hcl.modules import Module
 from archlint.importers.expanders.hcl.scope import OF_CALL, Call, Scope
+from archlint.importers.selection.repository import Repository
 from archlint.production.parts import Origin
 
 _FORM = "Terraform module"
@@ -21,20 +21,25 @@ _NO_VALUES = frozenset({"moved", "removed", "import", "terraform", "check"})
 
 def tell_undeclared(scope: Scope, *, is_unit: bool = False) -> None:
     """Of a module and of those that it calls. Terragrunt adds files to the module of a unit, so that is left out."""
-    module, repository = scope.module, scope.repository
-    if module.folder is None or not _is_whole(module):
+    if not _is_whole(scope.module):
         return
     calls = [member for member in scope.members() if isinstance(member, Call)]
-    # One entry for the folder. Where a script writes a file of it, the next use of such a name is then nothing new.
-    for origin, name in islice(_undeclared_names(module), 0 if is_unit else 1):
-        reason = f"`{name}` in {posixpath.basename(origin.file.name)} is not declared"
-        repository.unread(module.folder, _FORM, reason, is_refused=True, subject=name)
-    for call in () if is_unit else calls:
-        for reason in islice(_misfits(call), 1):
-            path = repository.path_of(call.origin.file)
-            repository.unread(path, _FORM, f"`{call.copy.label}` {reason}", is_refused=True, subject=call.copy.label)
+    if not is_unit:
+        _tell_faults(scope.module, calls, scope.repository)
     for child in {call.child.module: call.child for call in calls if call.child}.values():
         tell_undeclared(child)
+
+
+def _tell_faults(module: Module, calls: list[Call], repository: Repository) -> None:
+    # One entry for the folder. Where a script writes a file of it, the next use of such a name is then nothing new.
+    if found := next(_undeclared_names(module), None):
+        origin, name = found
+        reason = f"`{name}` in {posixpath.basename(origin.file.name)} is not declared"
+        repository.unread(module.folder or "", _FORM, reason, is_refused=True, subject=name)
+    for call in calls:
+        if misfit := next(_misfits(call), None):
+            path = repository.path_of(call.origin.file)
+            repository.unread(path, _FORM, f"`{call.copy.label}` {misfit}", is_refused=True, subject=call.copy.label)
 
 
 def _is_whole(module: Module) -> bool:
