@@ -77,7 +77,9 @@ def _monthly_requests(component: Component, load: Load) -> Amount:
     if isinstance(reads, Known) and isinstance(writes, Known):
         return Known(reads.value + writes.value, "derived")
     total_rate = load.mean_of(component)
-    return _per_month(total_rate) if isinstance(total_rate, Known) else reads if isinstance(reads, Unknown) else writes
+    if isinstance(total_rate, Known):
+        return _per_month(total_rate)
+    return reads if isinstance(reads, Unknown) else writes
 
 
 def _monthly_messages(component: Component, load: Load) -> Amount:

@@ -164,7 +164,9 @@ class Parts:
     def figure_of_whole(self, part: Part) -> Figure | None:
         """Return the availability figure of a part, or None if that follows from the figures of single copies."""
         model = self.of(part)
-        return model.together if isinstance(model, Copies) else None if model is None else model.figure
+        if model is None:
+            return None
+        return model.together if isinstance(model, Copies) else model.figure
 
     def is_whole(self, component: Component) -> bool:
         """Return whether the component has one overall figure or objective, or its instances are unknown."""

@@ -245,7 +245,9 @@ def _gauss_newton_step(
     if solved is None or not any(free):
         return None
     changes = iter(solved[1:])
-    return (next(changes) if free[0] else 0.0), (next(changes) if free[1] else 0.0)
+    alpha_change = next(changes) if free[0] else 0.0
+    beta_change = next(changes) if free[1] else 0.0
+    return alpha_change, beta_change
 
 
 def _least_squares(rows: Sequence[tuple[Sequence[float], float]]) -> list[float] | None:

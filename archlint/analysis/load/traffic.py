@@ -296,14 +296,12 @@ class TrafficMap:
         self, flow: Flow, call: Call, target: Component, seen: dict[Component, float | None], calls: int
     ) -> float | None:
         """Return how often one request of the flow reaches the target through this call; None if unknown."""
-        per_request, share = (
-            _calls_per_flow_request(flow, call),
-            sum(1 / split for receiver, split in self.reached(call) if receiver is target),
-        )
+        per_request = _calls_per_flow_request(flow, call)
+        share = sum(1 / split for receiver, split in self.reached(call) if receiver is target)
         caller_visits = self._visits_per_request(flow, call.caller, seen, calls) if per_request != 0 and share else 0.0
-        return (
-            caller_visits if not caller_visits else None if per_request is None else caller_visits * per_request * share
-        )
+        if not caller_visits:
+            return caller_visits
+        return None if per_request is None else caller_visits * per_request * share
 
     def _only_flows_enter(self, component: Component) -> bool:
         """Return whether all requests to the component come from flows that name their operation."""

@@ -293,7 +293,9 @@ class FailureRates:
         else:
             yield from self._own_failure_groups(component, failover_targets(component))
         for edge in self._losses.graph.out_of(component, flow, entered=entered):
-            share = self.share(edge, flow if entered else None) * (_share_of_using_flows(edge) if flow is None else 1.0)
+            share = self.share(edge, flow if entered else None)
+            if flow is None:
+                share *= _share_of_using_flows(edge)
             if share and (providers := self.providers(edge)):
                 yield from self._edge_groups(edge, providers, (Idle(edge.item, share),) if share < 1 else (), flow)
             elif share and (store := behind_optional_cache(edge.call)) is not None and store in self.touched:

@@ -61,7 +61,9 @@ class LostTimes:
             if (element, seconds) not in self._longer:
                 self._longer[element, seconds] = self._share_longer_than(element, seconds)
         shares = [self._longer[element, seconds] for element in elements]
-        return 0.0 if 0 in shares else None if None in shares else math.prod(filter(None, shares))
+        if 0 in shares:
+            return 0.0
+        return None if None in shares else math.prod(filter(None, shares))
 
     def _share_longer_than(self, element: Element, seconds: float) -> float | None:
         """Return the part of the element's downtime that comes after the first `seconds` of an outage, or None.

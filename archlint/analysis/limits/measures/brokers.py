@@ -130,10 +130,12 @@ def _total_inflow(subject: Subject, *, of_bytes: bool, each_node: bool, with_cop
     missing = sorted(
         {name for _, inflow in inflows for name in (inflow.lacks_bytes if of_bytes else inflow.lacks_messages)}
     )
-    total = sum(
-        (inflow.bytes if of_bytes else inflow.messages) * ((topic.spec.replication_factor or 1) if with_copies else 1)
-        for topic, inflow in inflows
-    )
+    rates = []
+    for topic, inflow in inflows:
+        rate = inflow.bytes if of_bytes else inflow.messages
+        copies = (topic.spec.replication_factor or 1) if with_copies else 1
+        rates.append(rate * copies)
+    total = sum(rates)
     nodes = greatest(broker) if each_node else None
     if not total or isinstance(nodes, Unknown):
         unknown = (*missing, *(nodes.fields if isinstance(nodes, Unknown) else ()))

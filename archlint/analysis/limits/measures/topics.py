@@ -148,7 +148,8 @@ def _inflow_share(subject: Subject, *, of_bytes: bool, scope: str) -> Found:
     unit, counted, noun = ("B/s", "bytes", "bytes in") if of_bytes else ("/s", "messages", "messages in")
     prefix = "hottest_" if scope == "key" or (scope == "partition" and not is_even) else ""
     share_label = "share of the key" if scope == "key" else "share of one partition"
-    at, field = _rate_field(topic) if scope == "topic" else (topic, "partitions" if is_even else "partition_key")
+    spread_field = "partitions" if is_even else "partition_key"
+    at, field = _rate_field(topic) if scope == "topic" else (topic, spread_field)
     yield Figure(
         rate * share, at, field, f"{prefix}{scope}_{counted}", of=(topic,),
         terms=() if scope == "topic" else (Term(noun, rate, unit), Term(share_label, share, "fraction")),

@@ -22,8 +22,8 @@ from archlint.production.programs import Value
 from archlint.records import replace
 
 _QUESTION_FIELDS = {
-    own: own
-    for own in ("processes", "capacity.concurrency", "idle_timeout", "pool.size", "timeout", "retries.attempts")
+    field: field
+    for field in ("processes", "capacity.concurrency", "idle_timeout", "pool.size", "timeout", "retries.attempts")
 } | {"max_deliveries": "dead_letter"}
 """Fields whose uncertain default is offered to the user, each with the field of the question for it."""
 _RETRIED_WRITE_FIELDS = ("calls.retries.attempts", "calls.access")
