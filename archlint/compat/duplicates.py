@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 from archlint.analysis.duplicates.causes import Hedge, Restart, Retry
-from archlint.analysis.duplicates.redelivery import DELIVERY, redelivers_by_default
+from archlint.analysis.duplicates.redelivery import redelivering_technology
 from archlint.analysis.duplicates.resending import resend_of
-from archlint.analysis.technology import slug_of
-from archlint.analysis.values import Unknown
 from archlint.manifest.absent import NotApplicable
 from archlint.records import NamedTuple
 from archlint.system.elements import Call, Topic
@@ -34,11 +32,4 @@ def repetition(call: Call) -> Repetition | None:
 
 def delivered_again(topic: Topic | None) -> str:
     """Return the technology by whose default the topic delivers again; a stated `delivery` is believed."""
-    delivery = None if topic is None else topic.spec.delivery
-    if delivery == "at-least-once":
-        return ""
-    if delivery is not None:
-        raise NotApplicable
-    if topic is None or not redelivers_by_default(topic):
-        raise Unknown(DELIVERY)
-    return slug_of(topic)
+    return redelivering_technology(topic, None if topic is None else topic.spec.delivery)

@@ -48,7 +48,11 @@ def delivered_again(topic: Topic | None, analyses: HasMeasures) -> str:
 
     Raises NotApplicable if no message is delivered twice, Unknown if that is not stated.
     """
-    delivery = None if topic is None else delivery_of(topic, analyses)
+    return redelivering_technology(topic, None if topic is None else delivery_of(topic, analyses))
+
+
+def redelivering_technology(topic: Topic | None, delivery: str | None) -> str:
+    """Return what `delivered_again` returns, for a topic that is believed to have this `delivery`."""
     if delivery == "at-least-once":
         return ""
     if delivery is not None:

@@ -10,9 +10,10 @@ from itertools import chain, zip_longest
 from typing import TYPE_CHECKING, overload
 
 from archlint.engine.asking.trials import affordable
-from archlint.engine.asking.wording import join_names, route_pattern
+from archlint.engine.asking.wording import route_pattern
 from archlint.engine.results import Question
 from archlint.knowledge.questions import RISKS, joint_questions, ordinary_answers
+from archlint.manifest.wording import listed
 from archlint.plugin import INFO
 from archlint.records import replace
 
@@ -226,7 +227,7 @@ def _joint_question(worst: Confirmed, places: Sequence[Place]) -> Question:
     names = [place.name for place in places[:_MAX_PLACES]]
     if unnamed := len(places) - len(names):
         names.append(f"{unnamed:,} more")
-    text = words.text.format(names=join_names(names, words.conjunction))
+    text = words.text.format(names=listed(names, words.conjunction))
     return replace(worst.question, question=text, other_paths=tuple(place.route for place in places[1:_MAX_PLACES]))
 
 

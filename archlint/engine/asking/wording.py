@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 
 from archlint.engine.priority import priority
 from archlint.engine.results import Question
@@ -95,10 +95,3 @@ def stated_at(document: Document, path: Path) -> object:
         else:
             return None
     return value
-
-
-def join_names(names: Sequence[str], conjunction: str = "and") -> str:
-    """Return `a`, `a and b`, or `a, b and c`."""
-    if len(names) == 1:
-        return names[0]
-    return f"{', '.join(names[:-1])} {conjunction} {names[-1]}"

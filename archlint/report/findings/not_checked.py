@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from archlint.knowledge.subjects import subjects_by_field
 from archlint.manifest.text.credentials import without_credentials
+from archlint.manifest.wording import listed
 
 if TYPE_CHECKING:
     from archlint.engine.results import MissingFields, Report
@@ -34,7 +35,7 @@ def not_checked_line(report: Report) -> str:
         # Each name stands once: the read and the write capacity of one store would take both places.
         shown = [name for name in dict.fromkeys(names) if name not in named][:_NAMES_OF_A_SUBJECT]
         if shown and len(parts) < _SUBJECTS_NAMED:
-            parts.append(f"the {subject} of {_join_with_and(shown)}")
+            parts.append(f"the {subject} of {listed(shown, 'and')}")
             named.update(shown)
             rest -= sum(name in shown for name in names)
     if not parts:
@@ -97,7 +98,3 @@ def _holder_and_field(owner: str, route: str) -> tuple[str, str]:
     if match is None:
         return owner, route
     return owner if match[1] == "consumes" else f"{owner} -> {match[2]}", match[3]
-
-
-def _join_with_and(names: Sequence[str]) -> str:
-    return " and ".join(filter(None, (", ".join(names[:-1]), names[-1])))

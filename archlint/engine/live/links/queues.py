@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
+from archlint.analysis.duplicates.redelivery import JOB_QUEUES
 from archlint.analysis.load.instances import most_runs
 from archlint.engine.live.links.settings import settings_of
 from archlint.importers.drafting.addresses import is_secret, words_of_name
@@ -20,7 +21,6 @@ from archlint.system.elements import Broker, Component, Service, System, Topic
 if TYPE_CHECKING:
     from archlint.engine.live.drafted_system import DraftedSystem
 
-_JOB_QUEUES = "job-queues"
 _QUEUE_NAME = re.compile(r"[A-Za-z][\w.:/-]{0,200}")
 _NO_NAMES = ("true", "false")
 _SHORT_FLAGS = ("-Q", "-q")
@@ -117,7 +117,7 @@ def _topics(system: System) -> list[Topic]:
 
 def _holds_jobs(topic: Topic) -> bool:
     """Return whether the topic belongs to a broker in the mode `job-queues`."""
-    return topic.broker.spec.mode == _JOB_QUEUES
+    return topic.broker.spec.mode == JOB_QUEUES
 
 
 def _short_name(topic: Topic) -> str:
