@@ -4,21 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from archlint.manifest.shapes import is_item
 from archlint.manifest.text.problems import Path
 
 NAME = "begin with a letter or a digit, then use only letters, digits, `.`, `_` and `-`"
-
-_SINGULAR = {
-    "changes": "class of changes",
-    "consumes": "consume",
-    "depends_on": "dependency",
-    "externals": "external service",
-    "measured": "measurement",
-    "no_effect": "setting without effect",
-    "publishes": "publish",
-    "then": "fallback",
-}
 
 
 def not_a_name(value: object) -> str:
@@ -37,17 +25,6 @@ def plain(value: object) -> str:
     if isinstance(value, float):
         return {"nan": ".nan", "inf": ".inf", "-inf": "-.inf"}.get(str(value), f"{value:.12g}")
     return f'the text "{shortened(value)}"' if isinstance(value, str) else "nothing" if value is None else str(value)
-
-
-def thing(path: Path) -> str:
-    """Return what is at `path` in words: "a service", "a call", or its key, "`retries`"."""
-    if not path:
-        return "a manifest"
-    if not is_item(path):
-        return f"`{path[-1]}`"
-    kind = next(part for part in reversed(path[:-1]) if isinstance(part, str))
-    singular = _SINGULAR.get(kind) or kind.removesuffix("s").replace("_", " ")
-    return f"{'an' if singular[0] in 'aeiou' else 'a'} {singular}"
 
 
 def listed(words: Sequence[str], conjunction: str) -> str:

@@ -10,13 +10,14 @@ from typing import Any, get_origin
 import pytest
 
 from archlint.manifest.corrections.corrector import MAX_SUGGESTIONS
+from archlint.manifest.corrections.messages import thing
 from archlint.manifest.manifest import Manifest
 from archlint.manifest.models import SECTIONS, load
 from archlint.manifest.shapes import Arm, arms, fields
 from archlint.manifest.text.problems import Problem
 from archlint.manifest.text.reader import read
 from archlint.manifest.validation import validate
-from archlint.manifest.wording import plain, thing
+from archlint.manifest.wording import plain
 
 HEAD = "archlint: 1\nsystem: {name: shop}\n"
 

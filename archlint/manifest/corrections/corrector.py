@@ -146,7 +146,7 @@ class Corrector:
             self._visit(site)
             return
         name = site.meant[-1]
-        message = f"`{name}` is {wording.thing((section, name))}, not a service"
+        message = f"`{name}` is {messages.thing((section, name))}, not a service"
         self._report_key(site.written, message, f"Move it to the section `{section}`.")
         self._visit(Site(element(section), site.value, site.written, (section, name)))
 
@@ -433,7 +433,7 @@ class Corrector:
         self.tree.examples.add(path)
         # The reader has reported a null. And a mapping that a correction made shows the key in its line.
         if self.tree.written_path(path) not in nulls and self.tree.is_written_mapping(path[:-1]):
-            message = f"{wording.thing(path[:-1])} needs `{path[-1]}`"
+            message = f"{messages.thing(path[:-1])} needs `{path[-1]}`"
             problem = Problem("MAN002", message, self.tree.written_path(path[:-1]), "key")
             self.moves.append(Move(problem, path, is_example=path != ("archlint",)))
 

@@ -13,6 +13,7 @@ from archlint.manifest.fast_path.specs import Deviation, reader
 from archlint.manifest.fields import Text
 from archlint.manifest.models.base import Control
 from archlint.manifest.routes import ELEMENT_NAME
+from archlint.manifest.shapes import is_item
 from archlint.manifest.text.credentials import holds_credentials
 from archlint.manifest.text.problems import Path, Problem
 from archlint.manifest.text.writing import flow
@@ -36,13 +37,34 @@ _OWNER_BY_KIND = {
     "publishes": " of a producer",
     "topics": " of the topic",
 }
+_SINGULAR = {
+    "changes": "class of changes",
+    "consumes": "consume",
+    "depends_on": "dependency",
+    "externals": "external service",
+    "measured": "measurement",
+    "no_effect": "setting without effect",
+    "publishes": "publish",
+    "then": "fallback",
+}
 _MAX_LISTED_FIELDS = 10
 _MAX_SIMILAR_FIELDS = 2
 
 
+def thing(path: Path) -> str:
+    """Return what is at `path` in words: "a service", "a call", or its key, "`retries`"."""
+    if not path:
+        return "a manifest"
+    if not is_item(path):
+        return f"`{path[-1]}`"
+    kind = next(part for part in reversed(path[:-1]) if isinstance(part, str))
+    singular = _SINGULAR.get(kind) or kind.removesuffix("s").replace("_", " ")
+    return f"{'an' if singular[0] in 'aeiou' else 'a'} {singular}"
+
+
 def unknown_key(holder: Path, key: str) -> str:
     """Return the message that a key is not a field of its mapping."""
-    return f"`{key}` is not a field of {wording.thing(holder)}" if holder else f"`{key}` is not a section of a manifest"
+    return f"`{key}` is not a field of {thing(holder)}" if holder else f"`{key}` is not a section of a manifest"
 
 
 def unknown_step(holder: Path, key: str) -> str:
@@ -165,7 +187,7 @@ def left_out(keys: Sequence[str]) -> str:
 
 def wrong_value(slot: Slot, value: object, written: Path, meant: Path) -> Problem:
     """Return the problem that says what a field takes and what is written instead."""
-    label = wording.thing(meant) if slot.is_item and slot.fields else wording.label(meant)
+    label = thing(meant) if slot.is_item and slot.fields else wording.label(meant)
     error = _error_of_figure(slot, value)
     if meant == ("archlint",):
         message = f"`archlint` is the version of the language; this release reads {VERSION}, not {plain(value)}"
