@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 
 from archlint.manifest.text.problems import Path
 
@@ -25,11 +25,6 @@ def plain(value: object) -> str:
     if isinstance(value, float):
         return {"nan": ".nan", "inf": ".inf", "-inf": "-.inf"}.get(str(value), f"{value:.12g}")
     return f'the text "{shortened(value)}"' if isinstance(value, str) else "nothing" if value is None else str(value)
-
-
-def listed(words: Sequence[str], conjunction: str) -> str:
-    """Return `a, b and c`, or `a, b or c`."""
-    return f" {conjunction} ".join(filter(None, (", ".join(words[:-1]), words[-1])))
 
 
 def label(path: Path) -> str:

@@ -11,6 +11,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.operations.rollout_targets import around_entry, behind_entries, crashed_by, flows_failing_with
 from archlint.analysis.requests.graph import shared_graph
+from archlint.phrases import listed
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -251,8 +252,8 @@ def _unstaged_change_finding(
     allowed = min((budget.in_window for budget in budgets if budget.in_window is not None), default=None)
     restore = time_to_restore(system, spec)
     is_over_budget = allowed is not None and restore is not None and exceeds(restore, allowed)
-    flow_names = _join_names([flow.name for flow in flows])
-    harm = f"crashes {_join_names(crashing)} and stops" if crashing else "can stop"
+    flow_names = listed([flow.name for flow in flows], most=MAX_NAMED)
+    harm = f"crashes {listed(crashing, most=MAX_NAMED)} and stops" if crashing else "can stop"
     duration_text = "" if restore is None else f" for {show(restore, 's')}"
     budget_text = (
         f"; the error budget allows {show(allowed, 's')} per window" if is_over_budget and allowed is not None else ""
@@ -278,13 +279,6 @@ def _unstaged_change_finding(
         ),
         related=tuple(Related(flow, "can stop") for flow in flows[:MAX_NAMED]),
     )
-
-
-def _join_names(names: list[str]) -> str:
-    """Return the names as "a, b and c", or as "a, b and N more" if there are more than three."""
-    if len(names) > MAX_NAMED:
-        names = [*names[: MAX_NAMED - 1], f"{len(names) - MAX_NAMED + 1} more"]
-    return names[0] if len(names) == 1 else f"{', '.join(names[:-1])} and {names[-1]}"
 
 
 def _reach_phrase(spec: ChangeSpec) -> str:

@@ -8,6 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import dated_fields, holder_of, of_protection, shown_at, verification_of
 from archlint.analysis.memo import once
 from archlint.analysis.operations.derived_data import has_a_source
+from archlint.phrases import listed
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -278,6 +279,5 @@ def _control_name(system: System, path: Path) -> str:
 
 def _join_names(names: list[str]) -> str:
     """Return the names as "A, b and c", or as "A, b and N more" if there are more than three."""
-    shown = names if len(names) <= MAX_NAMED else [*names[: MAX_NAMED - 1], f"{len(names) - MAX_NAMED + 1} more"]
-    text = shown[0] if len(shown) == 1 else f"{', '.join(shown[:-1])} and {shown[-1]}"
+    text = listed(names, most=MAX_NAMED)
     return text[0].upper() + text[1:]

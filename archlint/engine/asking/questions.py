@@ -13,7 +13,7 @@ from archlint.engine.asking.trials import affordable
 from archlint.engine.asking.wording import route_pattern
 from archlint.engine.results import Question
 from archlint.knowledge.questions import RISKS, joint_questions, ordinary_answers
-from archlint.manifest.wording import listed
+from archlint.phrases import listed
 from archlint.plugin import INFO
 from archlint.records import replace
 

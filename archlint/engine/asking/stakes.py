@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from archlint.engine.asking.wording import name_at, target_at
-from archlint.manifest.wording import listed
+from archlint.phrases import listed
 from archlint.plugin import quantity, show
 from archlint.system.elements import Call, Element, Path
 
@@ -70,4 +70,4 @@ def _stopped_flows(finding: Finding, path: Path, analyses: Analyses) -> str:
     flows = [flow.name for flow in analyses.requests.stopped_flows(system.flows.values(), lost)]
     if not flows:
         return "all that needs it"
-    return listed(flows, "and") if len(flows) <= _MAX_NAMED_FLOWS else f"{len(flows):,} flows"
+    return listed(flows) if len(flows) <= _MAX_NAMED_FLOWS else f"{len(flows):,} flows"

@@ -10,7 +10,7 @@ from archlint.manifest.corrections.tree import CorrectedTree
 from archlint.manifest.text.problems import Correction, Path, Problem
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.manifest.text.writing import flow
-from archlint.manifest.wording import listed
+from archlint.phrases import listed
 from archlint.records import dataclass, replace
 
 _LONGEST_LINE = 400
@@ -56,7 +56,7 @@ def with_fix_of_split(split: Split, tree: CorrectedTree) -> Problem:
         if is_beside_block and tree.written_value(line) is not ABSENT:
             replaced.append(tree.written_path(line))
     keys = _listed_keys(dict.fromkeys(replaced))
-    here = f"Replace all of {keys} with {listed(shown, 'and')}." if shown else f"Remove all of {keys}."
+    here = f"Replace all of {keys} with {listed(shown)}." if shown else f"Remove all of {keys}."
     sentences = [here, *(f"Write {line}." for line in split.elsewhere), split.note]
     return replace(split.problem, hint=" ".join(filter(None, sentences)))
 

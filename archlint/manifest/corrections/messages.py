@@ -18,7 +18,8 @@ from archlint.manifest.text.credentials import holds_credentials
 from archlint.manifest.text.problems import Path, Problem
 from archlint.manifest.text.writing import flow
 from archlint.manifest.units import UnitError
-from archlint.manifest.wording import listed, plain
+from archlint.manifest.wording import plain
+from archlint.phrases import listed
 from archlint.records import replace
 
 VERSION = 1

@@ -17,7 +17,7 @@ from archlint.analysis.operations.backups import configured_backup
 from archlint.analysis.replication.writes import waits_for_a_copy
 from archlint.analysis.technology import does, is_home_made
 from archlint.engine.priority import reach
-from archlint.manifest.wording import listed
+from archlint.phrases import listed
 from archlint.plugin import show
 from archlint.queries.obligations.blocks import block_claims
 from archlint.queries.obligations.criteria import flow_condition, loss, recovery, user_condition
@@ -112,7 +112,7 @@ def _stub_advice(calls: Iterable[Call]) -> str:
     """Return advice to stub the providers that the calls write to, so that no real card is charged, or ""."""
     targets = (target for call in calls if call.access != "read" for target in call.targets)
     providers = list(dict.fromkeys(target.label for target in targets if isinstance(target, External)))
-    return f"; replace {listed(providers, 'and')} with a stub" if providers else ""
+    return f"; replace {listed(providers)} with a stub" if providers else ""
 
 
 def _total_peak_at_entry(flow: Flow, analyses: Analyses) -> float:

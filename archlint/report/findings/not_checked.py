@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from archlint.knowledge.subjects import subjects_by_field
 from archlint.manifest.text.credentials import without_credentials
-from archlint.manifest.wording import listed
+from archlint.phrases import listed
 
 if TYPE_CHECKING:
     from archlint.engine.results import MissingFields, Report
@@ -35,7 +35,7 @@ def not_checked_line(report: Report) -> str:
         # Each name stands once: the read and the write capacity of one store would take both places.
         shown = [name for name in dict.fromkeys(names) if name not in named][:_NAMES_OF_A_SUBJECT]
         if shown and len(parts) < _SUBJECTS_NAMED:
-            parts.append(f"the {subject} of {listed(shown, 'and')}")
+            parts.append(f"the {subject} of {listed(shown)}")
             named.update(shown)
             rest -= sum(name in shown for name in names)
     if not parts:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.failures.planes import Crossing, is_control, recovery_of
 from archlint.analysis.replication.failover import coordinates
+from archlint.phrases import listed
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -131,14 +132,14 @@ def _hard_dependency_finding(component: Component, crossings: list[Crossing]) ->
     first, *others = crossings
     sources = list(dict.fromkeys(crossing.edge.source.label for crossing in crossings))
     flows = list(dict.fromkeys(_flow_label(crossing.flow) for crossing in crossings if crossing.flow is not None))
-    stopped_flows_note = f"; losing it stops {_join_names(flows)}" if flows else ""
+    stopped_flows_note = f"; losing it stops {listed(flows, most=NAMED)}" if flows else ""
     restriction_note = " in operations that call nothing else" if first.restricted else ""
     finding = Finding(
         at=first.edge.item,
         field=first.field,
         key=component.name,
         severity=WARNING if first.promised and not first.restricted else INFO,
-        message=f"{_join_names(sources)} cannot serve without "
+        message=f"{listed(sources, most=NAMED)} cannot serve without "
         f"{_label_with_role(component)}{restriction_note}{stopped_flows_note}",
         summary=f"{sources[0]} needs {component.label} ({_describe_role(component)})",
         # Clients of a coordination store usually keep a copy, which an order of starts cannot show.
@@ -157,7 +158,7 @@ def _hard_dependency_finding(component: Component, crossings: list[Crossing]) ->
     return replace(
         finding,
         severity=INFO,
-        message=f"Without {_label_with_role(component)}, {_join_names(sources)} cannot elect a leader, "
+        message=f"Without {_label_with_role(component)}, {listed(sources, most=NAMED)} cannot elect a leader, "
         f"and may refuse writes",
         remedy=f"Run {component.label} in three `zones`, and test what {sources[0]} does without it.",
     )
@@ -226,13 +227,6 @@ def _describe_role(component: Component) -> str:
     return "control plane" if is_control_plane else "coordination store"
 
 
-def _join_names(names: list[str]) -> str:
-    """Return the names as "a, b and c", or the first few and how many more there are."""
-    if len(names) > NAMED:
-        names = [*names[: NAMED - 1], f"{len(names) - NAMED + 1} more"]
-    return names[0] if len(names) == 1 else f"{', '.join(names[:-1])} and {names[-1]}"
-
-
 def _related_control_plane(component: Component) -> Related:
     return Related(
         component, "changes the system, and should not serve requests", "plane" if is_control(component) else ""
@@ -240,7 +234,7 @@ def _related_control_plane(component: Component) -> Related:
 
 
 def _flow_evidence(names: list[str]) -> tuple[Evidence, ...]:
-    return (Evidence("flows", _join_names(names)),) if names else ()
+    return (Evidence("flows", listed(names, most=NAMED)),) if names else ()
 
 
 def _full_field_path(crossing: Crossing) -> str:

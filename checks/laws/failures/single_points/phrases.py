@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from archlint import phrases
 from archlint.analysis.failures.cuts import Hit, SinglePoint
 from archlint.checks.summaries import fitting
 from archlint.plugin import Component, Datastore, Evidence, Related, show
@@ -21,9 +22,7 @@ SMALL_BUDGET_SHARE = 0.1
 
 def listed(names: list[str], most: int = NAMED) -> str:
     """Return "a, b and c", or the first few names and how many more there are."""
-    if len(names) > most:
-        names = [*names[: most - 1], f"{len(names) - most + 1} more"]
-    return names[0] if len(names) == 1 else f"{', '.join(names[:-1])} and {names[-1]}"
+    return phrases.listed(names, most=most)
 
 
 def names_of_lost(point: SinglePoint, *further: Component) -> str:
