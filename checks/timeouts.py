@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterator, Mapping, Sequence
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_durations, round_up_duration
+from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_durations, round_up
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import in_sequence, may_cause
 from archlint.analysis.timing.retry_policy import first_to_give_up, longest_try, request_limit, total_wait, try_limit
@@ -74,14 +74,14 @@ class TimeoutAdvice:
         outer_calls = [outer for outer in calls_that_wait_for(call) if exceeds(total, _timeout_of(outer))]
         if not outer_calls and not exceeds(total, request_limit(call.caller)):
             return ""
-        needed = max([round_up_duration(total / _SHARE_FOR_CALLS).value, *map(self.shortest, outer_calls)])
+        needed = max([round_up(total / _SHARE_FOR_CALLS, "s").value, *map(self.shortest, outer_calls)])
         return _set_sentence(_longer_waits(outer_calls, call.caller, needed))
 
     @once
     def _tightest(self, calls: tuple[Call, ...]) -> tuple[float, tuple[str, ...]]:
         """Return the least time that a caller must wait for the calls, and the changes of them that this takes."""
         timeouts = {call: self.shortest(call) or min(_AMPLE_TIMEOUT, _timeout_of(call)) for call in calls}
-        needed = round_up_duration(_total_time(timeouts, _FEWEST_TRIES) / _SHARE_FOR_CALLS).value
+        needed = round_up(_total_time(timeouts, _FEWEST_TRIES) / _SHARE_FOR_CALLS, "s").value
         return needed, (*_shorter_timeouts(timeouts), *_fewer_tries(calls, _FEWEST_TRIES))
 
     def _latency(self, call: Call) -> float:
@@ -91,7 +91,7 @@ class TimeoutAdvice:
             latency = self._analyses.latencies.quantiles(target)
             times += [seconds for _, seconds in latency.points]
             if latency.mean and not latency.least(0.99) > latency.least(0.5):
-                estimate = round_up_duration(_P99_PER_MEAN * latency.mean).value
+                estimate = round_up(_P99_PER_MEAN * latency.mean, "s").value
                 times.append(max(latency.mean, min(estimate, _timeout_of(call))))
         return max(times)
 
@@ -102,7 +102,7 @@ class TimeoutAdvice:
         callees = [target for target in call.targets if isinstance(target, Caller)]
         works = [work for callee in callees for work in self._analyses.slow_work.of(callee, call) if work.calls]
         totals = [self._shortest_total(tuple(work.calls), layers - 1) for work in works]
-        return round_up_duration(max(totals) / _SHARE_FOR_CALLS).value if totals else 0.0
+        return round_up(max(totals) / _SHARE_FOR_CALLS, "s").value if totals else 0.0
 
     def _shortest_total(self, calls: tuple[Call, ...], layers: int) -> float:
         """Return the time of all tries of the calls, if each has its shortest timeout."""

@@ -7,7 +7,7 @@ import math
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.harm import Harm, harm_of_message
 from archlint.analysis.duplicates.redelivery import ACKS_LATE, acknowledges_late, runs_jobs
-from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_up_duration
+from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_up
 from archlint.analysis.limits.measures.consumers import batch_of
 from archlint.analysis.limits.run_limits import run_limit
 from archlint.analysis.limits.technology_limits import NEAR
@@ -448,7 +448,7 @@ def _remedy(consume: Consume, lease: _Lease, work: _Work, advised: float) -> str
 def _set_lease(consume: Consume, seconds: float) -> str:
     """Return the instruction to set the lease, with the name that SQS and Celery have for it."""
     is_named = runs(consume.consumer, "celery") or (consume.topic is not None and runs(consume.topic, "sqs"))
-    return f"Set `lease`{' (the visibility timeout)' if is_named else ''} to {round_up_duration(seconds).text}"
+    return f"Set `lease`{' (the visibility timeout)' if is_named else ''} to {round_up(seconds, 's').text}"
 
 
 def _has_no_margin(consume: Consume, lease: _Lease, analyses: Analyses) -> bool:

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, fewest
+from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, fewest, round_down, round_up
 from archlint.manifest.units import parse_duration, parse_rate
 
 
@@ -62,3 +62,22 @@ def test_no_count_is_enough() -> None:
 def test_binary_fractions_do_not_exceed() -> None:
     assert not exceeds(0.1 + 0.2, 0.3)
     assert exceeds(0.3001, 0.3)
+
+
+@pytest.mark.parametrize(
+    ("value", "unit", "below", "above"),
+    [
+        (0.191, "s", "150ms", "200ms"),
+        (375, "s", "6m", "7m"),
+        (3750, "s", "1h", "90m"),
+        (300, "s", "5m", "5m"),
+        (669e9, "B", "600GB", "700GB"),
+        (7210, "/s", "7k/s", "8k/s"),
+        (0.0708, "fraction", "7%", "8%"),
+        (19, "", "15", "20"),
+        (3, "", "3", "3"),
+        (1000, "", "1000", "1000"),
+    ],
+)
+def test_round_figures_are_those_that_people_write(value, unit, below, above) -> None:
+    assert (round_down(value, unit).text, round_up(value, unit).text) == (below, above)

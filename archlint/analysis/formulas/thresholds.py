@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 
 from archlint.records import dataclass
 
@@ -27,9 +27,12 @@ _LEAST_ROUNDED = 14
 _ROUND_DURATIONS = (
     *(step * scale / 1000 for scale in (1, 10, 100, 1000) for step in (1, 1.5, 2, 2.5, 3, 4, 5, 6, 8)),
     *(10, 12, 15, 20, 25, 30, 40, 45, 50, 60, 90),
-    *(60 * minutes for minutes in (2, 3, 4, 5, 6, 7, 8, 10, 12, 15)),
+    *(60 * minutes for minutes in (2, 3, 4, 5, 6, 7, 8, 10, 12, 15, 20, 25, 30, 40, 45)),
+    *(3_600 * hours for hours in (1, 1.5, 2, 3, 4, 5, 6, 8, 10, 12, 15, 18, 24)),
 )
 """The seconds that people write for a timeout."""
+_ROUND_STEPS = (1, 1.2, 1.5, 2, 2.5, 3, 4, 5, 6, 7, 8, 9, 10)
+"""The leading digits that people write for a size, a rate or a count."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,9 +58,26 @@ def at_most(value: float, unit: str = "") -> Threshold:
     return _round_to_threshold(value, unit, math.floor)
 
 
-def round_up_duration(seconds: float) -> Threshold:
-    """Return the shortest duration that people write and that is not below `seconds`: 7m for 375s."""
-    return at_least(next((step for step in _ROUND_DURATIONS if not exceeds(seconds, step)), seconds), "s")
+def round_up(value: float, unit: str = "") -> Threshold:
+    """Return the smallest figure that people write and that is not below `value`: 7m for 375s, 700GB for 669GB."""
+    figures = (figure for figure in _round_figures(value, unit) if not exceeds(value, figure))
+    return at_least(min(figures, default=value), unit)
+
+
+def round_down(value: float, unit: str = "") -> Threshold:
+    """Return the largest figure that people write and that is not above `value`: 150ms for 191ms."""
+    figures = (figure for figure in _round_figures(value, unit) if not exceeds(figure, value))
+    return at_most(max(figures, default=value), unit)
+
+
+def _round_figures(value: float, unit: str) -> Sequence[float]:
+    """Return the figures that people write, among them the nearest on both sides of the value; or none at all."""
+    if unit == "s":
+        return _ROUND_DURATIONS if _ROUND_DURATIONS[0] <= value <= _ROUND_DURATIONS[-1] else ()
+    if value <= 0:
+        return ()
+    scale = 10.0 ** math.floor(math.log10(value))
+    return [step * scale for step in _ROUND_STEPS]
 
 
 def round_durations(longest: float, down_to: float) -> Iterator[float]:
