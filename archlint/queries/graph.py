@@ -258,7 +258,7 @@ def share_used(analyses: Analyses, component: Component) -> float | None:
     load = analyses.load
     handled = load.solution.handled.get(component)
     use = None if handled is None else use_of(component, handled, frozenset(), analyses.outages.losses.topologies)
-    shares = [] if use is None or not use.load else [use.share]
+    shares = [] if use is None or not use.load else [use.total_share]
     for consume in component.consumes if isinstance(component, Caller) else ():
         group, rate = group_of(consume), None if consume.topic is None else load.of_topic(consume.topic)
         if isinstance(group, Known) and isinstance(rate, Known) and group.value.rate:

@@ -53,10 +53,10 @@ def code_blocks(markdown, language):
 
 def test_the_impact_says_who_is_hit_and_how_long_the_budget_lasts(pages):
     # 0.1% of 30 days are 43.2 minutes.
-    stops = "buy stops: 100/s fail at peak. The error budget of 30d is gone after 43.2m: 2.3% burns each minute."
-    callers = ["web waits 300ms for each call, then fails.", "prices answers only what it still holds."]
+    stops = "buy fails (100/s at peak). Its error budget lasts 43.2m."
+    callers = ["web waits 300ms for each call, then fails.", "prices serves only cached entries."]
     assert texts(pages["db"], "impact") == [stops, *callers]
-    assert texts(pages["prices"], "impact") == ["buy gives reduced answers.", "web answers without it (default)."]
+    assert texts(pages["prices"], "impact") == ["buy gives reduced answers.", "web uses a default answer."]
 
 
 def test_thresholds_are_those_of_the_manifest(pages):
@@ -67,7 +67,7 @@ def test_thresholds_are_those_of_the_manifest(pages):
 
 
 def test_what_makes_it_worse_is_computed(pages):
-    assert "Do not restart it at peak: 5k/s reads reach db, which serves 900/s." in texts(pages["prices"], "avoid")
+    assert "Do not restart it at peak: db then gets 5k/s and can serve 900/s." in texts(pages["prices"], "avoid")
     most = "Do not run more than 14 instances: each opens 10 connections to db, which accepts 147."
     assert most in texts(pages["web"], "avoid")
 
@@ -96,8 +96,9 @@ def test_an_index_leads_from_an_error_to_the_page(folder, capsys):
 def test_the_pages_are_markdown(folder, capsys):
     main(["runbook", "--of", "db"])
     html = MarkdownIt().enable("table").render(capsys.readouterr().out)
-    for heading in ("Impact", "Diagnosis", "Mitigation", "Limits"):
+    for heading in ("Diagnosis", "Mitigation"):
         assert f"<h2>{heading}</h2>" in html
+    assert html.startswith("<h1>db</h1>\n<p>If db is down:</p>\n<ul>\n<li>buy fails")
     assert html.count("language-promql") == 3
 
 
@@ -137,7 +138,7 @@ def test_a_manual_takeover_says_what_it_costs(folder, capsys):
     assert main(["runbook", "--format", "json"]) == 0
     step = json.loads(capsys.readouterr().out)["pages"][0]["steps"][-1]
     assert step["do"].startswith("if its primary is lost: stop the old primary")
-    assert step["cost"] == "takes 10m, and the last 2s of writes (100 at peak) can be lost"
+    assert step["cost"] == "it takes 10m, and the last 2s of writes (100 at peak) can be lost"
 
 
 def test_alerts_follow_the_error_budget_and_lead_to_the_pages(folder, capsys):
@@ -170,11 +171,14 @@ brokers: {bus: {topics: {orders: {}}}}
     assert main(["runbook", "--format", "json"]) == 0
     pages = {page["name"]: page for page in json.loads(capsys.readouterr().out)["pages"]}
     assert texts(pages["mailer"], "meaning") == ["mailer handles the messages of bus/orders."]
-    assert texts(pages["mailer"], "impact") == ["Messages of bus/orders wait, 60/s at peak. It may fall behind by 10m."]
-    assert texts(pages["bus"], "meaning") == ["bus/orders holds messages of web for mailer."]
+    assert texts(pages["mailer"], "impact") == [
+        "Messages pile up in bus/orders: 60/s at peak.",
+        "After 10m, the lag of bus/orders is above its target.",
+    ]
+    assert texts(pages["bus"], "meaning") == ["bus/orders holds messages from web for mailer."]
     assert texts(pages["bus"], "impact") == [
-        "web keeps its messages, and sends them later (bus/orders).",
-        "mailer gets no messages (bus/orders).",
+        "web keeps its messages for bus/orders, and sends them later.",
+        "mailer gets no messages from bus/orders.",
     ]
 
 
@@ -215,7 +219,7 @@ def test_a_large_system_still_names_the_flows_that_stop(folder, capsys, monkeypa
     monkeypatch.setattr("archlint.queries.runbook.pages.WORK", 0)
     assert main(["runbook", "--of", "db"]) == 0
     page = capsys.readouterr().out
-    assert "buy stops: 100/s fail at peak." in page
+    assert "buy fails (100/s at peak)." in page
     assert "what fails next was not followed" in page
 
 
@@ -238,8 +242,8 @@ flows: {read: {entry: edge, peak: 10k/s, slo: 99.9%}}
 def test_a_page_leaves_out_what_is_empty_and_names_the_fields_once(folder, capsys):
     main(["runbook", "--of", "psp"])
     page = capsys.readouterr().out
-    assert [words for words in ("Call:", "## Limits", "## Last drills", "Cost: none", "Who:") if words in page] == []
-    assert "For a fuller page, state `owner`, `rate_limit`, `verification`." in page
+    assert [words for words in ("Call:", "Limits", "## Last drills", "Cost: none", "Ask ") if words in page] == []
+    assert "For a fuller page, state:\n- `owner`\n- `rate_limit`\n- `verification`\n" in page
 
 
 @pytest.mark.parametrize("name", ["web", "db", "prices", "psp"])
@@ -247,8 +251,8 @@ def test_a_query_is_broken_into_lines_and_stays_the_same(pages, capsys, name):
     main(["runbook", "--of", name])
     blocks = code_blocks(capsys.readouterr().out, "promql")
     for block, look in zip(blocks, pages[name]["looks"], strict=True):
-        assert " ".join(block.split()) == look["query"]
-        assert all(len(line) <= 125 or line.count('"') == 2 for line in block.splitlines())  # or it is one matcher
+        assert "".join(block.split()) == "".join(look["query"].split())
+        assert all(line.count('"') % 2 == 0 for line in block.splitlines())
 
 
 def test_a_service_whose_store_is_full_is_told_to_add_no_instances(folder, capsys):
@@ -266,11 +270,41 @@ def test_a_command_is_broken_into_lines_that_a_shell_joins_again(pages, capsys, 
     assert all(line.count("'") % 2 == 0 for block in blocks for line in block.splitlines())
 
 
-def test_lines_are_short_and_the_legend_stands_once(folder, capsys):
+@pytest.mark.parametrize("technology", ["nodejs", "django", "spring-boot", "envoy", "grpc"])
+def test_every_line_fits_a_terminal(folder, capsys, technology):
+    manifest = SHOP.replace("  web:\n", f"  web:\n    technology: {technology}\n")
+    (folder / "archlint.yaml").write_text(manifest.replace("99.9%}", "99.9%, latency_p99: 1s}"))
     main(["runbook"])
-    document = capsys.readouterr().out
-    assert [line for line in document.splitlines() if len(line) > 120 and "http_route!~" not in line] == []
-    assert document.count("marks common practice") == 1
+    assert [line for line in capsys.readouterr().out.splitlines() if len(line) > 80] == []
+
+
+def test_a_document_says_once_what_pages_share_and_a_file_is_complete(folder, capsys):
+    services = "services: {web: {replicas: 2}, api: {replicas: 4}, app: {scheduling: {spread: zone}}}"
+    (folder / "archlint.yaml").write_text(f"archlint: 1\nsystem: {{name: shop}}\n{services}")
+    main(["runbook"])
+    _, common, web, api, app = capsys.readouterr().out.split("\n# ")
+    assert "For web and api:\n1. If it began with a deploy" in common
+    assert "For web, api and app:\n- Do not raise the retries" in common
+    assert ["began with a deploy" in page for page in (web, api, app)] == [False, False, True]  # app has a command
+    assert all("(#common-advice)" in page and "Do not raise" not in page for page in (web, api, app))
+    assert "run 3 instances" in web
+    assert app.count("`owner`") == 1
+    main(["runbook", "-o", "pages"])
+    page = (folder / "pages" / "web.md").read_text()
+    assert all(words in page for words in ("began with a deploy", "Do not raise", "does not mean healthy"))
+
+
+def test_a_threshold_that_no_file_states_is_called_a_rule_of_thumb(folder, capsys):
+    main(["runbook", "--of", "db"])
+    page = capsys.readouterr().out
+    assert "1. Connections in use: bad above 112 (75% of connections.max).\n" in page
+    assert "2. Longest transaction: bad above 5m (a rule of thumb).\n" in page
+
+
+def test_reads_and_writes_fill_a_store_together(folder, capsys):
+    store = "{load: {reads: 300/s, writes: 20/s}, capacity: {reads: 1000/s, writes: 100/s}}"
+    page = pages_of(f"datastores: {{db: {store}}}", folder, capsys)["db"]
+    assert "capacity: 50% in use at peak; full at 2 times this load" in texts(page, "limits")  # 30% + 20%
 
 
 @pytest.mark.parametrize(

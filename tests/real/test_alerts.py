@@ -95,6 +95,33 @@ def fires(promtool, archlint):
     return test
 
 
+def test_the_queries_of_a_page_show_each_route_and_node_as_they_are_printed(promtool, archlint):
+    manifest = shop("{availability: 99%, latency_p99: 1s}") + "\ndatastores: {db: {technology: postgresql}}"
+    blocks = re.findall(r"```promql\n(.*?)```", archlint(manifest, "runbook"), re.DOTALL)
+    failing, slow, *others, nodes = blocks
+    buy, probe = (f'job="web", http_route="{route}"' for route in ("/buy", "/healthz"))
+    series = requests("0+540x10", "0+60x10", buy) | requests("0+6000x10", labels=probe)
+    series |= {f'{HTTP}_bucket{{{buy}, le="{bound}"}}': "0+600x10" for bound in ("2", "+Inf")}
+    series |= {'pg_up{instance="db-0"}': "1x10", 'pg_up{instance="db-1"}': "0x10"}
+    expected = {query: {} for query in others} | {
+        f"round(100 * ({failing}))": {'{http_route="/buy"}': 10, '{http_route="/healthz"}': 0},
+        f"round(100 * {slow})": {'{http_route="/buy"}': 198},  # 99% of the bucket from 0s to 2s
+        nodes: {'pg_up{instance="db-0"}': 1, 'pg_up{instance="db-1"}': 0},
+    }
+    checks = [
+        {
+            "expr": query,
+            "eval_time": "10m",
+            "exp_samples": [{"labels": labels, "value": value} for labels, value in samples.items()],
+        }
+        for query, samples in expected.items()
+    ]
+    inputs = [{"series": name, "values": values} for name, values in series.items()]
+    test = {"interval": "1m", "input_series": inputs, "promql_expr_test": checks}
+    Path("test.yaml").write_text(yaml.safe_dump({"tests": [test]}))
+    promtool("test", "rules", "test.yaml")
+
+
 @pytest.mark.parametrize("command", ["slo", "runbook"])
 @pytest.mark.parametrize(
     "labels", ['job="web"', 'job="shop/web"', 'job="collector", exported_job="web"', 'service_name="web"']

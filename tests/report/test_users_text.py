@@ -47,9 +47,9 @@ def test_a_graph_that_mermaid_refuses_has_a_note(answer, calls, is_noted):
 def test_markdown_shows_the_text_also_at_the_start_of_a_line(answer):
     services = {f"s{number}": {"owner": text, "description": text} for number, text in enumerate(TEXTS)}
     tokens = MarkdownIt().enable(["table", "strikethrough"]).parse(answer({"services": services}, "runbook"))
-    paragraphs = [token.children for token in tokens if token.type == "inline" and token.level == 1]
+    paragraphs = [token.children for token in tokens if token.type == "inline" and token.level == 3]
     shown = {part.content for parts in paragraphs for part in parts if part.type == "text"}
-    for start in ("{}.", "Service. Call: {}."):
+    for start in ("{}.", "Call: {}."):
         assert [text for text in TEXTS if not any(line.startswith(start.format(text)) for line in shown)] == []
 
 

@@ -22,11 +22,20 @@ from archlint.system.elements import Cache, Call, Component, Datastore, External
 
 @dataclass(frozen=True, slots=True)
 class Use:
-    """The load and the capacity of a component, per second. `left` is its working instances, if known."""
+    """The load and the capacity of a component, per second. `left` is its working instances, if known.
+
+    `taken` is the share of a store that other kinds of access use. `capacity` is what they leave.
+    """
 
     load: float
     capacity: float
     left: int | None = None
+    taken: float = 0.0
+
+    @property
+    def total_share(self) -> float:
+        """Return the share of the whole component that all kinds of access use."""
+        return self.taken + self.share * (1 - self.taken) if self.capacity else self.share
 
     @property
     def share(self) -> float:
@@ -138,7 +147,7 @@ def _store_use(store: Component, load: Amount, share_left: float) -> Use | None:
     busy = sum(value / capacity for value, capacity in parts)
     value, capacity = max(parts, key=lambda pair: pair[0] / pair[1])
     rest = busy - value / capacity
-    return Use(value, max(0.0, capacity * (1.0 - rest)))
+    return Use(value, max(0.0, capacity * (1.0 - rest)), taken=rest)
 
 
 def without_access(load: Amount) -> float:

@@ -11,8 +11,10 @@ STRING = r'(?<!\\)"(?>(?:[^"\\]|\\.)*)"'
 MATCHER = re.compile(rf"(?<!\w)(\w++)\s*+(=~|!~|!=|=)\s*+({STRING})")
 _SELECTOR = re.compile(rf'(?<![\w:])[\w:]++\{{(?>(?:{STRING}|[^"{{}}])*)\}}')
 _PART = re.compile(rf"{STRING}|\}}|\[5m\]|\brate\(| / 300\b")
-_BREAK = re.compile(rf"{STRING}|( (?=(?:or|and|unless|/) )|(?<=,) (?=\w+[=!]))")
-"""Its group is a space before an operator, or between two matchers."""
+_BEFORE_OPERATOR = re.compile(rf"{STRING}|((?= (?:or|and|unless|[-+/]) ))")
+_BEFORE_MATCHER = re.compile(rf"{STRING}|((?<=[,{{])(?= ?\w++[=!]))")
+_AFTER_BRACKET = re.compile(rf"{STRING}|((?<=\())")
+_CONTINUED = "  "
 _OPPOSITE = {"=": "!=", "!=": "=", "=~": "!~", "!~": "=~"}
 
 
@@ -75,15 +77,33 @@ def increase_over(query: str, seconds: int) -> str:
 
 
 def in_lines(query: str, width: int) -> list[str]:
-    """Return the same query in lines of at most `width` characters, where its operators and matchers allow that."""
-    spaces = [match.start() for match in _BREAK.finditer(query) if match[1]]
-    lines = []
-    start = 0
-    for space, following in pairwise([*spaces, len(query)]):
-        if following - start > width:
-            lines.append(query[start:space])
-            start = space + 1
-    return [*lines, query[start:]]
+    """Return the query in lines of at most `width` characters. Only a string or a name can be longer.
+
+    Each operand of a long query starts a line, and the rest of an operand is indented.
+    """
+    if len(query) <= width:
+        return [query]
+    return [line for operand in _split_at(_BEFORE_OPERATOR, query) for line in _operand_lines(operand.strip(), width)]
+
+
+def _operand_lines(operand: str, width: int) -> list[str]:
+    """Return an operand in lines that are as full as the width allows."""
+    pieces = []
+    for piece in _split_at(_BEFORE_MATCHER, operand):
+        pieces += _split_at(_AFTER_BRACKET, piece) if len(_CONTINUED + piece) > width else [piece]
+    lines = pieces[:1]
+    for piece in pieces[1:]:
+        if len(lines[-1] + piece) <= width:
+            lines[-1] += piece
+        else:
+            lines.append(_CONTINUED + piece.strip())
+    return lines
+
+
+def _split_at(pattern: re.Pattern[str], query: str) -> list[str]:
+    """Split a query where the group of the pattern matches, which is never inside a string."""
+    cuts = [match.start() for match in pattern.finditer(query) if match[1] is not None]
+    return [query[start:end] for start, end in pairwise([0, *cuts, len(query)])]
 
 
 def _replace_outside_strings(query: str, parts: dict[str, str]) -> str:

@@ -30,7 +30,10 @@ def first_of(queries: Iterable[str]) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Requests:
-    """Selectors of the requests of one component, in one convention. `bucket` has no closing brace."""
+    """Selectors of the requests of one component, in one convention. `bucket` has no closing brace.
+
+    `by` are the labels that sums keep apart.
+    """
 
     counted: str
     failed: str
@@ -38,6 +41,13 @@ class Requests:
     bucket: str
     per_second: int
     convention: Convention
+    by: tuple[str, ...] = ()
+
+    def by_route(self) -> Requests:
+        """Return these selectors with a row for each route. Probes then have their own rows, and need no filter."""
+        probes = self.probe_matchers()
+        labels = dict.fromkeys(matcher[1] for matcher in MATCHER.finditer(", ".join(probes)))
+        return replace(self.without(probes), by=tuple(labels))
 
     def narrowed(self, matchers: str) -> Requests:
         """Return these selectors with more label matchers added."""
@@ -89,20 +99,20 @@ class Requests:
 
     def time_rate(self) -> str:
         """Return the query for the time spent in requests each second, in the unit of the histogram."""
-        return _summed_rate(self.timed.replace("_count{", "_sum{", 1))
+        return self._summed_rate(self.timed.replace("_count{", "_sum{", 1))
 
     def bucket_rates(self) -> str:
         """Return the query for the rate of each histogram bucket."""
-        return f"sum by (le) (rate({self.bucket}}}[5m]))"
+        return f"sum by ({', '.join(('le', *self.by))}) (rate({self.bucket}}}[5m]))"
 
     def rate(self) -> str:
         """Return the query for the requests a second."""
-        return _summed_rate(self.counted)
+        return self._summed_rate(self.counted)
 
     def failure_rate(self) -> str:
         """Return the query for failures a second. It gives 0 if none fails, and no data if no request has a status."""
         failed = " or ".join(f"rate({selector}[5m])" for selector in self.failures())
-        return f"sum({failed}) or 0 * {_summed_rate(self.with_status())}"
+        return f"{self._sum(failed)} or 0 * {self._summed_rate(self.with_status())}"
 
     def failures(self) -> list[str]:
         """Return the selectors of failed requests. A series may match several."""
@@ -115,7 +125,7 @@ class Requests:
 
     def timed_rate(self) -> str:
         """Return the query for the requests a second that the histogram counts."""
-        return _summed_rate(self.timed)
+        return self._summed_rate(self.timed)
 
     def slow_rate(self, seconds: float) -> str:
         """Return the query for the rate of requests that certainly took longer than `seconds`.
@@ -139,6 +149,12 @@ class Requests:
         query = f"histogram_quantile({q:g}, {self.bucket_rates()})"
         return query if self.per_second == 1 else f"{query} / {self.per_second}"
 
+    def _sum(self, query: str) -> str:
+        return f"sum by ({', '.join(self.by)}) ({query})" if self.by else f"sum({query})"
+
+    def _summed_rate(self, selector: str) -> str:
+        return self._sum(f"rate({selector}[5m])")
+
     def _bound(self, seconds: float) -> Decimal:
         """Return seconds as a bucket bound, in the unit of the histogram."""
         return Decimal(f"{seconds:.9g}") * self.per_second
@@ -155,8 +171,10 @@ def zero_if_only_probes(served: Iterable[Requests], *, is_timed: bool) -> list[s
     return [f"0 * count({requests.bucket + '}' if is_timed else requests.with_status()})" for requests in probed]
 
 
-def _summed_rate(selector: str) -> str:
-    return f"sum(rate({selector}[5m]))"
+def _is_up(exporter: Exporter) -> str:
+    """Return the template of a query that gives 1 for each node that answers."""
+    selector = f"{exporter.metric}{{$exporter}}"
+    return selector if exporter.metric.endswith("_up") else f"{selector} >= bool 0"
 
 
 class Series:
@@ -215,9 +233,12 @@ class Series:
         """Return queries that give 0 while a node or its exporter is lost, or none without a known exporter."""
         if self.exporter is None:
             return []
-        metric = self.exporter.metric
-        is_up = f"{metric}{{$exporter}}" + ("" if metric.endswith("_up") else " >= bool 0")
-        return self.watched(self._mapping.queries["answers"][0].replace("$is_up", is_up).replace("$metric", metric))
+        template = self._mapping.queries["answers"][0].replace("$is_up", _is_up(self.exporter))
+        return self.watched(template.replace("$metric", self.exporter.metric))
+
+    def node_states(self) -> str:
+        """Return a query with a row for each node, which is 1 while it answers. Return "" without a known exporter."""
+        return "" if self.exporter is None else self.filled(_is_up(self.exporter))[0]
 
     def delivered(self) -> list[str]:
         """Return the series that show that an exporter or Prometheus works, or none for any other component."""

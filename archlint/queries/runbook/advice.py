@@ -71,7 +71,7 @@ def _cold_cache_warning(component: Component, analyses: Analyses) -> Iterator[Li
     else:
         capacity = show(limit.value[1], "/s")
         yield Line(
-            f"Do not restart it at peak: {show(reads.value, '/s')} reads reach {store.label}, which serves {capacity}."
+            f"Do not restart it at peak: {store.label} then gets {show(reads.value, '/s')} and can serve {capacity}."
         )
 
 
@@ -92,13 +92,13 @@ def _restart_warnings(component: Component) -> Iterator[Line]:
 def _work_warnings(component: Component) -> Iterator[Line]:
     """Yield warnings against too many consumers, purged messages, double runs of a job, and more retries."""
     for count in _partition_limit(component):
-        yield Line(f"Do not run more than {count} consumers: there are no partitions for more.")
+        yield Line(f"Do not run more than {count} consumers: the others get no partition.")
     if getattr(component, "consumes", ()):
-        yield Line("Do not purge or skip messages to end the lag: their work is never done.", known=True)
+        yield Line("Do not purge or skip messages to end the lag: their work is lost.", known=True)
     elif isinstance(component, Job):
-        yield Line("Do not start a second run while one is at work: both do the same.", known=True)
+        yield Line("Do not start a second run while one is active: the work is done twice.", known=True)
     elif isinstance(component, Service | External):
-        yield Line("Do not raise retries or timeouts of its callers while it is slow: that adds load.", known=True)
+        yield Line("Do not raise the retries or timeouts of its callers: that adds load.", known=True)
 
 
 def _connection_warnings(component: Component) -> Iterator[Line]:

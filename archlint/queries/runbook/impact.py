@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.operations.allowances import allowance_of
 from archlint.analysis.outages.cascade import Loss
-from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.values import Known
 from archlint.plugin import show
 from archlint.queries.impact import Affected, Impact
@@ -18,14 +17,22 @@ from archlint.system.elements import Broker, Call, Caller, Component, Flow, Job,
 NOTICED = {
     "down": "fails",
     "partly down": "fails for some",
-    "at risk": "is slow",
+    "at risk": "may fail",
     "interrupted": "fails for a while",
     "slower": "is slow",
     "degraded": "gives reduced answers",
-    "late": "is completed late",
+    "late": "is late",
 }
 """What users notice of a flow, by its state."""
 PHASES = {"startup": "start", "recovery": "recover", "deploy": "be deployed", "control": "be changed"}
+_WITH_FALLBACK = {
+    "cached": "uses cached answers",
+    "default": "uses a default answer",
+    "degrade": "gives a reduced answer",
+    "queue": "queues its requests",
+    "alternate": "uses its fallback",
+}
+"""What a caller does, by the kind of its fallback."""
 _NOT_FOLLOWED = "The system is large: what fails next was not followed."
 
 
@@ -64,7 +71,7 @@ def impact(component: Component, lost: Impact, analyses: Analyses) -> tuple[Line
     if isinstance(component, Job):
         lines.append(Line("Its work is not done until a run succeeds."))
     if _NOT_FOLLOWED in lost.notes:
-        lines.append(Line(f"{_NOT_FOLLOWED} Run `archlint impact --down {component.label}`."))
+        lines.append(Line(f"{_NOT_FOLLOWED} To see it, run archlint impact --down {component.label}."))
     if lines:
         return tuple(dict.fromkeys(lines))
     if not component.system.flows:
@@ -75,31 +82,35 @@ def impact(component: Component, lost: Impact, analyses: Analyses) -> tuple[Line
 def _user_lines(lost: Impact, analyses: Analyses) -> Iterator[Line]:
     """Yield the effect of a loss on each flow and on clients, and which components fail next."""
     flows = {flow.label: flow for system in analyses.systems.values() for flow in system.flows.values()}
-    for hit in (hit for hit in lost.flows if hit.flow in flows):  # without flows, `impact` guesses the entries
+    for hit in lost.flows:
+        if hit.flow not in flows:  # without flows, `impact` guesses the entries
+            continue
         if hit.state in ("down", "partly down"):
-            stops = "stops" if hit.state == "down" else f"fails for up to {show(hit.at_most, 'fraction')}"
-            rate = f": {show(hit.rate * hit.at_most, '/s')} fail at peak" if hit.rate else ""
-            yield Line(f"{hit.flow} {stops}{rate}.{_budget_burn_text(flows[hit.flow], hit.at_most)}")
+            yield Line(_failure_text(hit) + _budget_text(flows[hit.flow], hit.at_most))
         elif hit.state in NOTICED:
-            yield Line(
-                f"{hit.flow} {NOTICED[hit.state]}{f': {hit.reason}' if hit.reason and hit.state != 'degraded' else ''}."
-            )
+            reason = f": {hit.reason}" if hit.reason and hit.state != "degraded" else ""
+            yield Line(f"{hit.flow} {NOTICED[hit.state]}{reason}.")
     if lost.clients and not any(flow.failing for flow in lost.flows):
         shares = ", ".join(f"{client.client} ({show(client.failing, 'fraction')})" for client in lost.clients)
         yield Line(f"Clients see errors: {shares}.")
     for failed in lost.failed:
-        yield Line(f"{failed.component} fails next: {failed.reason}.")
+        yield Line(f"Fails next: {failed.reason}.")
 
 
-def _budget_burn_text(flow: Flow, share: float) -> str:
-    """Return a sentence on how fast a flow's error budget is used while `share` of requests fail, or ""."""
+def _failure_text(hit: Affected) -> str:
+    """Return a sentence on how much of a flow fails."""
+    rate = f" ({show(hit.rate * hit.at_most, '/s')} at peak)" if hit.rate else ""
+    if hit.state == "down":
+        return f"{hit.flow} fails{rate}."
+    return f"Up to {show(hit.at_most, 'fraction')} of {hit.flow} fails{rate}."
+
+
+def _budget_text(flow: Flow, share: float) -> str:
+    """Return a sentence on how long a flow's error budget lasts while `share` of requests fail, or ""."""
     budget = allowance_of(flow)
     if budget is None or not budget.allowed:
         return ""
-    lasts = budget.allowed / share
-    window = show(budget.allowed / (1 - given(given(SloScope.objective(flow)).availability)), "s")
-    minute = show(round(60 / lasts, 4), "fraction")
-    return f" The error budget of {window} is gone after {show(lasts, 's')}: {minute} burns each minute."
+    return f" Its error budget lasts {show(budget.allowed / share, 's')}."
 
 
 def _message_lines(component: Component, analyses: Analyses) -> Iterator[Line]:
@@ -108,25 +119,28 @@ def _message_lines(component: Component, analyses: Analyses) -> Iterator[Line]:
         if consume.topic is None:
             continue
         rate, lag = analyses.load.of_topic(consume.topic), consume.spec.max_lag
-        count = f", {show(rate.value, '/s')} at peak" if isinstance(rate, Known) and rate.value else ""
-        limit = "" if lag is None else f" It may fall behind by {show(lag, 's')}"
-        yield Line(f"Messages of {consume.topic.label} wait{count}.{limit}{'.' if limit else ''}")
+        count = f": {show(rate.value, '/s')} at peak" if isinstance(rate, Known) and rate.value else ""
+        yield Line(f"Messages pile up in {consume.topic.label}{count}.")
+        if lag is not None:
+            yield Line(f"After {show(lag, 's')}, the lag of {consume.topic.label} is above its target.")
         if isinstance(retention := consume.topic.spec.max_age or consume.topic.spec.retention, float | int):
-            yield Line(f"After {show(retention, 's')}, the first messages of {consume.topic.label} are lost.")
+            yield Line(f"After {show(retention, 's')}, the oldest messages of {consume.topic.label} are lost.")
     for topic in component.topics.values() if isinstance(component, Broker) else ():
         for publish in topic.publishers:
-            yield Line(f"{publish.publisher.label} {_without_broker(publish)} ({topic.name}).")
+            yield Line(f"{publish.publisher.label} {_without_broker(publish, topic.name)}.")
         for name in dict.fromkeys(consume.consumer.label for consume in topic.consumers):
-            yield Line(f"{name} gets no messages ({topic.name}).")
+            yield Line(f"{name} gets no messages from {topic.name}.")
 
 
-def _without_broker(publish: Publish) -> str:
+def _without_broker(publish: Publish, topic: str) -> str:
     """Return in words what a publisher does with its messages while the broker is down."""
     if publish.is_relayed:
-        return "keeps its messages, and sends them later"
+        return f"keeps its messages for {topic}, and sends them later"
     if publish.spec.on_failure == "buffer":
-        return "keeps its messages until its buffer is full"
-    return "loses its messages" if publish.spec.on_failure == "drop" else "fails where it sends messages"
+        return f"keeps its messages for {topic} until its buffer is full"
+    if publish.spec.on_failure == "drop":
+        return f"loses its messages for {topic}"
+    return f"gets an error when it publishes to {topic}"
 
 
 def _caller_lines(component: Component) -> Iterator[Line]:
@@ -134,8 +148,8 @@ def _caller_lines(component: Component) -> Iterator[Line]:
     for edge in component.incoming:
         if edge.kind == "backed_by":
             ttl = stated(edge.source.spec, "ttl")
-            until = f" After {show(ttl, 's')}, that has expired." if isinstance(ttl, float | int) else ""
-            yield Line(f"{edge.source.label} answers only what it still holds.{until}")
+            until = f", for up to {show(ttl, 's')}" if isinstance(ttl, float | int) else ""
+            yield Line(f"{edge.source.label} serves only cached entries{until}.")
         if edge.phase in PHASES:
             yield Line(f"{edge.source.label} keeps running, but cannot {PHASES[edge.phase]}.")
             continue
@@ -144,7 +158,7 @@ def _caller_lines(component: Component) -> Iterator[Line]:
             continue
         caller = call.caller.label
         if call.has_fallback:
-            yield Line(f"{caller} answers without it ({stated(call.spec, 'fallback.use')}).")
+            yield Line(f"{caller} {_WITH_FALLBACK[stated(call.spec, 'fallback.use')]}.")
         elif not call.is_required or len(call.targets) > 1:
             yield Line(f"{caller} works without it.")
         elif call.has_timeout:
@@ -152,5 +166,5 @@ def _caller_lines(component: Component) -> Iterator[Line]:
         elif call.timeout is not None:
             yield Line(f"{caller} has no timeout, and may wait forever.")
         else:
-            route = f"calls[{component.name}].timeout"
-            yield Line(f"{caller} waits for it. State how long", field=f"{caller}.{route}")
+            yield Line(f"{caller} states no timeout, and may wait forever.")
+            yield Line(f"State how long {caller} waits", field=f"{caller}.calls[{component.name}].timeout")

@@ -23,7 +23,7 @@ def meaning(component: Component) -> Iterator[Line]:
     yield from work
     flows = [flow.name for flow in component.system.flows.values() if component in (flow.entry, *flow.through)]
     if flows:
-        yield Line(f"Users enter here: {_join_with_and(flows)}.")
+        yield Line(f"Requests of {_join_with_and(flows)} enter here.")
     users = [] if isinstance(component, Broker) else _dependents(component)
     if users:
         yield Line(f"{_role_text(component)} {_join_with_and(users)}.")
@@ -33,7 +33,7 @@ def meaning(component: Component) -> Iterator[Line]:
         dict.fromkeys(target.label for edge in component.outgoing if edge.fails_requests for target in edge.targets)
     )
     if needs:
-        yield Line(f"It needs {_join_with_and(needs)}: the cause may be there.")
+        yield Line(f"It needs {_join_with_and(needs)}. The cause may be there.")
 
 
 def _message_lines(component: Component) -> Iterator[Line]:
@@ -43,7 +43,7 @@ def _message_lines(component: Component) -> Iterator[Line]:
             senders = list(dict.fromkeys(publish.publisher.label for publish in topic.publishers))
             readers = list(dict.fromkeys(consume.consumer.label for consume in topic.consumers))
             if senders or readers:
-                of_senders = f" of {_join_with_and(senders)}" if senders else ""
+                of_senders = f" from {_join_with_and(senders)}" if senders else ""
                 yield Line(
                     f"{topic.name} holds messages{of_senders}{f' for {_join_with_and(readers)}' if readers else ''}."
                 )
@@ -65,7 +65,7 @@ def _role_text(component: Component) -> str:
     """Return the start of a sentence on a component's role, such as "db keeps data for"."""
     if isinstance(component, Datastore) or (isinstance(component, Cache) and component.backed_by is None):
         return f"{component.label} keeps data for"
-    return f"{component.label} answers reads of" if isinstance(component, Cache) else f"{component.label} serves"
+    return f"{component.label} caches data for" if isinstance(component, Cache) else f"{component.label} serves"
 
 
 def _join_with_and(names: list[str]) -> str:

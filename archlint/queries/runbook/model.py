@@ -6,6 +6,8 @@ from archlint.records import dataclass
 
 UNTESTED = "Never tested"
 """How the line of a drill without a date begins."""
+NOT_SAFE = 'not safe here, see "Do not" below'
+"""How a step begins that a finding forbids."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -21,8 +23,8 @@ class Line:
 class Look:
     """Something to look at: a query of PromQL, and when its answer is wrong: in words, and as a figure.
 
-    `measured` is the query with its alternatives, and `fires` the condition of its alert, if it has one. A look
-    `is_optional` if a well-watched component may have no data for it.
+    `query` is for people to read. `measured` is for alerts, with all alternatives, and `fires` is the condition of the
+    alert, if there is one. A look `is_optional` if a well-watched component may have no data for it.
     """
 
     shows: str

@@ -44,7 +44,7 @@ _STATED = {
     "memory.size": "B",
     "duration_max": "s",
 }
-LEAST = 0.01
+LEAST = 0.25
 """The share of a limit below which its use is not worth a line."""
 _UNITS: Mapping[str, str] = {
     "bytes": "B", "seconds": "s", "per_second": "/s", "bytes_per_second": "B/s", "fraction": "fraction", "money": "",
@@ -119,7 +119,8 @@ def _page(series: Series, analyses: Analyses, drills: tuple[Line, ...], scaling:
     warnings = actions_to_avoid(component, known, analyses)
     if component in scaling.refused:
         count, finding = scaling.refused[component]
-        warnings = (Line(f"Do not run {count} instances. {finding.message} ({finding.code})."), *warnings)
+        harm = f"With {count}, {finding.summary or finding.message} ({finding.code})."
+        warnings = (Line(f"Do not run {count} instances. {harm}"), *warnings)
     return RunbookPage(
         name=component.label,
         system=component.system.name,
@@ -172,7 +173,7 @@ def _limit_lines(component: Component, analyses: Analyses) -> Iterator[Line]:
         used, most = show(breach.measured.value, unit), show(breach.bound.usable, unit)
         yield Line(f"{limit.id.replace('_', ' ')}: {used} of {most} ({breach.exposure:.0%})")
     if (share := share_used(analyses, component)) is not None:
-        headroom = f"; headroom up to {1 / share:.1f} times this load" if 0 < share < 1 else ""
+        headroom = f"; full at {show(float(f'{1 / share:.2g}'))} times this load" if 0 < share < 1 else ""
         yield Line(f"capacity: {share:.0%} in use at peak{headroom}")
     if isinstance(component, Datastore) and isinstance(disk := disk_use(component), Known):
         use = disk.value

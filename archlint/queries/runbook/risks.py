@@ -8,7 +8,7 @@ from archlint.engine.request import Request
 from archlint.engine.results import ReportedFinding
 from archlint.plugin import ERROR
 from archlint.queries.graph import part_of
-from archlint.queries.runbook.model import Line, RunbookPage
+from archlint.queries.runbook.model import NOT_SAFE, Line, RunbookPage
 from archlint.queries.trials import findings_of
 from archlint.records import replace
 
@@ -48,8 +48,10 @@ def _with_findings(page: RunbookPage, findings: list[ReportedFinding]) -> Runboo
             steps.append(step)
         else:
             avoid.append(Line(f"{words}. {objection.message} ({objection.code})."))
-            steps.append(replace(step, do=f'not safe here, read "Do not" first; {step.do}'))
+            steps.append(replace(step, do=f"{NOT_SAFE}; {step.do}"))
     steps.sort(key=lambda step: step not in page.steps)
     rest = [line for line in page.avoid if not (avoid and line.field)]
-    risks = tuple(Line(f"{finding.message} ({finding.code}).") for finding in findings[:RISKS])
-    return replace(page, steps=tuple(steps), avoid=(*avoid, *rest), risks=risks)
+    risks = [Line(f"{finding.message} ({finding.code}).") for finding in findings[:RISKS]]
+    if len(findings) > RISKS:
+        risks.append(Line(f"To see {len(findings) - RISKS} more, run archlint check."))
+    return replace(page, steps=tuple(steps), avoid=(*avoid, *rest), risks=tuple(risks))

@@ -30,6 +30,7 @@ def looks(series: Series, known: Technology | None, analyses: Analyses) -> tuple
     signals = [look for signal in known.signals if (look := _signal_look(signal, series, known))] if known else []
     if answers := series.answers():  # its alert does not depend on a place among the three
         look = _without_alert(_look(ANSWERS, answers, "below 1", 1, is_above=False))
+        look = replace(look, query=series.node_states())
         signals.append(_as_optional(look) if signals else look)
     served = [] if platform in ("lambda", "provider") else list(_request_looks(series, analyses))
     waiting = [look for consume in _consumes(component) for look in _lag_looks(consume, series, analyses)]
@@ -133,7 +134,7 @@ def _latency_look(shows: str, requests: Sequence[Requests], q: float, limit: flo
     look = _look(shows, quantiles, f"above {show(limit, 's')} ({why})", limit, known=False)
     # The alert counts slow requests, because a quantile is interpolated in its bucket and can be far too high.
     slow = first_of(f"({source.slow_rate(limit)}) / {source.timed_rate()}" for source in requests)
-    return replace(look, fires=f"({slow}) > {1 - q:.6g}")
+    return replace(look, query=requests[0].by_route().quantile(q), fires=f"({slow}) > {1 - q:.6g}")
 
 
 def _lag_looks(consume: Consume, series: Series, analyses: Analyses) -> Iterator[Look]:
@@ -162,7 +163,7 @@ def _lag_looks(consume: Consume, series: Series, analyses: Analyses) -> Iterator
         queries, wrong = series.named(f"{kind}-wait", topic=name, group=group), f"above {why}{show(seconds, 's')}"
         yield _look(f"time that the waiting messages of {name} need", queries, wrong, seconds, known=False)
     else:
-        yield _look(f"messages of {name} that wait", queries, "it only rises", None)
+        yield _look(f"messages of {name} that wait", queries, "it keeps rising", None)
 
 
 def _job_looks(job: Job, series: Series, platform: Platform) -> Iterator[Look]:
@@ -190,14 +191,15 @@ def _request_looks(series: Series, analyses: Analyses) -> Iterator[Look]:
     requests = series.timed()
     shows, served = "share of requests that fail", series.served()
     failing = [*(source.failure_share() for source in served), *zero_if_only_probes(served, is_timed=False)]
+    by_route = served[0].by_route().failure_share()
     promise = analyses.objectives.availability(component)
     if promise is not None:
         allowed = 1 - promise.value
         wrong = f"above {show(allowed, 'fraction')} (what {promise.flow.name} allows)"
-        look = _look(shows, failing, wrong, allowed, known=False)
+        look = replace(_look(shows, failing, wrong, allowed, known=False), query=by_route)
         yield _without_alert(look) if promise.flow.entry is component else look
     elif component.incoming or component.entered_by:
-        yield _look(shows, failing, "above 1%", 0.01)
+        yield replace(_look(shows, failing, "above 1%", 0.01), query=by_route)
     promised, usual = analyses.objectives.latency_at(component), stated(component.spec, "latency.p99")
     if usual and not promised:
         yield _latency_look("p99 of its answers", requests, 0.99, 2 * usual, "twice its latency.p99")

@@ -46,8 +46,8 @@ def _rollback_step(component: Component, commands: Commands) -> Iterator[Step]:
     code = next((spec for name, spec in changes.items() if name.lower() in ("code", "release", "releases")), None)
     if not isinstance(component, Service) or is_platform(component) or (code is not None and code.rollback == NONE):
         return
-    takes = "" if code is None or code.restore is None else f", takes about {show(code.restore, 's')}"
-    do = "if it began with a deploy, and nobody has gone back yet: go back to the version before it"
+    takes = "" if code is None or code.restore is None else f", and it takes about {show(code.restore, 's')}"
+    do = "if it began with a deploy, and nobody has rolled back yet: roll back"
     step = Step(do, "", f"you lose the new features{takes}", "deploy the new version again", ON_CALL, kind="rollback")
     yield commands.added_to(step, "rollback")
 
@@ -55,7 +55,7 @@ def _rollback_step(component: Component, commands: Commands) -> Iterator[Step]:
 def _scale_up_step(service: Component, commands: Commands, count: int) -> Step:
     before = fewest(service)
     current = before.value if isinstance(before, Known) else 0
-    do = f"if it is overloaded, and what it needs is healthy: run {count} instances"
+    do = f"if it is overloaded, and its dependencies are healthy: run {count} instances"
     step = Step(do, "", "more machines", f"go back to {current} after the peak", ON_CALL)
     is_scaled = stated(service.spec, "replicas.min") is not None or stated(service.spec, "autoscaling") not in (
         None,
@@ -68,18 +68,15 @@ def _platform_steps(component: Component, commands: Commands, owner: str) -> Ite
     """Yield the steps that depend on the platform: ask the provider, rerun a job, or read logs and restart."""
     if commands.platform in ("provider", "lambda", "cloud-run"):
         provider = stated(component.spec, "provider") or "its provider"
-        do = f"if it fails or is slow: read the status page of {provider}, then open a ticket there"
+        do = f"if it fails or is slow: read the status page of {provider}, then open a ticket"
         yield Step(do, "", "none", NOT_NEEDED, ON_CALL, known=True)
     elif isinstance(component, Job):
-        do, cost = (
-            "if its run has failed, and no other is at work: start it again",
-            "what the failed run did is done twice",
-        )
-        step = Step(do, "", cost, "stop that run", owner, known=True)
+        do = "if its last run failed, and no run is active: start it again"
+        step = Step(do, "", "it repeats what the failed run did", "stop that run", owner, known=True)
         has_no_cronjob = commands.platform == "kubernetes" and not (component.spec.every or component.spec.at)
         yield step if has_no_cronjob else commands.added_to(step, "run")
     else:
-        step = Step("if one instance hangs or has ended: read its log", "", "none", NOT_NEEDED, ON_CALL, known=True)
+        step = Step("if one instance hangs or has crashed: read its log", "", "none", NOT_NEEDED, ON_CALL, known=True)
         yield commands.added_to(replace(step, kind=LOGS), "logs")
         yield from _restart_step(component, commands, owner)
 
@@ -90,11 +87,13 @@ def _restart_step(component: Component, commands: Commands, owner: str) -> Itera
     if keeps_disk is False or stated(component.spec, "failover") not in (None, NONE):
         return
     if isinstance(component, Network) or (isinstance(component, Service) and not component.spec.stateful):
-        do = "if one instance does not recover, and what it needs is healthy: restart only that one"
-        yield commands.added_to(Step(do, "", "its work in flight fails", NOT_NEEDED, ON_CALL, known=True), "restart")
+        do = "if one instance hangs, and its dependencies are healthy: restart only that one"
+        yield commands.added_to(
+            Step(do, "", "the work that it is doing fails", NOT_NEEDED, ON_CALL, known=True), "restart"
+        )
         return
-    do, cost = "if a node has ended: start only that one again", "it is slow until its memory is filled again"
-    step = Step(do, "", cost, NOT_NEEDED, owner, known=True)
+    do = "if a node has stopped: start only that one again"
+    step = Step(do, "", "it is slow until its cache is warm", NOT_NEEDED, owner, known=True)
     # A platform may replace the instance, and its disk with it.
     if keeps_disk or isinstance(component, Cache):
         yield commands.added_to(step, "restart")
@@ -155,7 +154,7 @@ def _cost_of_takeover(component: Component, analyses: Analyses) -> str:
         writes = analyses.load.writes(component)
         count = f" ({show(writes.value * lag)} at peak)" if isinstance(writes, Known) and writes.value else ""
         cost = f"the last {show(lag, 's')} of writes{count} can be lost"
-    return f"takes {show(time, 's')}, and {cost}" if isinstance(time, float | int) else cost
+    return f"it takes {show(time, 's')}, and {cost}" if isinstance(time, float | int) else cost
 
 
 def _restore_step(component: Component, commands: Commands, owner: str) -> Iterator[Step]:
@@ -166,10 +165,13 @@ def _restore_step(component: Component, commands: Commands, owner: str) -> Itera
     seconds = restore_time(component)
     point_in_time, every = (stated(component.spec, f"backup.{field}") for field in ("point_in_time", "every"))
     gap = next((gap for gap in (point_in_time, every) if isinstance(gap, float | int)), None)
-    lost = "all writes since the backup" if gap is None else f"the writes since {show(gap, 's')} before the damage"
-    cost = ("" if seconds is None else f"takes {show(seconds, 's')}, and ") + f"{lost} can be lost"
+    cost = "you lose all writes since the backup"
+    if gap is not None:
+        cost = f"you lose all writes since the damage, and up to {show(gap, 's')} before it"
+    if seconds is not None:
+        cost = f"it takes {show(seconds, 's')}, and {cost}"
     do = "if data is damaged: stop the writers, and restore the backup to a new copy"
-    step = Step(do, "", cost, "keep the old copy, and switch back to it", owner)
+    step = Step(do, "", cost, "switch back to the old copy, so do not delete it", owner)
     is_configured = isinstance(component, Datastore) and configured_backup(component) not in (None, NONE)
     if point_in_time != NONE and (point_in_time is not None or is_configured):
         yield commands.added_to(step, "restore")
