@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict
 
-from archlint.manifest.wording import listed
+from archlint.phrases import listed
 from archlint.queries.monitoring.rules import RuleGroup
 from archlint.queries.runbook.common import CommonAdvice, common_advice, without_advice
 from archlint.queries.runbook.model import RunbookPage
