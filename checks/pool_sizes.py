@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Sequence
 
-from archlint.analysis.formulas.thresholds import at_least, fewest
+from archlint.analysis.formulas.thresholds import at_least, fewest, round_down
 from archlint.analysis.formulas.utilisation import HEADROOM
 from archlint.analysis.limits.connections import Pool
 from archlint.analysis.limits.technology_limits import NEAR
@@ -63,6 +63,12 @@ def least_size(pool: Pool, load: Load) -> int:
     return needed or USUAL_SIZE
 
 
+def places_for_bursts(busy: float) -> int:
+    """Return the places of a bulkhead that almost never rejects a call while `busy` calls run on average."""
+    # The square-root rule for Poisson arrivals; the constant covers a small mean.
+    return math.ceil(busy + 4 * math.sqrt(busy)) + 3
+
+
 def lower_pools(sizes: Sequence[Clear]) -> str:
     """Return the instruction to lower the pools to these sizes, without a period; "" if there are no sizes."""
     parts = [f"of {size.at.label} to {size.text}" for size in sizes if isinstance(size.at, Call)]
@@ -102,9 +108,12 @@ def add_pooler(store: Component, room: int) -> str:
     instruction = f"Put a connection pooler in front of {store.label}"
     if store.system.drafted:
         return instruction
-    per_node = max(1, math.floor(room * NEAR / POOLER_NODES))
+    per_node = round_down(max(1, math.floor(room * NEAR / POOLER_NODES))).text
     pooler = f"pooler: {{kind: pooler, nodes: {POOLER_NODES}, connections: {{max: {per_node}}}}}"
-    return f"{instruction}. State it as `{pooler}` under `networks`, and add `through: [pooler]` to the calls"
+    return (
+        f"{instruction}, with {POOLER_NODES} nodes that open {per_node} connections each. "
+        f"State it as `{pooler}` under `networks`, and add `through: [pooler]` to the calls"
+    )
 
 
 def _fewer_replicas(pool: Pool, room: int, load: Load) -> int | None:

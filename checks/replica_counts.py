@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from archlint.analysis.formulas.thresholds import at_least, fewest
-from archlint.analysis.load.consumers import consumers
-from archlint.analysis.load.instances import fullest_zone, greatest, is_function
+from archlint.analysis.load.consumers import consumers, parallelism
+from archlint.analysis.load.instances import fullest_zone, greatest, is_function, most_runs
+from archlint.analysis.load.slots import field_of_runs
+from archlint.analysis.technology import does
 from archlint.analysis.values import Known
-from archlint.plugin import Component, Consume, show
+from archlint.plugin import Component, Consume, given, show, stated
 
 
 def count_that_leaves(component: Component, busy: float) -> int | None:
@@ -25,8 +27,15 @@ def run_replicas(service: Component, needed: int, busy: float) -> str:
     """
     with_spare_zone = count_that_leaves(service, busy) or 0
     if with_spare_zone <= needed:
-        return f"Run {show(needed, 'replicas')} of {service.label}"
-    return f"Run {show(with_spare_zone, 'replicas')} of {service.label}, so that the peak also fits without one zone"
+        return scale_to(service, needed)
+    return f"{scale_to(service, with_spare_zone)}, so that the peak also fits without one zone"
+
+
+def scale_to(service: Component, count: int) -> str:
+    """Return the instruction to run `count` replicas, or to let autoscaling reach them, without a period."""
+    if stated(service.spec, "replicas.max") is not None:
+        return f"Raise `replicas.max` of {service.label} to {count}"
+    return f"Run {show(count, 'replicas')} of {service.label}"
 
 
 def run_consumers(consume: Consume, count: int) -> str:
@@ -41,4 +50,24 @@ def run_consumers(consume: Consume, count: int) -> str:
     replicas = greatest(service)
     if isinstance(today, Known) and isinstance(replicas, Known) and today.value > replicas.value > 0:
         count = int(at_least(count * replicas.value / today.value).value)  # each process is a consumer
-    return f"Run {show(count, 'replicas')} of {service.label}"
+    return scale_to(service, count)
+
+
+def add_consumers(consume: Consume, needed: int) -> str:
+    """Return the instruction to have `needed` consumers at work, without a period. It never lowers their number."""
+    topic = given(consume.topic)
+    today = consumers(consume)
+    limit = parallelism(consume)
+    lacks_partitions = limit is not None and limit.field == "partitions" and needed > limit.consumers
+    if lacks_partitions and isinstance(today, Known) and today.value >= needed:
+        return f"Raise `partitions` of {topic.label} to {today.value}, so that each consumer has one"
+    advice = run_consumers(consume, needed)
+    if lacks_partitions:
+        advice += f", and raise `partitions` of {topic.label} to {needed}"
+    elif topic.spec.partitions is None and (does(topic, "keeps-partitions") or does(topic, "is-read-by-partition")):
+        advice += ", with a partition for each consumer"
+    service = consume.consumer
+    runs = most_runs(service)
+    if is_function(service) and runs is not None and runs < needed:
+        advice += f", and raise `{field_of_runs(service)}` of {service.label} to {needed}"
+    return advice

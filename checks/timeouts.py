@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_durations, round_up
@@ -12,13 +12,23 @@ from archlint.analysis.requests.kinds import in_sequence, may_cause
 from archlint.analysis.timing.retry_policy import first_to_give_up, longest_try, request_limit, total_wait, try_limit
 from archlint.analysis.timing.slow_targets import rounds, tries_of_slow
 from archlint.plugin import Call, Caller, Known
+from archlint.records import dataclass
+from archlint.system.implied_calls import ways_in
 
-_USUAL_TIMEOUT = 0.1
+_USUAL_TIMEOUT = 0.25
 """The shortest timeout to advise for a target whose latency is not stated, in seconds."""
 _AMPLE_TIMEOUT = 1.0
 """The timeout that such a target keeps where the callers must wait longer anyway."""
 _P99_PER_MEAN = -math.log(0.01)
 """Where only a mean is stated, the latency is assumed to be exponential."""
+_MARGIN = 1.5
+"""A timeout at the p99 cuts off 1% of good answers. With an exponential tail, the p99.9 is 1.5 times the p99."""
+_FIRST_TIMEOUT = 5.0
+"""The timeout to advise for a call that has none, if nothing says how long its target takes."""
+_FIRST_PAUSE = 0.05
+_LONGEST_PAUSE = 1.0
+BACKOFF = "retries: {backoff: exponential, base: 50ms, max: 1s, jitter: full}"
+"""What a call that does not wait between tries is advised to state. Advised timeouts leave time for these pauses."""
 _SHARE_FOR_CALLS = 0.9
 """The rest of a caller's timeout is for the service's own work and for its answer."""
 _FEWEST_TRIES = 2
@@ -28,6 +38,17 @@ _MOST_LAYERS = 6
 """How many layers of calls below a call count. It also ends cycles."""
 
 
+@dataclass(frozen=True, slots=True)
+class _Plan:
+    """The timeout of each call of a request in seconds, and the most tries that a call keeps."""
+
+    timeouts: Mapping[Call, float]
+    most_tries: int
+
+    def changes(self) -> list[str]:
+        return [*_shorter_timeouts(self.timeouts), *_fewer_tries(self.timeouts, self.most_tries)]
+
+
 class TimeoutAdvice:
     """Writes instructions to change timeouts, each with no final period."""
 
@@ -35,6 +56,7 @@ class TimeoutAdvice:
         self._analyses = analyses
         self._needed: dict[tuple[Call, int], float] = {}
         self._totals: dict[tuple[tuple[Call, ...], int], float] = {}
+        self._times_left: dict[Hashable, float] = {}
 
     def shortest(self, call: Call, layers: int = _MOST_LAYERS) -> float:
         """Return the shortest timeout that covers the latency of the call's targets, and the calls that they make."""
@@ -44,15 +66,50 @@ class TimeoutAdvice:
             self._needed[call, layers] = needed if call.is_hard else min(needed, _timeout_of(call))
         return self._needed[call, layers]
 
+    def safe_timeout(self, call: Call) -> float:
+        """Return the shortest timeout that is unlikely to cut off good answers, also of a target without a latency."""
+        return max(self.shortest(call), _USUAL_TIMEOUT if self._latency(call) else _AMPLE_TIMEOUT)
+
     @once  # all callers of one service ask the same
     def shorten(self, calls: tuple[Call, ...], limit: float) -> str:
         """Return the changes with which all tries of the calls end within the limit, or "" if the targets need more."""
-        for most_tries in (_MOST_TRIES, _FEWEST_TRIES):
-            for longest in round_durations(limit, down_to=min(_USUAL_TIMEOUT, limit / 10)):
-                timeouts = {call: max(self.shortest(call), min(_timeout_of(call), longest)) for call in calls}
-                if not exceeds(_total_time(timeouts, most_tries), _SHARE_FOR_CALLS * limit):
-                    return _set_sentence([*_shorter_timeouts(timeouts), *_fewer_tries(calls, most_tries)])
-        return ""
+        plan = self._plan_within(calls, limit)
+        return "" if plan is None else _set_sentence(plan.changes())
+
+    def fit(self, call: Call, limit: float) -> str:
+        """Return the changes with which a request that makes the call ends within the limit, and before its callers'.
+
+        Return "" if the targets need more time.
+        """
+        calls = self._made_with(call)
+        tightest = min(limit, self._time_left(call))
+        return self.shorten(calls, tightest) or self.shorten(calls, limit) or self.shorten((call,), limit)
+
+    @once
+    def planned(self, call: Call, layers: int = _MOST_LAYERS) -> float:
+        """Return how long a try of the call may take once the Fixes of the layers above it are followed."""
+        stated_limit = try_limit(call)
+        seconds = stated_limit.value if isinstance(stated_limit, Known) else math.inf
+        limit = self._time_left(call, layers)
+        works = self._analyses.slow_work.of(call.caller) if limit < math.inf else ()
+        calls = next((work.calls for work in works if call in work.calls and work.over(limit)), None)
+        if calls is None:
+            return seconds
+        plan = self._plan_within(calls, limit) or self._tightest_plan(calls)
+        return min(seconds, plan.timeouts[call])
+
+    def first_timeout(self, call: Call) -> str:
+        """Return the advice for a call without a timeout, as whole sentences."""
+        latency = self._latency(call)
+        wanted = max(latency, self._longest_work(call)) or _FIRST_TIMEOUT
+        durations = round_durations(wanted, down_to=self.shortest(call) or _USUAL_TIMEOUT)
+        room = _SHARE_FOR_CALLS * self._time_left(call)
+        fitting = (seconds for seconds in durations if not exceeds(_total_time({call: seconds}, _MOST_TRIES), room))
+        seconds = next(fitting, self.shortest(call) or _USUAL_TIMEOUT)
+        advice = f"Set `timeout` to {at_least(seconds, 's').text}"
+        if of_callers := self.lengthen_callers(call, seconds):
+            return f"{advice}. {of_callers}, so that callers wait for it."
+        return f"{advice}." if latency else f"{advice}. Use more if good answers of {call.called} take longer."
 
     def lengthen(self, outer_calls: Sequence[Call], calls: tuple[Call, ...]) -> str:
         """Return the changes with which the outer calls wait for the calls, which get only the time that they need."""
@@ -78,22 +135,63 @@ class TimeoutAdvice:
         return _set_sentence(_longer_waits(outer_calls, call.caller, needed))
 
     @once
-    def _tightest(self, calls: tuple[Call, ...]) -> tuple[float, tuple[str, ...]]:
-        """Return the least time that a caller must wait for the calls, and the changes of them that this takes."""
+    def _plan_within(self, calls: tuple[Call, ...], limit: float) -> _Plan | None:
+        """Return the longest timeouts with which the calls end within the limit, or None if the targets need more."""
+        # Give up tries before a timeout gets so short that it may cut off good answers.
+        for most_tries, least in ((_MOST_TRIES, _AMPLE_TIMEOUT), (_FEWEST_TRIES, min(_USUAL_TIMEOUT, limit / 10))):
+            for longest in round_durations(limit, down_to=least):
+                timeouts = {call: max(self.shortest(call), min(_timeout_of(call), longest)) for call in calls}
+                if not exceeds(_total_time(timeouts, most_tries), _SHARE_FOR_CALLS * limit):
+                    return _Plan(timeouts, most_tries)
+        return None
+
+    @once
+    def _tightest_plan(self, calls: tuple[Call, ...]) -> _Plan:
+        """Return the timeouts that give the calls only the time that they need."""
         timeouts = {call: self.shortest(call) or min(_AMPLE_TIMEOUT, _timeout_of(call)) for call in calls}
-        needed = round_up(_total_time(timeouts, _FEWEST_TRIES) / _SHARE_FOR_CALLS, "s").value
-        return needed, (*_shorter_timeouts(timeouts), *_fewer_tries(calls, _FEWEST_TRIES))
+        return _Plan(timeouts, _FEWEST_TRIES)
+
+    @once
+    def _tightest(self, calls: tuple[Call, ...]) -> tuple[float, Sequence[str]]:
+        """Return the least time that a caller must wait for the calls, and the changes of them that this takes."""
+        plan = self._tightest_plan(calls)
+        return round_up(_total_time(plan.timeouts, plan.most_tries) / _SHARE_FOR_CALLS, "s").value, plan.changes()
+
+    def _made_with(self, call: Call) -> tuple[Call, ...]:
+        """Return the calls of a request that makes this call."""
+        works = self._analyses.slow_work.of(call.caller)
+        return next((work.calls for work in works if call in work.calls), (call,))
+
+    def _time_left(self, call: Call, layers: int = _MOST_LAYERS) -> float:
+        """Return the time after which the first of those who need the call gives up, or infinity."""
+        if not layers or not call.follows_request:
+            return math.inf
+        kind = call.caller, call.made_for, layers
+        if kind not in self._times_left:
+            from_flows = [outer for flow, outer in ways_in(call.caller).items() if call.taken_by(flow) is not False]
+            outer_calls = [outer for outer in (*calls_that_wait_for(call), *from_flows) if outer.is_hard]
+            limits = (self.planned(outer, layers - 1) for outer in outer_calls)
+            self._times_left[kind] = min([request_limit(call.caller), *limits])
+        return self._times_left[kind]
 
     def _latency(self, call: Call) -> float:
-        """Return the slowest latency that the call's targets state, or 0."""
+        """Return the timeout that the stated latency of the call's targets needs, or 0 if they state none."""
         times = [0.0]
         for target in call.targets:
             latency = self._analyses.latencies.quantiles(target)
-            times += [seconds for _, seconds in latency.points]
-            if latency.mean and not latency.least(0.99) > latency.least(0.5):
-                estimate = round_up(_P99_PER_MEAN * latency.mean, "s").value
-                times.append(max(latency.mean, min(estimate, _timeout_of(call))))
+            slowest = max([latency.mean, *(seconds for _, seconds in latency.points)])
+            has_tail = latency.least(0.99) > latency.least(0.5)
+            ample = with_margin(slowest if has_tail else _P99_PER_MEAN * slowest)
+            # A timeout that covers all stated figures need not grow.
+            times.append(ample if exceeds(slowest, _timeout_of(call)) else min(ample, _timeout_of(call)))
         return max(times)
+
+    def _longest_work(self, call: Call) -> float:
+        """Return the timeout that covers the calls of the call's targets as they are stated, or 0."""
+        callees = [target for target in call.targets if isinstance(target, Caller)]
+        works = (work for callee in callees for work in self._analyses.slow_work.of(callee, call))
+        longest = max((step.seconds for work in works for step in work.steps), default=0.0)
+        return round_up(longest / _SHARE_FOR_CALLS, "s").value
 
     def _time_for_inner_calls(self, call: Call, layers: int) -> float:
         """Return the time that the call's targets need for their own calls, if those are as short as they can be."""
@@ -121,6 +219,11 @@ def timeout_advice(analyses: Analyses) -> TimeoutAdvice:
     return TimeoutAdvice(analyses)
 
 
+def with_margin(latency: float) -> float:
+    """Return the round timeout that cuts off almost no answer of a target with this p99."""
+    return round_up(_MARGIN * latency, "s").value
+
+
 def calls_that_wait_for(call: Call) -> list[Call]:
     return [outer for outer in call.caller.incoming_calls if outer.is_awaited and may_cause(outer, call)]
 
@@ -140,9 +243,16 @@ def _total_time(timeouts: Mapping[Call, float], most_tries: int) -> float:
     times = {}
     for call, timeout in timeouts.items():
         tries = int(min(_tries_of(call), most_tries))
-        pauses = total_wait(call.spec.retries, tries) if tries > 1 else 0.0
-        times[call] = rounds(call) * (tries * timeout + pauses)
+        times[call] = rounds(call) * (tries * timeout + _pauses(call, tries))
     return in_sequence(times)
+
+
+def _pauses(call: Call, tries: int) -> float:
+    """Return the time between all tries: as stated, or with the advised backoff."""
+    if tries <= 1:
+        return 0.0
+    advised = (min(_LONGEST_PAUSE, _FIRST_PAUSE * 2**retry) for retry in range(tries - 1))
+    return total_wait(call.spec.retries, tries) or sum(advised)
 
 
 def _longer_waits(outer_calls: Sequence[Call], callee: Caller, seconds: float) -> list[str]:
@@ -169,7 +279,7 @@ def _shorter_timeouts(timeouts: Mapping[Call, float]) -> Iterator[str]:
             yield f"`{call.timeout_field}` of {call.label} to {at_most(seconds, 's').text}"
 
 
-def _fewer_tries(calls: Sequence[Call], most_tries: int) -> list[str]:
+def _fewer_tries(calls: Iterable[Call], most_tries: int) -> list[str]:
     return [f"`retries.attempts` of {call.label} to {most_tries}" for call in calls if _tries_of(call) > most_tries]
 
 

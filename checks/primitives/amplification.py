@@ -189,7 +189,7 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
         names = " and ".join(layer.label for layer in other_layers)
         remedy += f" Also remove the retries of {names}: one layer is enough."
     if overload is not None and isinstance(hit.target, Service):
-        remedy += f" Give {hit.target.label} a `queue.timeout` below the timeout of its callers."
+        remedy += f" Let {hit.target.label} drop requests whose callers have given up (`queue.timeout`)."
     return Finding(
         at=subject,
         field="retries.budget" if is_retried(call) else "through" if call.through else "retries",

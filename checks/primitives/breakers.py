@@ -412,7 +412,8 @@ def breaker_without_fallback(call: Call, analyses: Analyses) -> Iterator[Finding
         evidence=(Evidence("breaker stays open", open_time, "s"), Evidence("downtime allowed", allowed, "s")),
         formula="half_open_after x share <= (1 - availability) x window",
         clears=(Clear("circuit_breaker.half_open_after", shorter.value, shorter.text, WARNING),) if allowed else (),
-        remedy="Try one call again after some seconds (`half_open_after: 10s`). Or answer without it (`fallback`).",
+        remedy="Try one call again after some seconds (`half_open_after: 10s`). "
+        "Or answer without it (`fallback: {use: degrade}`).",
         related=(
             Related(call, "has no fallback", "fallback"),
             Related(flow, "promises", "slo.availability" if objective else "sla"),

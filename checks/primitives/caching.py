@@ -5,7 +5,6 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least
 from archlint.analysis.load.mitigations import refuses_excess
 from archlint.analysis.primitives.cache_entries import is_kept_fresh, reads_of, ttl_of, writes_to
 from archlint.analysis.primitives.cold_caches import (
@@ -19,9 +18,8 @@ from archlint.analysis.primitives.cold_caches import (
     serving_misses,
 )
 from archlint.analysis.primitives.joint_writes import keeps_objects
-from archlint.analysis.technology import runs
-from archlint.checks.alternatives import either
 from archlint.checks.primitives.cold_pools import full_pools
+from archlint.checks.primitives.cold_remedies import cold_cache_remedy
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -43,6 +41,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.records import replace
 
 WRITES_GO_THROUGH = frozenset({"write-through", "write-back"})
 
@@ -117,8 +116,8 @@ def cache_without_invalidation_or_ttl(cache: Cache, analyses: Analyses) -> Itera
         unstated=unstated,
         question=bool(unstated) and not (spec.ttl is not None and source_changes and not writes_to(cache)),
         remedy=(
-            "Set `ttl` to the longest time that a wrong entry may be served. "
-            "If that is too long, add an `invalidation`."
+            "Let entries expire after the longest time that users may see old data, such as `ttl: 5m`. "
+            "Or remove an entry when its data changes (`invalidation: explicit`)."
         ),
     )
 
@@ -196,7 +195,7 @@ def cold_cache_overloads_store(cache: Cache, analyses: Analyses) -> Iterator[Fin
         return
     is_throttled = (refuses_excess(store) and not isinstance(store, External)) or readers_hold_back(cache, store)
     if cache.spec.hit_ratio is None and isinstance(arriving, Known) and isinstance(bound, Known) and not is_throttled:
-        yield from _findings_without_hit_ratio(cache, store, *bound.value, arriving.value)
+        yield from _findings_without_hit_ratio(cache, store, *bound.value, arriving.value, analyses)
     if isinstance(bound, Unknown) and isinstance(arriving, Known) and not is_throttled:
         yield from _findings_without_capacity(cache, store, arriving.value, analyses)
     reads, hit_ratio, (field, capacity) = need(cache, arriving, "hit_ratio", bound)
@@ -206,13 +205,14 @@ def cold_cache_overloads_store(cache: Cache, analyses: Analyses) -> Iterator[Fin
     overloading = [loss for loss in losses if base + hits * loss.share > capacity]
     if overloading:
         worst = max(overloading, key=lambda loss: (loss.certain, loss.event != FLUSH, loss.share))
-        yield _overload_finding(cache, store, field, capacity, worst, base, hits, is_throttled=is_throttled)
+        finding = _overload_finding(cache, store, field, capacity, worst, base, hits, is_throttled=is_throttled)
+        yield replace(finding, remedy=cold_cache_remedy(cache, store, capacity, base + hits, analyses))
     elif missing:
         raise Unknown(*missing)
 
 
 def _findings_without_hit_ratio(
-    cache: Cache, store: Component, field: str, capacity: float, reads: float
+    cache: Cache, store: Component, field: str, capacity: float, reads: float, analyses: Analyses
 ) -> Iterator[Finding]:
     """Yield a finding if the reads of the cache exceed the store's capacity. An empty cache passes all reads on."""
     if reads > capacity:
@@ -226,7 +226,7 @@ def _findings_without_hit_ratio(
             exposure=reads / capacity if capacity else None,
             evidence=(Evidence("cache reads at peak", reads, "/s"), Evidence("capacity", capacity, "/s")),
             formula="store reads after >= cache reads at peak",
-            remedy=_remedy(cache, store, reads, FLUSH),
+            remedy=cold_cache_remedy(cache, store, capacity, reads, analyses),
             related=(Related(cache, "this cache loses entries", field="nodes"),),
             key=cache.name,
         )
@@ -254,8 +254,7 @@ def _findings_without_capacity(cache: Cache, store: Component, reads: float, ana
         summary=f"{store.label} gets {cold_reads} if {cache.label} is empty",
         evidence=(Evidence("store reads before", base, "/s"), Evidence("hits at peak", hits, "/s")),
         formula="store reads after = store reads before + hits at peak",
-        remedy=f"Measure how many reads {store.label} can serve, and state that as `capacity.reads`. "
-        "Or limit the reads that reach it.",
+        remedy=f"Find out in a load test how many reads {store.label} can serve, and state that as `capacity.reads`.",
         related=(Related(cache, "this cache loses entries", field="hit_ratio"),),
         key=cache.name,
     )
@@ -263,18 +262,6 @@ def _findings_without_capacity(cache: Cache, store: Component, reads: float, ana
 
 def _overload_summary(store: Component, reads: float, capacity: float) -> str:
     return f"{store.label} may get {show(reads, '/s')}, can serve {show(capacity, '/s')}"
-
-
-def _remedy(cache: Cache, store: Component, reads: float, event: str) -> str:
-    """Return the advice to raise the capacity of the store to `reads` a second, or to limit the misses."""
-    capacity = "`capacity.reads`" if stated(store.spec, "capacity.reads") else "the capacity"
-    raise_text = f"Raise {capacity} of {store.label} to {at_least(reads, '/s').text}"
-    asked_on_a_miss = cache if cache.spec.strategy == "read-through" else store
-    limit = f"Limit the misses: let each reader call {asked_on_a_miss.label} with a `bulkhead`"
-    # A flush empties all copies, and Memcached keeps none.
-    if event == FLUSH or runs(cache, "memcached"):
-        return either(raise_text, limit)
-    return either(raise_text, f"{limit}, and keep a copy of each entry (`replication` and `failover` of {cache.label})")
 
 
 def _overload_finding(
@@ -315,7 +302,6 @@ def _overload_finding(
         ),
         formula="store reads after = store reads before + hits at peak x entries lost",
         clears=() if is_brief else tuple(_clears(field, loss, reads, base + hits)),
-        remedy=_remedy(cache, store, base + hits, loss.event),
         related=(Related(cache, "this cache loses entries", field="nodes"),),
         key=cache.name,
     )

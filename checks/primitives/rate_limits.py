@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
+from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_down, round_up
 from archlint.analysis.load.callers import calls_to
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.mitigations import LONGEST_WAIT, limits_calls
@@ -13,6 +13,7 @@ from archlint.analysis.load.offered_load import stated_requests
 from archlint.analysis.load.rate_limits import is_per_instance, limiters, rate_limit
 from archlint.analysis.primitives.admitted_load import limits_before
 from archlint.analysis.values import Unknown
+from archlint.checks.alternatives import SHED_LOAD, either
 from archlint.checks.summaries import fitted
 from archlint.plugin import (
     INFO,
@@ -111,7 +112,7 @@ def no_load_shedding(service: Service, analyses: Analyses) -> Iterator[Finding]:
         evidence=(*stated_limit, Evidence("served at most", served, "/s")),
         formula="rate limit <= instances x rate of one",
         clears=(Clear(field, limit.value, limit.text, WARNING),) if served else (),
-        remedy=f"Lower the `rate_limit` to {limit.text}. Or limit the requests in flight (`load_shedding`).",
+        remedy=either(f"Lower the `rate_limit` to {round_down(limit.value, '/s').text}", SHED_LOAD),
         related=(Related(service, "refuses nothing", "load_shedding"), *gates),
     )
 
@@ -149,7 +150,7 @@ def _burst_findings(service: Service) -> Iterator[Finding]:
         exposure=burst / served,
         evidence=(Evidence("burst", burst, "/s"), Evidence("served at most", served, "/s")),
         formula="burst <= 2 x instances x rate of one",
-        remedy="Limit the requests in flight (`load_shedding`), or bound the `queue`.",
+        remedy=either(SHED_LOAD, "Let requests wait only briefly (`queue: {timeout: 1s, on_full: reject}`)"),
         related=(Related(element, "has these bursts", field),),
     )
 
@@ -216,5 +217,5 @@ def rate_limit_below_peak(component: Component, analyses: Analyses) -> Iterator[
         evidence=(Evidence("requests at peak", arriving, "/s"), Evidence("admitted", limit, "/s")),
         formula="requests at peak <= rate limit",
         clears=() if shields_others else (Clear(field, enough.value, enough.text, INFO),),
-        remedy=f"Raise `{field}` to {enough.text} or more, if all behind it can serve that.",
+        remedy=f"Raise `{field}` to {round_up(enough.value, '/s').text}, if all behind it can serve that.",
     )

@@ -30,7 +30,7 @@ from archlint.analysis.timing.retry_policy import (
 from archlint.analysis.timing.slow_targets import rounds
 from archlint.checks.alternatives import either
 from archlint.checks.harms import NARROW
-from archlint.checks.timeouts import calls_that_wait_for, timeout_advice
+from archlint.checks.timeouts import BACKOFF, calls_that_wait_for, timeout_advice
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -159,7 +159,7 @@ def _no_backoff_finding(call: Call, field: str, message: str, unstated: str = ""
         summary=f"{call.caller.label} {verb} {call.called} without waiting",
         unstated=unstated,
         question=bool(unstated),
-        remedy="Wait between tries (`retries: {backoff: exponential, base: 50ms, max: 1s, jitter: full}`).",
+        remedy=f"Wait between tries (`{BACKOFF}`).",
     )
 
 
@@ -446,7 +446,8 @@ def _remedy_for_unlimited(call: Call, analyses: Analyses) -> str:
         return "Set `retries.attempts` to 10, if the request may be lost."
     longest = show(LONG_WAIT, "s")
     return (
-        f"Let the waits between tries grow (`retries: {{backoff: exponential, max: {longest}, jitter: full}}`). "
+        "Let the waits between tries grow "
+        f"(`retries: {{backoff: exponential, base: 1s, max: {longest}, jitter: full}}`). "
         "Or set `retries.attempts` to 10, if the request may be lost."
     )
 

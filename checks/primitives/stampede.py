@@ -123,7 +123,7 @@ def stampede_unprotected(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
         clears=tuple(_clears(rate, time)) if has_figures else (),
         remedy=(
             "Set `stampede_protection: coalescing`, so that one request rebuilds the entry. "
-            "Or refresh it before it expires."
+            "Or refresh it before it expires (`stampede_protection: early-refresh`)."
         ),
         related=(Related(cache.backed_by, "serves each rebuild"),) if cache.backed_by is not None else (),
     )

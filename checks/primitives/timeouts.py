@@ -12,6 +12,7 @@ from archlint.analysis.requests.kinds import may_cause
 from archlint.analysis.technology import stays_open
 from archlint.analysis.timing.proxies import longest_wait
 from archlint.analysis.timing.retry_policy import request_limit, retries_timeouts
+from archlint.checks.timeouts import timeout_advice
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -125,7 +126,7 @@ def no_timeout(call: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
         summary=f"{caller} may wait {short_wait_text} for {target}",
         unstated="" if timeout is not None else "timeout",
         question=timeout is None,
-        remedy=f"Give this call a `timeout`, a little above the slowest good answer of {target}.",
+        remedy=timeout_advice(analyses).first_timeout(call),
     )
 
 

@@ -62,3 +62,35 @@ def test_following_each_first_advice_ends_clean(outer: str, middle: str, inner: 
         assert quantity(edits.get("services.prices.calls[supplier].timeout", "2s")) >= 2
         assert edits.get("services.prices.calls[supplier].retries.attempts") != "1"
     pytest.fail(f"after {edits}: {findings[0].remedy}")
+
+
+THREE_LAYERS = """
+archlint: 1
+system: {name: shop}
+services:
+  web:
+    calls: [{to: cart, access: read, timeout: OUTER, retries: {attempts: 2, on: [timeout]}}]
+  cart:
+    calls: [{to: prices, access: read, timeout: 5s, retries: {attempts: 3, on: [timeout], backoff: none}}]
+  prices:
+    calls: [{to: db, access: read, timeout: 4s, retries: {attempts: 4, on: [timeout], backoff: none}}]
+datastores:
+  db: {}
+"""
+
+
+@pytest.mark.parametrize("outer", ["1s", "3s", "10s"])
+def test_the_fixes_of_one_screen_fit_together(outer: str) -> None:
+    source = Source("shop.yaml", THREE_LAYERS.replace("OUTER", outer).encode())
+
+    def risks(overrides: tuple[str, ...]):
+        request = Request(today=datetime.date(2026, 10, 1), overrides=overrides)
+        report = check_sources([source], request, uniform_settings(CHECKS, "default"), REGISTRY)
+        return [finding for finding in report.findings if finding.severity > Severity.INFO]
+
+    advised = [advised_values_by_alternative(finding)[0] for finding in risks(()) if finding.code == "LAW064"]
+    assert len(advised) == 2
+    edits = [f"{value.path}={value.value}" for values in advised for value in values]
+    calls = ("services.cart.calls[prices]", "services.prices.calls[db]")
+    backoff = [f"{call}.retries.{field}" for call in calls for field in ("backoff=exponential", "base=50ms", "max=1s")]
+    assert risks((*edits, *backoff)) == []

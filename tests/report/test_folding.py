@@ -114,7 +114,7 @@ def test_another_risk_of_the_same_cause_keeps_its_fix(make_report: MakeReport, m
     first = make_finding(causes=(("probe",),), remedy="Add a probe.")
     second = make_finding(causes=(("probe",),), code="ABC009", severity=Severity.WARNING, remedy="Add a timeout.")
     text = render(make_report(first, second), "text", RenderOptions())
-    assert "  Fix: Add a probe.\n  If ABC009 remains: Add a timeout.\n" in text
+    assert "  Fix: Add a probe.\n  Fix for that: Add a timeout.\n" in text
 
 
 def test_a_second_case_of_lasting_harm_comes_before_milder_risks(make_finding: MakeFinding) -> None:

@@ -149,7 +149,7 @@ def reads_before(store: Component, misses: float, load: Load) -> tuple[float, tu
 
 def readers_hold_back(cache: Cache, store: Component) -> bool:
     """Return whether all readers of the cache limit the calls by which their misses reach the store."""
-    calls = _calls_of_misses(cache, store)
+    calls = calls_of_misses(cache, store)
     return bool(calls) and all(map(_is_limited, calls))
 
 
@@ -159,7 +159,7 @@ def keeps_serving(cache: Cache, store: Component, capacity: float) -> bool:
         admitted = rate_limit(store)
         if sheds_load(store) or (admitted is not None and admitted <= capacity):
             return True
-    calls = _calls_of_misses(cache, store)
+    calls = calls_of_misses(cache, store)
     return bool(calls) and all(map(_is_surely_bounded, calls)) and not overrun(calls, capacity)
 
 
@@ -182,7 +182,7 @@ def pools_of_misses(cache: Cache, lost: float, capacity: Capacity) -> Iterator[F
             yield from pools
 
 
-def _calls_of_misses(cache: Cache, store: Component) -> list[Call]:
+def calls_of_misses(cache: Cache, store: Component) -> list[Call]:
     """Return the calls by which the cache's misses reach the store; empty if some reader has no such call.
 
     These are each reader's own reads of the store, or its call to a cache that reads through.

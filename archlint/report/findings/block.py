@@ -37,8 +37,8 @@ def block(row: Row, sources: Sources, options: RenderOptions) -> list[str]:
         lines += _paragraph(f"Fix: {finding.remedy}", options, "help")
     for remark in finding.remarks:
         lines += _paragraph(f"{remark}.", options)
-    for selector, remedy in _fixes_of_other_risks(finding).items():
-        lines += _paragraph(f"If {selector} remains: {remedy}", options)
+    for remedy in _fixes_of_other_risks(finding):
+        lines += _paragraph(f"Fix for that: {remedy}", options, "help")
     for label, text in grounds(finding):
         lines += _paragraph(f"{label.capitalize()}: {text}.", options, "faint")
     for evidence in finding.evidence:
@@ -98,13 +98,14 @@ def _marked_line(finding: ReportedFinding, sources: Sources, options: RenderOpti
     yield f"{bar} {paint(carets, finding.severity.label, options.color)}"
 
 
-def _fixes_of_other_risks(finding: ReportedFinding) -> dict[str, str]:
-    """Return the Fix of each other risk that the finding names, by its rule."""
+def _fixes_of_other_risks(finding: ReportedFinding) -> list[str]:
+    """Return one Fix for each other rule that the finding names as having the same cause."""
     # A Fix with a value has been tried against these risks. A Fix in words may not solve them all.
     if finding.advised or finding.covers:
-        return {}
+        return []
     others = (repeat for repeat in finding.repeats if repeat.severity > INFO and not repeat.is_consequence)
-    return {other.selector: other.remedy for other in others if other.remedy and other.selector != finding.selector}
+    by_rule = {other.selector: other.remedy for other in others if other.selector != finding.selector}
+    return [remedy for remedy in by_rule.values() if remedy]
 
 
 def _places_text(findings: Sequence[ReportedFinding]) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, exceeds
+from archlint.analysis.formulas.thresholds import at_least, exceeds, round_up
 from archlint.analysis.limits.partitioned_logs import setting
 from archlint.analysis.limits.retention import configured_retention, retention_of
 from archlint.analysis.load.consumers import CatchUp, Group, group_of
@@ -22,7 +22,7 @@ from archlint.analysis.requests.objectives import Promise
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.technology import reached_by, served_at
 from archlint.analysis.values import Derived
-from archlint.checks.replica_counts import run_consumers
+from archlint.checks.replica_counts import add_consumers
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -186,7 +186,8 @@ def _manual_repair_finding(consume: Consume, lag: float) -> Finding | None:
         exposure=time / lag if lag else None,
         evidence=(Evidence("outage", time, "s"), Evidence("lag allowed", lag, "s")),
         formula="outage = detection + acknowledge + mitigate",
-        remedy=f"Restart {name} and roll back automatically (`changes.code.rollback`). Or allow a longer `max_lag`.",
+        remedy=f"Let the platform restart {name}, and roll back a bad release automatically "
+        f"(`changes.code.rollback: automatic`). Or set `max_lag` to {round_up(time, 's').text}, if messages may wait.",
         key="lag",
     )
 
@@ -308,9 +309,6 @@ def _slow_catch_up_finding(outage: _Outage, group: Group, flow: Flow | None) -> 
     more_instances_help = stated(consume.spec, "instances") is not None and (
         partitions is None or needed_consumers.value <= partitions
     )
-    partitions_note = ", with a partition for each consumer" if partitions is None else ""
-    if partitions is not None and needed_consumers.value > partitions:
-        partitions_note = f", and raise `partitions` of {outage.topic.label} to {needed_consumers.text}"
     return Finding(
         at=consume,
         field="instances" if more_instances_help else "per_instance",
@@ -334,8 +332,8 @@ def _slow_catch_up_finding(outage: _Outage, group: Group, flow: Flow | None) -> 
                 else ()
             ),
         ),
-        remedy=f"{run_consumers(consume, int(needed_consumers.value))}{partitions_note}. "
-        f"Or make each consumer handle {rate_per_consumer.text}.",
+        remedy=f"{add_consumers(consume, int(needed_consumers.value))}. Or make each consumer faster, "
+        f"so that it handles {round_up(rate_per_consumer.value, '/s').text} (`per_instance`).",
         related=() if flow is None else (Related(flow, "promises a completion", "slo.completion"),),
     )
 
@@ -366,7 +364,7 @@ def _expired_messages_finding(
     consume: Consume, topic: Topic, seconds: float, outage_text: str, retention: float, figures: tuple[Evidence, ...]
 ) -> Finding:
     """Return the finding that an outage of `seconds` lasts longer than the topic keeps its messages."""
-    longer_retention = at_least(2 * seconds, "s")
+    longer_retention = round_up(2 * seconds, "s")
     field = "max_age" if stated(topic.spec, "max_age") == retention else "retention"
     return Finding(
         at=topic,
@@ -399,7 +397,7 @@ def _full_topic_finding(outage: _Outage, max_length: float) -> Finding:
         exposure=backlog / max_length if max_length else None,
         evidence=(*outage.figures, Evidence("messages that fit", max_length)),
         formula="messages arriving x outage <= max_length",
-        remedy=f"Set `max_length` to {at_least(backlog).text} or more, as far as the disk allows.",
+        remedy=f"Set `max_length` to {round_up(backlog).text} or more, as far as the disk allows.",
         key=consumer.name,
     )
 

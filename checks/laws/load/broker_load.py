@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, exceeds
+from archlint.analysis.formulas.thresholds import at_least, exceeds, round_up
 from archlint.analysis.formulas.utilisation import BUSY
 from archlint.analysis.limits.measures.topics import Inflow
 from archlint.analysis.load.callers import calls_at
@@ -92,7 +92,7 @@ def busy_connections(network: Network, analyses: Analyses) -> Iterator[Finding]:
             exposure=used / capacity,
             evidence=(Evidence(resource, used, unit), Evidence(field, capacity, unit)),
             formula=f"utilisation = {resource} / capacity",
-            remedy=f"Raise `{field}` to {at_least(used / BUSY, unit).text}. Or {alternative}.",
+            remedy=f"Add nodes, and raise `{field}` to {round_up(used / BUSY, unit).text}. Or {alternative}.",
         )
 
 
@@ -118,7 +118,7 @@ def _busy_finding(component: Component, field: str, utilisation: float, missing:
         ),
         formula=f"utilisation = sum over {parts} / capacity",
         clears=() if missing else (Clear(field, enough.value, enough.text, WARNING),),
-        remedy=f"Add nodes until `{field}` is {enough.text}. Or {_LESS_LOAD[field]}.",
+        remedy=f"Add nodes, and raise `{field}` to {round_up(enough.value, unit).text}. Or {_LESS_LOAD[field]}.",
     )
 
 

@@ -13,7 +13,7 @@ from archlint.analysis.formulas.skew import (
     share_of_top,
     ttl_hit_ratio,
 )
-from archlint.analysis.formulas.thresholds import Threshold, at_least, at_most, exceeds
+from archlint.analysis.formulas.thresholds import Threshold, at_least, at_most, exceeds, round_up
 from archlint.analysis.load.hot_keys import SPLIT, follows
 from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.settings.configuration import size as size_in
@@ -124,7 +124,7 @@ def cache_cannot_reach_hit_ratio(cache: Cache, analyses: Analyses) -> Iterator[F
             Clear("hit_ratio", ratio.value, ratio.text, WARNING),
         ),
         remedy=(
-            f"Raise `memory.size` to {_memory_size_clear(needed_entries * size).text}. "
+            f"Raise `memory.size` to {round_up(needed_entries * size, 'B').text}. "
             f"Or size the store behind it for a hit ratio of {show(reached, 'fraction')} (`hit_ratio`)."
         ),
     )
@@ -170,6 +170,7 @@ def _short_ttl_finding(
     needed_reads = reads_for_ttl_hit_ratio(claimed - ACCURACY, keys, exponent)
     longer_ttl = at_least(needed_reads / reads, "s") if reads and needed_reads < math.inf else None
     ratio = at_most(reached + ACCURACY, "fraction")
+    keep_longer = f"Raise `ttl` to {round_up(longer_ttl.value, 's').text}" if longer_ttl else "Keep entries for longer"
     return Finding(
         at=cache,
         field="ttl",
@@ -193,9 +194,7 @@ def _short_ttl_finding(
             Clear("hit_ratio", ratio.value, ratio.text, WARNING),
         ),
         remedy=(
-            f"{'Keep entries for longer' if longer_ttl is None else f'Raise `ttl` to {longer_ttl.text}'}, "
-            f"and remove changed "
-            f"ones by `invalidation`. "
+            f"{keep_longer}. To keep entries fresh, remove them when their data changes (`invalidation`). "
             f"Or size the store behind it for a hit ratio of {show(reached, 'fraction')} (`hit_ratio`)."
         ),
     )

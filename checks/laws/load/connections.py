@@ -6,13 +6,14 @@ import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, at_most
+from archlint.analysis.formulas.thresholds import at_least, at_most, round_down
 from archlint.analysis.limits.technology_limits import NEAR
 from archlint.analysis.load.callers import connects_each_time, reuses_ports
 from archlint.analysis.technology import does
 from archlint.analysis.timing.balancers import as_balancer
 from archlint.analysis.timing.proxies import idle_timeout
 from archlint.analysis.timing.retry_policy import is_retried, retried_on
+from archlint.checks.alternatives import either
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -275,18 +276,15 @@ def _idle_timeout_field(call: Call, client: Element) -> str:
 
 
 def _idle_remedy(call: Call, client: Element, client_timeout: float, server: Element, server_timeout: float) -> str:
-    """Return the advice to shorten the client's idle timeout or lengthen the server's."""
-    # Both figures leave a margin, because timeouts that are nearly equal still race.
+    """Return the advice that lets the client close an idle connection before the server does."""
     client_name = call.label if client is call else client.name
-    shorter = (
-        f"`{_idle_timeout_field(call, client)}` of {client_name} to {at_most(server_timeout * NEAR, 's').text} or less"
-    )
-    if client_timeout == math.inf:
-        return f"Set {shorter}."
-    longer = f"`idle_timeout` of {server.name} to {at_least(client_timeout / NEAR, 's').text} or more"
-    if isinstance(client, Network) and isinstance(server, Service):  # the timeout of a balancer affects others too
-        return f"Set {longer}. Or set {shorter}."
-    return f"Set {shorter}. Or set {longer}."
+    limit = round_down(server_timeout * NEAR, "s").text
+    shorter = f"Set `{_idle_timeout_field(call, client)}` of {client_name} to {limit}"
+    # The timeout of a network is often fixed, and affects all that passes it.
+    if client_timeout == math.inf or not isinstance(server, Service):
+        return either(shorter)
+    longer = f"Set `idle_timeout` of {server.name} to {at_least(client_timeout / NEAR, 's').text}"
+    return either(longer) if isinstance(client, Network) else either(shorter, longer)
 
 
 def _shorter_timeout_clears(call: Call, client: Element, server_timeout: float) -> Iterator[Clear]:

@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
+from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_down
 from archlint.analysis.load.amplification import calls_to, ends_given_up_work
 from archlint.analysis.load.instances import estimated_rate, fewest, greatest
 from archlint.analysis.load.mitigations import adapts, limit_in_flight, sheds_load
@@ -160,8 +160,9 @@ def queue_outlives_deadline(service: Service, analyses: Analyses) -> Iterator[Fi
             _clears_of_queue(deadline - (service_time or 0.0), rate.value if isinstance(rate, Known) else 0.0)
         ),
         remedy=(
-            f"Set `queue.timeout` to {at_most(deadline - (service_time or 0.0), 's').text} or less. "
-            "Or let the caller pass on its `deadline`."
+            f"Reject requests that have waited too long "
+            f"(`queue.timeout: {round_down((deadline - (service_time or 0.0)) / 2, 's').text}`). "
+            f"Or let callers pass their deadline on (`deadline: propagated` on the call)."
         ),
         related=(Related(impatient_call, f"gives up after {show(deadline, 's')}", "timeout"),),
     )
@@ -353,7 +354,8 @@ def _remedy_for_inversion(call: Call, overrun: TooLong, outer_timeout: float, an
     """Return shorter inner timeouts or, if their targets need more time, a longer outer timeout."""
     advice = timeout_advice(analyses)
     propagate = "Pass the deadline of the caller on (`deadline: propagated`)"
-    if shorter := advice.shorten(overrun.calls, outer_timeout):
+    # Another Fix on the screen may shorten the outer timeout.
+    if shorter := advice.shorten(overrun.calls, advice.planned(call)) or advice.shorten(overrun.calls, outer_timeout):
         note = ", so that all tries end in time" if any(map(retries_timeouts, overrun.calls)) else ""
         return either(f"{shorter}{note}", propagate)
     if longer := advice.lengthen([call], overrun.calls):

@@ -6,12 +6,13 @@ import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, exceeds, fewest
+from archlint.analysis.formulas.thresholds import at_least, exceeds, fewest, round_up
 from archlint.analysis.limits.slow_answers import slowest_answer
 from archlint.analysis.load.instances import estimated_rate, instances_field, is_estimated
 from archlint.analysis.operations.deploys import ROLLING
 from archlint.analysis.orchestration import is_scheduled
 from archlint.analysis.outages.fallback_load import TakenOver, taken_over
+from archlint.checks.timeouts import with_margin
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -133,7 +134,7 @@ def _overload_finding(component: Component, takeover: TakenOver, summary: str) -
     severity = WARNING if takeover.refuses or is_estimated(component) else ERROR
     if not takeover.before:  # it only replaces the other one, so its overload is no worse than that one alone
         severity = INFO if isinstance(takeover.lost, External) else WARNING
-    alternative = "Or let the callers answer with a default (`fallback`)."
+    alternative = "Or let the callers answer with a default (`fallback: {use: degrade}` on the call)."
     if _is_harmless(component, takeover):
         severity, effect, alternative = INFO, f"{effect}, and its callers answer without it", "Or accept these answers."
     capacity_field = f"`{_capacity_field(component)}`" if _capacity_field(component) else "the capacity"
@@ -150,7 +151,7 @@ def _overload_finding(component: Component, takeover: TakenOver, summary: str) -
             Evidence("capacity", use.capacity, "/s"),
         ),
         formula="load after the failure = load at peak + calls that come from the failed component",
-        remedy=f"Raise {capacity_field} of {name} until it serves {at_least(use.load, '/s').text}. {alternative}",
+        remedy=f"Raise {capacity_field} of {name} until it serves {round_up(use.load, '/s').text}. {alternative}",
         related=tuple(
             Related(call, "sends its load here after the failure", "fallback") for call in takeover.calls[:3]
         ),
@@ -244,7 +245,7 @@ def _short_drain_findings(service: Service) -> Iterator[Finding]:
         evidence=(Evidence("drain", allowed, "s"), Evidence("slow request", longest, "s")),
         formula="drain >= latency of the slowest operation, up to its p99",
         clears=(Clear("deploy.drain", needed_drain.value, needed_drain.text, WARNING),),
-        remedy=f"Set `deploy.drain` to {needed_drain.text} or more. Or move long work to a queue.",
+        remedy=f"Set `deploy.drain` to {at_least(with_margin(longest), 's').text}. Or move long work to a queue.",
     )
 
 
@@ -295,7 +296,7 @@ def _deploy_capacity_findings(service: Service, analyses: Analyses) -> Iterator[
         if is_fixed and needed_replicas is not None
         else (),
         remedy=(
-            "Use rolling deploys with `max_unavailable: 0`."
+            "Start new instances before old ones stop (`deploy: {strategy: rolling, max_unavailable: 0}`)."
             if field == "strategy"
             else "Set `deploy.max_unavailable` to 0 and `deploy.max_surge` to 1 or more."
         ),

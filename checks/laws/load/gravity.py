@@ -8,6 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
 from archlint.analysis.geography.round_trips import Request, promises_a_latency, requests_of, trips_of
 from archlint.analysis.geography.transfer import Moved, Transfer
+from archlint.checks.alternatives import either
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -327,6 +328,8 @@ def _chatty_finding(service: Service, request: Request) -> Finding:
             Clear("per_request", fewer_calls.value, fewer_calls.text, ERROR),
             Clear("parallel", more_parallel.value, more_parallel.text, ERROR),
         )
+    one_call = f"Ask {worst.call.called} for everything in one call (`per_request: 1`)"
+    run_nearby = f"Run {worst.call.called} in {worst.origin} too (`zones`)"
     return Finding(
         at=worst.call,
         field="per_request" if count > 1 else "locality",
@@ -344,10 +347,7 @@ def _chatty_finding(service: Service, request: Request) -> Finding:
         ),
         formula="sum over stages of ceil(calls per request / in parallel) x RTT",
         clears=clears,
-        remedy=(
-            f"Ask {worst.call.called} once for everything (`per_request`). "
-            f"Or keep a copy of the data in {worst.origin}."
-        ),
+        remedy=either(one_call, run_nearby) if clears else either(run_nearby),
         related=(
             *((Related(request.by, f"promises {show(request.limit, 's')}"),) if request.by is not service else ()),
             *(

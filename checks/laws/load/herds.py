@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, exceeds
+from archlint.analysis.formulas.thresholds import exceeds, round_up
 from archlint.analysis.load.instances import is_estimated
 from archlint.analysis.load.mitigations import limits_calls, overrun, refuses_excess
 from archlint.analysis.load.rate_limits import rate_limit
@@ -169,7 +169,7 @@ def _herd_finding(caller: Component, herds: dict[Call, Herd], worst: Reached) ->
     exceeds_max_capacity, target = exceeds(worst.rate, worst.most), worst.component
     is_client, is_call = isinstance(caller, Client), largest_herd.call in largest_herd.call.caller.calls
     mean = worst.mean if worst.mean < worst.now else 0.0  # jitter spreads only the herd
-    needed_spread = at_least(largest_herd.spread * (worst.rate - mean) / (worst.now - mean), "s")
+    needed_spread = round_up(largest_herd.spread * (worst.rate - mean) / (worst.now - mean), "s")
     field = "reconnect.jitter" if is_client else "jitter"
     callers = f"{caller.label} clients" if is_client else f"instances of {caller.label}"
     served = show(worst.most if exceeds_max_capacity else worst.now, "/s") + (
@@ -197,9 +197,8 @@ def _herd_finding(caller: Component, herds: dict[Call, Herd], worst: Reached) ->
         ),
         formula="load = callers x requests of each / time over which they spread + mean load",
         remedy=(
-            f"Spread the first requests over {needed_spread.text} or more "
-            f"(`{field}`{'' if is_call else ' of a call'}). "
-            f"Or reject what {target.label} cannot serve (`load_shedding`)."
+            f"Let each caller wait a random time of up to {needed_spread.text} "
+            f"(`{field}`{'' if is_call else ' of a call'}) before its first request."
         ),
         related=(Related(target, f"serves {show(worst.now, '/s')}", "capacity"),),
     )

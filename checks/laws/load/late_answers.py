@@ -14,7 +14,7 @@ from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.timing.retry_policy import first_to_give_up, retries_timeouts, try_limit
 from archlint.analysis.timing.slow_targets import tries_of_slow
 from archlint.analysis.values import Known
-from archlint.checks.timeouts import timeout_advice
+from archlint.checks.timeouts import timeout_advice, with_margin
 from archlint.plugin import (
     WARNING,
     Call,
@@ -152,7 +152,8 @@ def _advise_longer_timeout(call: Call, seconds: float, analyses: Analyses) -> st
     """Return the advice to raise the timeout, and those of the callers that would then give up first."""
     if call.is_hard:  # with less, retries would hide that good answers are cut off
         seconds = max(seconds, *(analyses.latencies.quantiles(target).least(0.99) for target in call.targets))
-    longer = f"Set `{call.timeout_field}` to {at_least(seconds, 's').text} or more."
+    seconds = with_margin(seconds)
+    longer = f"Set `{call.timeout_field}` to {at_least(seconds, 's').text}."
     of_callers = timeout_advice(analyses).lengthen_callers(call, seconds)
     return f"{longer} {of_callers}, so that callers wait for it." if of_callers else longer
 

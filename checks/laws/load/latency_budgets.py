@@ -13,7 +13,7 @@ from archlint.analysis.formulas.tail import (
     section_of,
     share_quantile,
 )
-from archlint.analysis.formulas.thresholds import at_least, exceeds
+from archlint.analysis.formulas.thresholds import at_least, exceeds, round_up
 from archlint.analysis.load.mitigations import is_hedged
 from archlint.analysis.requests.objectives import LATENCY_GOALS, LatencyLimit, limits_of
 from archlint.analysis.requests.slo_scope import SloScope
@@ -40,6 +40,8 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import replace
+
+IN_PARALLEL = "Make calls that do not need each other in parallel: give them the same `stage` number."
 
 
 def _is_single_request_call(call: Call) -> bool:
@@ -168,6 +170,13 @@ def _cache_miss_finding(call: Call, limit: LatencyLimit, analyses: Analyses) -> 
     )
 
 
+def _advise_on_slow_call(call: Call) -> str:
+    """Return the instruction that takes the call's time out of a request, without a period."""
+    if call.writes:
+        return "Answer first, and make this write afterwards from a queue (`async: true`)"
+    return f"Make {call.called} faster or cache its answers, and state its new `latency`"
+
+
 def _slow_call_finding(
     call: Call, limit: LatencyLimit, call_quantile: float, slowest: float, path_suffix: str = ""
 ) -> Finding:
@@ -190,10 +199,8 @@ def _slow_call_finding(
         ),
         formula="quantile of the call = 1 - (1 - q) / share",
         clears=looser_objective_clears(limit, slowest, ERROR),
-        remedy=(
-            "Take the call off the request path (`async: true`). "
-            f"Or raise the objective to {at_least(slowest, 's').text}."
-        ),
+        remedy=f"{_advise_on_slow_call(call)}. "
+        f"Or raise the objective to {round_up(slowest, 's').text} (`{limit.field}`).",
         related=(Related(call, "takes longer", "timeout"),),
         concerns=(call, limit.at),
         key=call.name,
@@ -410,7 +417,8 @@ def _over_budget_finding(
         formula="latency of the flow >= largest part alone",
         clears=looser_objective_clears(limit, low, ERROR),
         remedy=(
-            f"Make {part} faster, and state its new `latency`. Or raise the objective to {at_least(low, 's').text}."
+            f"Make {part} faster, and state its new `latency`. "
+            f"Or raise the objective to {round_up(low, 's').text} (`{limit.field}`)."
         ),
         related=(Related(slowest, "the largest part", "timeout"),) if slowest is not None else (),
     )
@@ -436,7 +444,7 @@ def _mean_over_budget_finding(promiser: Flow | Component, limit: LatencyLimit, p
             Evidence("mean time of all calls", mean, "s"),
         ),
         formula="mean time = sum over stages of share x calls in sequence x mean latency",
-        remedy="Run the calls in parallel (equal `stage`). Or take one off the request path (`async: true`).",
+        remedy=f"{IN_PARALLEL} Or make a write later, from a queue (`async: true`).",
     )
 
 
@@ -463,5 +471,5 @@ def _possibly_over_budget_finding(
         ),
         formula="at least: the slowest call at the quantile; at most: the sum of all calls at their own quantile",
         clears=looser_objective_clears(limit, high, WARNING),
-        remedy=("Run the calls in parallel (equal `stage`). Or state the `latency` that you measured at the entry."),
+        remedy=f"{IN_PARALLEL} Or measure the `latency` of the whole request, and state it.",
     )

@@ -6,7 +6,8 @@ import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, exceeds
+from archlint.analysis.formulas.thresholds import exceeds, round_up
+from archlint.analysis.limits.technology_limits import NEAR
 from archlint.analysis.load.instances import memory_limit
 from archlint.analysis.load.mitigations import sheds_load
 from archlint.analysis.load.waiting import most_waiting, places_of
@@ -125,6 +126,7 @@ def memory_below_in_flight_work(service: Service, analyses: Analyses) -> Iterato
         raise NotApplicable  # no-timeout and unbounded-queue report the causes
     total = working_set + in_flight * per_request
     needed_when_slow = working_set + per_request * _finite_requests_when_slow(service, places, when_slow, analyses)
+    fitting = (limit - working_set) / per_request if per_request else 0.0
     start = "An" if certain else "With a backlog, an" if has_backlog else "If a dependency is slow, an"
     yield Finding(
         at=service,
@@ -162,15 +164,23 @@ def memory_below_in_flight_work(service: Service, analyses: Analyses) -> Iterato
                 limit_field, service, total, (limit - working_set) / per_request if per_request else math.inf, certain
             )
         ),
-        remedy=_memory_remedy(limit_field, max(total, needed_when_slow), is_full_at_peak=certain),
+        remedy=_memory_remedy(limit_field, total, needed_when_slow, fitting, is_full_at_peak=certain),
     )
 
 
-def _memory_remedy(limit_field: str, needed: float, *, is_full_at_peak: bool) -> str:
-    raise_limit = f"Raise `{limit_field}` to {at_least(needed, 'B').text}"
+def _memory_remedy(limit_field: str, needed: float, when_slow: float, fitting: float, *, is_full_at_peak: bool) -> str:
+    """Return the advice: more memory, or only the `fitting` number of requests in an instance."""
+    raise_limit = f"Raise `{limit_field}` to {round_up(max(needed, when_slow), 'B').text}"
+    if exceeds(when_slow, needed):
+        raise_limit += ", which also holds the requests that wait while a dependency is slow"
+    slots = math.floor(fitting * NEAR)
+    if slots < 1:
+        return either(raise_limit)
     if is_full_at_peak:
-        return either(raise_limit, "Run more `replicas`")
-    return either("Limit the requests in an instance (`capacity.concurrency` and `queue.depth`)", raise_limit)
+        return either(raise_limit, "Keep less in memory for each request, as by streaming (`memory.per_request`)")
+    return either(
+        f"Take only as many requests as fit (`capacity: {{concurrency: {slots}}}` and `queue: none`)", raise_limit
+    )
 
 
 def _finite_requests_when_slow(

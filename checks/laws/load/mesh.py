@@ -7,12 +7,13 @@ from typing import Any
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.mesh import held_by_each, in_largest_cell, most_members, pairs
-from archlint.analysis.formulas.thresholds import at_least, exceeds
+from archlint.analysis.formulas.thresholds import at_least, exceeds, round_down, round_up
 from archlint.analysis.formulas.utilisation import BUSY
 from archlint.analysis.limits.quotas import quota_of
 from archlint.analysis.load.instances import estimated_rate, greatest, instances_field, is_estimated, surge
 from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.outages.limits import use_at_peak
+from archlint.checks.alternatives import either
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -136,6 +137,9 @@ def mesh_over_ceiling(service: Service, analyses: Analyses) -> Iterator[Finding]
     clears: tuple[Clear, ...] = ()
     if max_members is not None and members == max_instances and max_members >= 1:
         clears = (Clear(field, max_members, str(max_members), WARNING),)
+    fewer = f"Use larger instances, and lower `{field}`"
+    if clears:
+        fewer += f" to {round_down(float(clears[0].value)).text}"
     yield Finding(
         at=service,
         field=field,
@@ -156,7 +160,7 @@ def mesh_over_ceiling(service: Service, analyses: Analyses) -> Iterator[Finding]
         ),
         formula="needed = (n - 1) x needed for each peer; links = n (n - 1) / 2",
         clears=clears,
-        remedy="Run fewer, larger `replicas`. Or split them into `cells`, each with a mesh of its own.",
+        remedy=either(fewer, "Split them into `cells` whose instances talk only to each other"),
     )
 
 
@@ -302,7 +306,7 @@ def _polling_finding(
         f"Instances of {busiest.caller.label}" if agents is None else f"{show(agents)} {kind}{busiest.caller.label}"
     )
     others = " and others" if len(rates) > 1 else ""
-    interval = f" to {clears[0].text}" if clears and not is_partial else ""
+    interval = f" to {round_up(float(clears[0].value), 's').text}" if clears and not is_partial else ""
     return Finding(
         at=busiest,
         field="every",
@@ -323,7 +327,7 @@ def _polling_finding(
         ),
         formula="polls = sum of instances x calls / interval",
         clears=() if is_partial else clears,
-        remedy=(f"Raise the polling interval (`every`){interval}. Or put aggregators in front of {component.label}."),
+        remedy=(f"Poll less often: raise `every`{interval}. Or put aggregators in front of {component.label}."),
         related=tuple(Related(call, f"adds {show(known[call], '/s')}", "every") for call in list(known)[:NAMED]),
     )
 

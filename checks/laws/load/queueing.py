@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.relief import parts_needed, share_to_answer
-from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
+from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_up
 from archlint.analysis.formulas.utilisation import BUSY, Station
 from archlint.analysis.load.instances import greatest, instances_field, measured_rate, scale, servers
 from archlint.analysis.load.slots import field_of_runs, is_switched_off
@@ -199,7 +199,7 @@ def _overload_finding(service: Service, station: Station, count: int, is_load_kn
         evidence=_utilisation_evidence(station, count),
         formula="utilisation = peak load / (replicas x rate of one)",
         clears=tuple(_utilisation_clears(service, station, count, WARNING)) if is_load_known else (),
-        remedy=f"{_advise_replicas(service, station)}. Or make each one faster.",
+        remedy=f"{_advise_replicas(service, station)}.",
         harm=overload_harm(busy),
     )
 
@@ -229,7 +229,7 @@ def _strain_finding(service: Service, station: Station, count: int) -> Finding:
         evidence=(*_utilisation_evidence(station, count), *wait_evidence),
         formula="utilisation = peak load / (replicas x rate of one); wait of M/M/c at each replica (Erlang C)",
         clears=tuple(_utilisation_clears(service, station, count, WARNING)),
-        remedy=f"{_advise_replicas(service, station)}. Or do less work per request.",
+        remedy=f"{_advise_replicas(service, station)}.",
         harm=2,
     )
 
@@ -334,7 +334,10 @@ def _combined_load_findings(component: Component, parts: list[_LoadOfKind]) -> I
     largest = max(parts, key=lambda part: part.busy)
     load_text = " and ".join(part.text for part in parts if part.capacity and part.load)
     clears = tuple(_clears_of_parts(component, largest, busy))
-    raise_capacity = f"Raise `{clears[0].field}` to {clears[0].text}" if clears else "Raise its capacity"
+    raise_capacity = f"Give {component.label} larger or more nodes"
+    if clears:
+        enough = round_up(float(clears[0].value), "/s")
+        raise_capacity += f", until it can take {enough.text} (`{clears[0].field}`)"
     relief = (
         _advise_cache_or_shards(component, largest, busy)
         or "reduce the load with a cache, batches or fewer calls per request"

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, exceeds
+from archlint.analysis.formulas.thresholds import at_least, exceeds, round_up
 from archlint.analysis.limits.kept_data import grows_by
 from archlint.analysis.limits.partitioned_logs import is_compacted, setting
 from archlint.analysis.limits.retention import retention_of
@@ -16,17 +16,17 @@ from archlint.analysis.load.callers import time_in_bulkhead
 from archlint.analysis.load.consumers import (
     BUSY_HOUR,
     active_consumers,
+    consumers,
     pace_in_group,
     parallelism,
     rate_in_group,
     sharing,
 )
-from archlint.analysis.load.instances import is_function, most_runs, rate_of_one
+from archlint.analysis.load.instances import rate_of_one
 from archlint.analysis.load.mitigations import limit_in_flight, sheds_load
-from archlint.analysis.load.slots import field_of_runs
 from archlint.analysis.primitives.lag import strictest_lag
-from archlint.analysis.technology import behaves
-from archlint.checks.replica_counts import count_that_leaves, run_consumers
+from archlint.checks.alternatives import either
+from archlint.checks.replica_counts import add_consumers, count_that_leaves, run_consumers
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -45,6 +45,7 @@ from archlint.plugin import (
     Topic,
     Unknown,
     check,
+    given,
     need,
     show,
     stated,
@@ -53,13 +54,20 @@ from archlint.records import replace
 
 UNLIMITED, NONE = "unlimited", "none"
 
-BOUNDS = ("retention", "max_length", "max_age", "max_size")
+USUAL_BOUNDS = {"retention": "7d", "max_length": "1M", "max_age": "7d", "max_size": "10GB"}
+BOUNDS = tuple(USUAL_BOUNDS)
 """Fields of a topic, each of which limits its size."""
 
 BOUNDING_SETTINGS = frozenset(
     {"retention.ms", "retention.bytes", "max-length", "max-length-bytes", "message-ttl", "MessageRetentionPeriod"}
 )
 """Settings of brokers that limit a topic: Kafka's topic configuration, RabbitMQ's policies, SQS' attributes."""
+
+MOST_SPEEDUP = 3.0
+"""A Fix does not ask to make a consumer faster by more than this multiple."""
+
+USUAL_PEAK = 2.0
+"""The multiple of the mean up to which a Fix sizes consumers for the peak, if no lag is stated."""
 
 LONGEST_WAIT = 1.0
 """Seconds of work in the queue that a Fix advises, unless callers give up sooner."""
@@ -141,7 +149,7 @@ def _service_queue_findings(service: Component, analyses: Analyses) -> Iterator[
 def _advise_queue_limit(service: Component, analyses: Analyses) -> str:
     rate = rate_of_one(service)
     if not isinstance(rate, Known) or not rate.value:
-        return f"Set `queue.depth` to as many requests as {service.label} serves before its callers time out."
+        return "Reject requests that have waited too long (`queue: {timeout: 1s, on_full: reject}`)."
     deadline = analyses.retries.caller_deadline(service)
     wait = min(LONGEST_WAIT, deadline.value / 2) if isinstance(deadline, Known) else LONGEST_WAIT
     depth = max(1, int(rate.value * wait))
@@ -176,8 +184,8 @@ def _unbounded_topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Find
         unstated="" if unlimited else field,
         question=not unlimited,
         remedy=(
-            "Set `retention` or `max_length`. "
-            "Keep enough for the longest consumer outage, and less than the disk holds."
+            f"Set a limit, such as `{field}: {USUAL_BOUNDS[field]}`: "
+            "enough for the longest outage of the consumers, and less than the disk holds."
         ),
     )
 
@@ -356,7 +364,8 @@ def _slow_consumers_finding(consume: Consume, analyses: Analyses) -> Finding | N
             consume, topic, peak_rate, active, rate_per_consumer, lag, catches_up=isinstance(mean, Known)
         )
     if finding is not None:
-        return replace(finding, assumes=pace.assumes)
+        remedy = _slow_consumers_remedy(consume, active, rate_per_consumer, analyses)
+        return replace(finding, remedy=remedy, assumes=pace.assumes)
     need(consume, count, peak, rate_in_group(consume))
     return None
 
@@ -402,15 +411,7 @@ def _growing_backlog_finding(
     needed, instances = at_least(needed_rate / per_consumer), stated(consume.spec, "instances")
     parallel_limit = parallelism(consume)
     more_instances_help = instances is not None and (parallel_limit is None or needed.value <= parallel_limit.consumers)
-    advised = at_least(needed_rate / per_consumer / NEAR)  # consumers that are always busy never work off a backlog
-    if len(sharing(consume)) == 1:
-        advised = at_least(max(advised.value, count_that_leaves(consume.consumer, needed_rate / per_consumer) or 0))
-    if parallel_limit is not None and needed.value <= parallel_limit.consumers < advised.value:
-        advised = at_least(parallel_limit.consumers)
-    remedy = _advise_consumers(consume, topic, int(advised.value))
-    if parallel_limit is not None and parallel_limit.field != "partitions" and needed.value > parallel_limit.consumers:
-        effect += f"; with {parallel_limit.words}, more consumers do not help"
-        remedy = f"Spread the messages over {advised.text} or more keys or queues, with a consumer for each."
+    effect += _idle_consumers_note(consume, active, needed.value)
     rate_kind, when = ("mean", "on average") if severity == ERROR else ("peak", "at peak")
     return Finding(
         at=consume,
@@ -434,25 +435,56 @@ def _growing_backlog_finding(
         )
         if len(sharing(consume)) == 1
         else (),
-        remedy=f"{remedy} Or do less work per message.",
         related=(Related(topic, parallel_limit.words, parallel_limit.field),) if parallel_limit else (),
         harm=4 if severity == ERROR else 3 if rate >= 2 * active * per_consumer else None,  # never done, or mostly late
     )
 
 
-def _advise_consumers(consume: Consume, topic: Topic, needed: int) -> str:
-    """Return the advice to run `needed` consumers, and to raise each limit that would prevent that."""
-    service = consume.consumer
-    advice = run_consumers(consume, needed)
-    parallel_limit = parallelism(consume)
-    if parallel_limit is not None and parallel_limit.field == "partitions" and needed > parallel_limit.consumers:
-        advice += f", and raise `partitions` of {topic.label} to {needed}"
-    elif topic.spec.partitions is None and not behaves(topic, "deletes-handled-messages"):
-        advice += ", with a partition for each consumer"
-    runs = most_runs(service)
-    if is_function(service) and runs is not None and runs < needed:
-        advice += f", and raise `{field_of_runs(service)}` of {service.label} to {needed}"
-    return f"{advice}."
+def _idle_consumers_note(consume: Consume, active: int, needed: float) -> str:
+    """Return the clause that says why more consumers would get no messages, or ""."""
+    limit = parallelism(consume)
+    if limit is None or needed <= limit.consumers:
+        return ""
+    if limit.field != "partitions":
+        return f"; with {limit.words}, more consumers do not help"
+    today = consumers(consume)
+    if isinstance(today, Known) and today.value > active:
+        return f"; only {active} of its {today.value} consumers have a partition"
+    return ""
+
+
+def _slow_consumers_remedy(consume: Consume, active: int, per_consumer: float, analyses: Analyses) -> str:
+    """Return the advice to add consumers, or to make them faster."""
+    topic = given(consume.topic)
+    peak = analyses.load.at_least(topic)
+    mean = analyses.load.mean_of_topic_at_least(topic)
+    allowed = strictest_lag(consume, analyses.objectives)
+    if not isinstance(analyses.load.mean_of_topic(topic), Known) and not exceeds(mean, active * per_consumer):
+        may_wait = "State the `mean` rate and a `max_lag`, if peaks are short and messages may wait"
+        return either(_advise_consumers(consume, peak / per_consumer), may_wait if allowed is None else "")
+    covered = min(peak, USUAL_PEAK * mean) if allowed is None else peak * BUSY_HOUR / (BUSY_HOUR + allowed.seconds)
+    rate = max(mean, covered)
+    faster = round_up(rate / active / NEAR, "/s")
+    is_within_reach = 1 <= faster.value <= MOST_SPEEDUP * per_consumer
+    is_possible = is_within_reach and len(sharing(consume)) == 1 and not _fills_a_bulkhead(consume, faster.value)
+    speed_up = f"Make each consumer faster, so that it handles {faster.text} (`per_instance`)" if is_possible else ""
+    return either(_advise_consumers(consume, rate / per_consumer), speed_up)
+
+
+def _advise_consumers(consume: Consume, busy: float) -> str:
+    """Return the instruction to run enough consumers for a load that keeps `busy` of them at 100%, without a period."""
+    advised = int(at_least(busy / NEAR).value)  # consumers that are always busy never work off a backlog
+    if len(sharing(consume)) == 1:
+        advised = max(advised, count_that_leaves(consume.consumer, busy) or 0)
+    limit = parallelism(consume)
+    if limit is not None and not exceeds(busy, limit.consumers):
+        return add_consumers(consume, min(advised, limit.consumers))
+    if limit is None or limit.field == "partitions":
+        return add_consumers(consume, advised)
+    if limit.field == "partition_key.cardinality":
+        finer_key = "Key the messages by a field with many values, such as an ID (`partition_key`)"
+        return f"{finer_key}. {run_consumers(consume, advised)}"
+    return f"Spread the messages over {advised} or more keys or queues, with a consumer for each"
 
 
 def _consumer_clears(
@@ -462,8 +494,12 @@ def _consumer_clears(
     if needed_instances is not None:
         yield Clear("instances", needed_instances, f"{needed_instances:.0f}", severity)
     per_instance = at_least(needed_rate / active, "/s")
-    if not any(_fills_bulkhead(call, per_instance.value) for call in consume.consumer.calls):
+    if not _fills_a_bulkhead(consume, per_instance.value):
         yield Clear("per_instance", per_instance.value, per_instance.text, severity)
+
+
+def _fills_a_bulkhead(consume: Consume, messages: float) -> bool:
+    return any(_fills_bulkhead(call, messages) for call in consume.consumer.calls)
 
 
 def _fills_bulkhead(call: Call, messages: float) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.relief import parts_needed
 from archlint.analysis.formulas.scalability import greatest_speedup, instances_for_speedup, speedup
-from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
+from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_down, round_up
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.scaling import in_cell, share_of_cell
 from archlint.analysis.load.waiting import requests_making
@@ -247,7 +247,7 @@ def single_writer_below_demand(store: Datastore, analyses: Analyses) -> Iterator
         raise Unknown("replication.mode")
     is_known, shards = isinstance(load, Known), parts_needed(writes, BUSY * capacity)
     use_shards = f"Split the data by a key into {shards} shards (`shards`)" if shards else "Split the data by a key"
-    use_larger_node = f"Use a larger node, so that `capacity.writes` is {at_least(writes / BUSY, '/s').text}"
+    use_larger_node = f"Use a larger node, and raise `capacity.writes` to {round_up(writes / BUSY, '/s').text}"
     options = (use_larger_node, use_shards) if writes <= LARGER_NODE * capacity else (use_shards, "Write in batches")
     yield Finding(
         at=store,
@@ -344,9 +344,9 @@ def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Find
             *((Clear("rate", fewer.value, fewer.text, WARNING),) if stated_rate is not None else ()),
         ),
         remedy=(
-            f"Hold the lock for {shorter.text} or less (`hold`). "
+            f"Do less while the lock is held, so that it takes {round_down(shorter.value, 's').text} (`hold`). "
             f"Or split what it protects into {parts_needed(busy, BUSY)} "
-            "parts, each with a lock or row of its own."
+            "parts, each with a lock of its own (`rate` is that of one lock)."
         ),
         harm=overload_harm(busy),
     )

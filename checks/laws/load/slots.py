@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.tail import slowest_healthy
-from archlint.analysis.formulas.thresholds import at_most, exceeds
-from archlint.analysis.load.breakers import largest_single_cause
+from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
+from archlint.analysis.load.breakers import FEW, largest_single_cause
+from archlint.analysis.load.callers import time_in_bulkhead
 from archlint.analysis.load.instances import rate_of_one
 from archlint.analysis.load.storms import queue_wait
 from archlint.analysis.load.waiting import requests_making, requests_waiting
@@ -19,6 +20,7 @@ from archlint.analysis.timing.slow_targets import rounds, time_held, time_waited
 from archlint.analysis.values import stated as value_of
 from archlint.checks.alternatives import either
 from archlint.checks.counts import show_all
+from archlint.checks.timeouts import timeout_advice
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -43,6 +45,10 @@ from archlint.plugin import (
 )
 from archlint.records import replace
 from archlint.system.implied_calls import to_broker
+
+_SHORTEST_POOL_WAIT = 0.01
+_LONGEST_POOL_WAIT = 1.0
+"""The range of the seconds that a Fix advises to wait for a connection."""
 
 
 def _holds_a_slot(call_or_publish: Call | Publish) -> bool:
@@ -147,7 +153,7 @@ def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Fin
         ),
         formula="requests waiting = requests per second x longest wait; slots = instances x concurrency",
         clears=(Clear("timeout", limit.value, limit.text, WARNING if has_other_requests else INFO),),
-        remedy=f"Set `timeout` to {limit.text} or less. Or publish from an outbox (`via: outbox`).",
+        remedy=f"Set `timeout` to {round_down(limit.value, 's').text}. Or publish from an outbox (`via: outbox`).",
     )
 
 
@@ -182,6 +188,8 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
     if is_assumed and not exceeds(waiting + usage.other, available):
         raise Unknown("pool.acquire_timeout")
     hurts_others, is_alone = _other_requests_share_slots(call, same_target_calls, analyses), len(same_target_calls) == 1
+    if not hurts_others and isinstance(call.caller, Service) and analyses.load.only_consumes(call.caller):
+        raise NotApplicable  # messages wait in their queue, and every one of them needs the target
     calculation = f"{show(rate, '/s')} x {show(longest_wait, 's')}" if is_alone else f"{len(same_target_calls)} calls"
     clears = tuple(_clears_of_slots(call, rate, count, usage, analyses)) if is_alone else ()
     shard_note = "" if hurts_others else _slow_shard_note(call, waiting, available - usage.other)
@@ -207,7 +215,7 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
         ),
         formula=FORMULA,
         clears=tuple(replace(clear, severity=WARNING if hurts_others else INFO) for clear in clears),
-        remedy=_slow_call_remedy(usage, slots_each, clears, hurts_others=hurts_others),
+        remedy=_slow_call_remedy(call, usage, count, clears, analyses, hurts_others=hurts_others),
         related=tuple(Related(other, "waits for the same target", "timeout") for other in same_target_calls[1:]),
     )
 
@@ -247,22 +255,55 @@ def _describe_waiting(call: Call, usage: Occupancy, waiting: float, calculation:
     )
 
 
-def _slow_call_remedy(usage: Occupancy, slots_each: float, clears: tuple[Clear, ...], *, hurts_others: bool) -> str:
-    """Return the advice: a bulkhead, a shorter timeout or a circuit breaker."""
-    # A timeout is among the clears only if it cuts off no healthy call.
-    timeouts = (clear for clear in clears if clear.field.endswith("timeout"))
-    shorter = next((f"Set `{clear.field}` to {clear.text} or less" for clear in timeouts), "")
-    short_wait = "Set a short `pool.acquire_timeout`" if usage.pools else ""
-    # A bulkhead helps only if it can leave a slot free, and other requests can use that slot.
-    if slots_each <= 1:
-        options = [shorter, "Make this call in instances of its own"]
-    elif not hurts_others:
-        options = [short_wait or shorter, "Add a `circuit_breaker`, so that requests fail at once"]
-    else:
-        most = math.ceil(slots_each) - 1
-        bulkhead = f"Set `bulkhead.max_concurrent` to {most} or less, so that other requests find a slot"
-        options = [short_wait, bulkhead] if short_wait else [bulkhead, shorter]
-    return either(*filter(None, options))
+def _slow_call_remedy(
+    call: Call, usage: Occupancy, count: int, clears: Iterable[Clear], analyses: Analyses, *, hurts_others: bool
+) -> str:
+    """Return the advice: a bulkhead, a shorter wait or a circuit breaker."""
+    breaker = f"Stop calling {call.called} while it is slow (`circuit_breaker: {{error_rate: 50%}}`)"
+    # A bulkhead helps only if other requests can use the slots that it leaves free.
+    bulkhead = _advise_bulkhead(call, usage, count, analyses) if hurts_others else ""
+    options = [_advise_short_wait(usage), bulkhead, _advise_timeout(call, clears, analyses), breaker]
+    return either(*[option for option in options if option][:2])
+
+
+def _advise_bulkhead(call: Call, usage: Occupancy, count: int, analyses: Analyses) -> str:
+    """Return the advice to give the call half of the slots or what it needs; "" if that leaves too few free."""
+    slots_each = int((usage.slots or 0.0) / count)
+    most = _max_bulkhead_size(usage, count)
+    rate = analyses.load.of_call_at_least(call)
+    busy = rate.value / count * (time_in_bulkhead(call) or 0.0) if isinstance(rate, Known) else 0.0
+    size = max(min(int(FEW * slots_each), most), math.ceil(2 * busy), 1)
+    if size > most:
+        return ""
+    return (
+        f"Let only {size} of the {slots_each} slots of an instance wait for {call.called}, "
+        f"and reject further calls (`bulkhead: {{max_concurrent: {size}}}`)"
+    )
+
+
+def _advise_short_wait(usage: Occupancy) -> str:
+    """Return the advice to limit the wait for a connection of a full pool, or "" if no limit frees enough slots."""
+    if not usage.pools or not usage.pools[0].rate:
+        return ""
+    pool = usage.pools[0]
+    free = (usage.slots or 0.0) - usage.other - pool.size
+    wait = min(_LONGEST_POOL_WAIT, FEW * free / pool.rate)
+    if wait < _SHORTEST_POOL_WAIT:
+        return ""
+    size = stated(pool.call.spec, "pool.size")
+    text = round_down(wait, "s").text
+    return f"Wait only briefly for a free connection (`pool: {{size: {size}, acquire_timeout: {text}}}`)"
+
+
+def _advise_timeout(call: Call, clears: Iterable[Clear], analyses: Analyses) -> str:
+    """Return the advice to shorten the timeout, or "" if a timeout that is short enough may cut off good answers."""
+    longest = next((clear.value for clear in clears if clear.field.endswith("timeout")), None)
+    if not isinstance(longest, float):
+        return ""
+    timeout = round_down(longest, "s")
+    if timeout.value < timeout_advice(analyses).safe_timeout(call):
+        return ""
+    return f"Set `{call.timeout_field}` to {timeout.text}"
 
 
 def _wide_bulkhead_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
@@ -294,8 +335,7 @@ def _wide_bulkhead_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
             Evidence("slots", slots),
         ),
         formula=FORMULA,
-        remedy=f"Let at most {_max_bulkhead_size(usage, count.value)} calls of "
-        f"an instance run or wait in the `bulkhead`.",
+        remedy=_slow_call_remedy(call, usage, count.value, (), analyses, hurts_others=True),
     )
 
 

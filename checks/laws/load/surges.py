@@ -7,7 +7,7 @@ import math
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.queueing import MOST_SERVERS, MMc
 from archlint.analysis.formulas.tail import NAMES
-from archlint.analysis.formulas.thresholds import at_least, exceeds, fewest
+from archlint.analysis.formulas.thresholds import at_least, exceeds, fewest, round_up
 from archlint.analysis.formulas.utilisation import spread_wait
 from archlint.analysis.limits.measures.topics import Inflow
 from archlint.analysis.limits.quotas import quota_of
@@ -27,7 +27,9 @@ from archlint.analysis.outages.supplies import supplies
 from archlint.analysis.requests.objectives import LATENCY_GOALS, LatencyLimit, limits_of
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.timing.balancers import method_before
+from archlint.checks.alternatives import SHED_LOAD, either
 from archlint.checks.laws.load.broker_load import bytes_through
+from archlint.checks.replica_counts import scale_to
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -313,7 +315,6 @@ def surge_not_survivable(component: Component, analyses: Analyses) -> Iterator[F
 
     rejection_note = f", so it rejects {show(1 - 1 / (busy * factor), 'fraction')} of the requests" if refuses else ""
     clears = tuple(_surge_replica_clears(component, factor, analyses))
-    advice = f"Run {clears[0].text} replicas" if clears else f"Raise `{field}` of {component.label}"
     yield Finding(
         at=component,
         field=field,
@@ -331,8 +332,19 @@ def surge_not_survivable(component: Component, analyses: Analyses) -> Iterator[F
         ),
         formula="utilisation in the surge = peak load x surge / capacity at maximum scale",
         clears=clears,
-        remedy=f"{advice}. Or reject the excess where it enters (`load_shedding`).",
+        remedy=_surge_remedy(component, field, busy * factor, clears),
     )
+
+
+def _surge_remedy(component: Component, field: str, needed_multiple: float, clears: tuple[Clear, ...]) -> str:
+    """Return the advice to add the capacity that a surge needs."""
+    if clears:
+        return f"{scale_to(component, int(clears[0].value))}."
+    rate = stated(component.spec, field)
+    if not isinstance(rate, float):
+        return f"Raise `{field}` of {component.label} before the surge."
+    needed = round_up(rate * needed_multiple, "B/s" if field.endswith("throughput") else "/s")
+    return f"Give {component.label} more capacity before the surge, and raise `{field}` to {needed.text}."
 
 
 def _surged_pool_findings(service: Component, factor: float, analyses: Analyses) -> Iterator[Finding]:
@@ -346,6 +358,7 @@ def _surged_pool_findings(service: Component, factor: float, analyses: Analyses)
         surged = pool.times(rise)
         if exceeds(used := surged.used(without_a_zone=False), 1) and not exceeds(pool.used(without_a_zone=False), 1):
             size = surged.each * surged.count
+            larger = at_least(used * stated(call.spec, "pool.size")).text
             yield Finding(
                 at=call,
                 field=pool.field,
@@ -358,7 +371,7 @@ def _surged_pool_findings(service: Component, factor: float, analyses: Analyses)
                 exposure=used,
                 evidence=(Evidence("connections in the surge", surged.demand), Evidence("pools", size)),
                 formula="connections = peak load x surge x time held",
-                remedy=f"Raise `pool.size`, if {call.called} accepts that. Or reject the excess (`load_shedding`).",
+                remedy=either(f"Raise `pool.size` to {larger}, if {call.called} accepts that", SHED_LOAD),
             )
 
 

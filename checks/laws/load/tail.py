@@ -171,7 +171,8 @@ def _sequential_calls_finding(call: Call, limit: LatencyLimit, part: Part, total
             Evidence("time of all, at least", total, "s"),
         ),
         formula="time of all = calls in sequence x mean latency, or more at the quantile of the objective",
-        remedy=f"Ask {call.called} once for everything. Or make these calls in `parallel`.",
+        remedy=f"Ask {call.called} for everything in one call (`per_request: 1`). "
+        f"Or make all these calls at the same time (`parallel: {part.count:.0f}`).",
         related=(Related(limit.at, "the objective", limit.field),),
         concerns=(call, limit.at),
     )

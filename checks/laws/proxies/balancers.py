@@ -13,6 +13,8 @@ from archlint.analysis.primitives.protections import is_harmless_target
 from archlint.analysis.timing.balancers import Balancer, Failure, as_balancer, assumed_of, balancer_of
 from archlint.analysis.timing.proxies import passes_on
 from archlint.analysis.timing.slow_targets import time_waited
+from archlint.checks.alternatives import either
+from archlint.checks.timeouts import timeout_advice
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -208,7 +210,8 @@ def _repeated_write_finding(
             f"{' or '.join(failures)}, and nothing detects the duplicate of the write to {write.called}{late_note}"
         ),
         evidence=(Evidence("tries", tries), Evidence("tries of a POST", tries if balancer.repeats_writes else 1)),
-        remedy=f"Retry only refused connections ({setting}). Or give the write an idempotency key.",
+        remedy=f"Retry only refused connections ({setting}). Or "
+        f"detect the duplicate (`idempotency: {{key: request_id}}` on the call to {write.called}).",
         related=(Related(write, "the write", "idempotency"),),
         assumes=assumed_of(network, "retries.on"),
         key=service.name,
@@ -296,7 +299,7 @@ def balancer_ejects_all_instances(network: Component, analyses: Analyses) -> Ite
             ejected_share = balancer.ejected_share(count, requests, total_rate=analyses.load.at_least(service))
             ejections += [(ejected_share, call, wait.value)] if ejected_share >= NOTICEABLE else []
         if ejections:
-            yield _ejection_finding(balancer, service, *max(ejections, key=lambda ejection: ejection[0]))
+            yield _ejection_finding(balancer, service, analyses, *max(ejections, key=lambda ejection: ejection[0]))
     if missing:
         raise Unknown(*missing)
 
@@ -315,7 +318,16 @@ def _calls_of_some_requests(service: Service, routes: list[Flow | Call]) -> Iter
             yield call
 
 
-def _ejection_finding(balancer: Balancer, service: Service, ejected_share: float, call: Call, wait: float) -> Finding:
+def _ejection_remedy(balancer: Balancer, call: Call, analyses: Analyses) -> str:
+    no_ejection = f"Turn off `outlier_ejection` of {balancer.network.label}, and rely on health checks"
+    if shorter := timeout_advice(analyses).fit(call, balancer.timeout):
+        return either(f"{shorter}, so that {call.caller.label} answers first", no_ejection)
+    return either(no_ejection)
+
+
+def _ejection_finding(
+    balancer: Balancer, service: Service, analyses: Analyses, ejected_share: float, call: Call, wait: float
+) -> Finding:
     """Return the finding that a slow call makes the balancer eject all instances for a share of the time."""
     network, limit = balancer.network, show(balancer.timeout, "s")
     wait_text = "forever" if wait == math.inf else f"up to {show(wait, 's')}"
@@ -338,10 +350,7 @@ def _ejection_finding(balancer: Balancer, service: Service, ejected_share: float
             Evidence("all out", ejected_share, "fraction"),
         ),
         formula="all out = Erlang B(instances, ejections a second x ejection time) x overlap of the ejections",
-        remedy=(
-            f"Lower the `timeout` of {call.label}, so that all tries together end within {limit}. "
-            f"Or turn off `outlier_ejection` of {network.label}."
-        ),
+        remedy=_ejection_remedy(balancer, call, analyses),
         related=(Related(network, "ejects instances", _field_or_settings(network, "outlier_ejection")),),
         assumes=assumed or ("" if is_stated else f"the default timeout of {network.label}"),
         key=network.name,

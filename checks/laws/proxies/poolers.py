@@ -113,7 +113,7 @@ def sessions_exceed_pooler(pooler: Component, analyses: Analyses) -> Iterator[Fi
         formula="connections of clients = sum of pool size x processes x replicas",
         clears=(Clear("pool_mode", 0, "transaction", WARNING),) if isinstance(pooler, Network) else (),
         remedy=(
-            "Set `pool_mode` to transaction, if no session keeps state. "
+            "Set `pool_mode` to transaction, if the clients use no session state, such as advisory locks. "
             f"Or let the pools of all clients together hold {show(available)} or less."
         ),
         related=tuple(Related(pool.call, f"keeps {show(pool.usual)} open", "pool.size") for pool in pools if pool.size),

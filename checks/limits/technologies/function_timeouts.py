@@ -16,6 +16,7 @@ from archlint.analysis.timing.proxies import annotated_wait
 from archlint.analysis.timing.retry_policy import has_deadline, is_retried, longest_try, own_limit, retries_timeouts
 from archlint.analysis.timing.slow_targets import SlowTargets, time_held
 from archlint.checks.summaries import fitting
+from archlint.checks.timeouts import timeout_advice
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -206,7 +207,7 @@ def _cutoff_findings(
         if slowest is not None and exceeds(slowest[0], cutoff.after):
             yield _slow_answer_finding(component, component, *slowest, cutoff)
         elif is_own:
-            yield from _late_timeout_findings(component, cutoff)
+            yield from _late_timeout_findings(component, cutoff, analyses)
         elif not reported:
             yield from _killed_function_findings(component, cutoff, analyses)
     elif isinstance(component, Network):
@@ -242,14 +243,14 @@ def _slow_answer_finding(network: Component, target: Component, time: float, fie
         target, time, cutoff, target,
         f"The {figure} of {target.label} is {show(time, 's')}, but {network.label} gives up after "
         f"{limit}",
-        f"Answer within {limit}. Or answer at once and do the work behind a queue.",
+        f"Let {target.label} answer at once and do the long work behind a queue. Then state its new `{field}`.",
     )  # fmt: skip
     flows = (flow for flow in target.entered_by if network in flow.through)
     calls = (call for call in target.incoming_calls if network in call.through)
     return replace(finding, field=field, severity=ERROR, concerns=(target, *flows, *calls))
 
 
-def _late_timeout_findings(service: Caller, cutoff: _Cutoff) -> Iterator[Finding]:
+def _late_timeout_findings(service: Caller, cutoff: _Cutoff, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if a call's timeout can never fire, because the service ends the whole request first."""
     limits = [(longest_try(call), call) for call in service.calls if call.follows_request and not has_deadline(call)]
     late_calls = [
@@ -270,7 +271,7 @@ def _late_timeout_findings(service: Caller, cutoff: _Cutoff) -> Iterator[Finding
         f"{service.label} waits {wait_text} for {call.called}, "
         f"but ends each request after {limit}: while {call.called} "
         f"is slow, a request holds its slot for {limit} and then fails{optional_note}",
-        f"{_advise_shorter_wait(call, cutoff)}. Move longer work behind a queue.",
+        _advise_shorter_wait(call, cutoff, analyses),
     )  # fmt: skip
     yield replace(
         finding,
@@ -285,13 +286,15 @@ def _late_timeout_findings(service: Caller, cutoff: _Cutoff) -> Iterator[Finding
     )
 
 
-def _advise_shorter_wait(call: Call, cutoff: _Cutoff) -> str:
-    """Return the advice to end the call within half of the cutoff, with no final period."""
-    # The other half of the time is for the rest of the request and for its answer.
-    half = at_most(cutoff.after / 2, "s").text
-    if is_retried(call):
-        return f"End {call.label} within {half}, retries included"
-    return f"Set `{call.timeout_field}` of {call.label} to {half} or less"
+def _advise_shorter_wait(call: Call, cutoff: _Cutoff, analyses: Analyses) -> str:
+    """Return the advice to end the call before the cutoff, or to move it if its target needs longer."""
+    limit = show(cutoff.after, "s")
+    if shorter := timeout_advice(analyses).fit(call, cutoff.after):
+        return f"{shorter}, so that {call.caller.label} can still answer."
+    return (
+        f"Answer at once, and call {call.called} later from a queue (`async: true`): "
+        f"its good answers need more than {limit}."
+    )
 
 
 def _fails_either_way(call: Call) -> bool:
@@ -308,7 +311,7 @@ def _killed_function_findings(function: Caller, cutoff: _Cutoff, analyses: Analy
             slowest, longest, cutoff, function,
             f"{slowest.label} waits up to {show(longest, 's')} for an answer, but {function.label} is killed after "
             f"{show(cutoff.after, 's')}{' by default' if cutoff.basis == 'default' else ''}",
-            f"{_advise_shorter_wait(slowest, cutoff)}, so that {function.label} can still answer.",
+            _advise_shorter_wait(slowest, cutoff, analyses),
         )  # fmt: skip
     elif (slow := _slow_targets_past_cutoff(function, cutoff, analyses)) is not None:
         names = " and ".join(call.called for call in slow.calls)
@@ -316,7 +319,7 @@ def _killed_function_findings(function: Caller, cutoff: _Cutoff, analyses: Analy
             slow.calls[0], slow.seconds, cutoff, function,
             f"{function.label} waits up to {show(slow.seconds, 's')} for its calls to {names} in sequence, but is "
             f"killed after {show(cutoff.after, 's')}{' by default' if cutoff.basis == 'default' else ''}",
-            f"Shorten the timeouts, so that they add up to less than {show(cutoff.after, 's')}.",
+            _advise_shorter_wait(slow.calls[0], cutoff, analyses),
         )  # fmt: skip
         yield replace(finding, clears=())
     else:
@@ -349,7 +352,7 @@ def _abandoned_work_findings(
             slowest, longest, cutoff, target,
             f"{slowest.label} continues for up to {show(longest, 's')}, {gives_up}; the rest is wasted, and clients "
             "try again",
-            f"{_advise_shorter_wait(slowest, cutoff)}. Or pass the deadline on (`deadline: propagated`).",
+            f"{_advise_shorter_wait(slowest, cutoff, analyses)} Or pass the deadline on (`deadline: propagated`).",
         )  # fmt: skip
         yield replace(finding, related=(Related(outer_call, f"comes through {network.label}"),), key=network.name)
     elif (function_cutoff := _earliest_cutoff(target, EXECUTION, analyses)) is not None and exceeds(
@@ -362,7 +365,7 @@ def _abandoned_work_findings(
                 _cutoff_finding(target, function_cutoff.after, cutoff, target,
                          f"{target.label} can run for {show(function_cutoff.after, 's')}, {gives_up}: its caller gets "
                          "an error while the work continues",
-                         f"Set `timeout` of {target.label} to {limit} or less. Move longer work behind a queue."),
+                         f"Set `timeout` of {target.label} to {limit}, and move longer work behind a queue."),
                 field="settings", key=network.name, cause="runs longer than its gateway waits",
                 summary=fitting(f"{target.label} can run past the gateway's {limit}",
                                 f"{target.label} outlasts its gateway"),

@@ -1,0 +1,51 @@
+"""The Fix for a store that an empty cache overloads."""
+
+from __future__ import annotations
+
+import math
+
+from archlint.analysis.analyses import Analyses
+from archlint.analysis.formulas.thresholds import round_up
+from archlint.analysis.load.breakers import FEW
+from archlint.analysis.load.callers import calls_to
+from archlint.analysis.primitives.cold_caches import calls_of_misses
+from archlint.analysis.timing.usual_times import usual_time
+from archlint.checks.alternatives import either
+from archlint.checks.pool_sizes import places_for_bursts
+from archlint.phrases import listed
+from archlint.plugin import Cache, Component, Known, Service, show, stated
+
+_USUAL_READ_TIME = 0.01
+"""The seconds that a read is assumed to take, if the store states no latency."""
+_MAX_NAMED = 3
+
+
+def cold_cache_remedy(cache: Cache, store: Component, capacity: float, cold_reads: float, analyses: Analyses) -> str:
+    """Return the advice to limit the misses, or to give the store the capacity for an empty cache."""
+    enough = round_up(cold_reads, "/s").text
+    field = " (`capacity.reads`)" if stated(store.spec, "capacity.reads") else ""
+    more_capacity = f"Raise the capacity of {store.label} to {enough}{field}, enough for an empty cache"
+    limit = f"Limit the reads that reach {store.label}, so that it stays up while {cache.label} fills again"
+    if calls := calls_of_misses(cache, store):
+        names = listed([call.label for call in calls], most=_MAX_NAMED)
+        bulkhead = _bulkhead([call.caller for call in calls], store, capacity, analyses)
+        return either(f"{limit} (`{bulkhead}` on the call {names})", more_capacity)
+    reads = [call for call in calls_to(cache) if call.may_read and isinstance(call.caller, Service)]
+    if not reads or store is not cache.backed_by or cache.spec.hit_ratio is None:
+        return either(more_capacity)
+    readers = list(dict.fromkeys(call.caller for call in reads))
+    misses = show(1 - cache.spec.hit_ratio, "fraction")
+    call = f"{{to: {store.name}, access: read, share: {misses}, {_bulkhead(readers, store, capacity, analyses)}}}"
+    names = listed([reader.label for reader in readers], most=_MAX_NAMED)
+    return either(f"{limit}: add `{call}` to the calls of {names}", more_capacity)
+
+
+def _bulkhead(readers: list[Component], store: Component, capacity: float, analyses: Analyses) -> str:
+    """Return the field with which all instances of the readers can use the store's capacity, and little more."""
+    counts = (analyses.capacity.most_at_peak(reader) for reader in dict.fromkeys(readers))
+    instances = sum(max(1, count.value) if isinstance(count, Known) else 1 for count in counts)
+    busy = capacity / instances * (usual_time(store) or _USUAL_READ_TIME)
+    slots = min(stated(reader.spec, "capacity.concurrency") or math.inf for reader in readers)
+    # A bulkhead that is as large as the slots limits nothing.
+    places = max(1, min(places_for_bursts(busy), FEW * slots))
+    return f"bulkhead: {{max_concurrent: {int(places)}}}"

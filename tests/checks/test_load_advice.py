@@ -1,0 +1,139 @@
+"""The Fixes for load and time: what a reader types ends the finding, has a margin, and fits the manifest."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from archlint.engine.registration import load_registry
+from archlint.plugin import Severity
+from archlint.testing import lint
+
+REGISTRY = load_registry()
+HEAD = "archlint: 1\nsystem: {name: shop}\n"
+
+
+def risks(body: str, *codes: str):
+    findings = lint((HEAD + body).encode(), select=codes, registry=REGISTRY).findings
+    return [finding for finding in findings if finding.severity > Severity.INFO]
+
+
+def remedy(body: str, *codes: str) -> str:
+    return risks(body, *codes)[0].remedy
+
+
+def first_quote(text: str) -> str:
+    return re.search(r"`([^`]+)`", text)[1]
+
+
+SLOW_PROVIDER = """
+services:
+  web:
+    replicas: 4
+    load: {peak: 200/s}
+    capacity: {concurrency: SLOTS, service_time: 50ms}
+    calls: [{to: cards, access: write, share: 50%, timeout: 8s, MORE}]
+externals:
+  cards: {}
+"""
+
+
+@pytest.mark.parametrize("slots", [8, 20, 64])
+def test_a_bulkhead_leaves_half_of_the_slots_free(slots: int) -> None:
+    body = SLOW_PROVIDER.replace("SLOTS", str(slots))
+    bulkhead = first_quote(remedy(body.replace(", MORE", ""), "LAW024"))
+    assert bulkhead == f"bulkhead: {{max_concurrent: {slots // 2}}}"
+    assert risks(body.replace("MORE", bulkhead), "LAW024", "PRM102") == []
+
+
+def test_no_timeout_is_advised_that_may_cut_off_good_answers() -> None:
+    # 32 slots less 10 for other work hold 220ms of 100 calls a second.
+    assert "timeout" not in remedy(SLOW_PROVIDER.replace("SLOTS", "8").replace(", MORE", ""), "LAW024")
+
+
+def test_messages_wait_in_their_queue_and_not_in_the_worker() -> None:
+    body = """
+services:
+  api: {publishes: [{to: jobs/scans, rate: 300/s}]}
+  worker:
+    replicas: 2
+    capacity: {concurrency: 8}
+    consumes: [{from: jobs/scans}]
+    calls: [{to: db, access: write, timeout: 5s}]
+datastores: {db: {}}
+brokers: {jobs: {topics: {scans: {}}}}
+"""
+    assert not lint((HEAD + body).encode(), select=("LAW024",), registry=REGISTRY).findings
+
+
+SLOW_CONSUMERS = """
+services:
+  api: {publishes: [{to: bus/scans, rate: 400/s, mean: 260/s}]}
+  worker: {replicas: REPLICAS, consumes: [{from: bus/scans, per_instance: 50/s}]}
+brokers:
+  bus: {technology: TECHNOLOGY, topics: {scans: TOPIC}}
+"""
+
+
+@pytest.mark.parametrize(
+    ("replicas", "technology", "topic", "advice"),
+    [
+        # 400/s at 80% of 50/s each
+        ("4", "rabbitmq", "{}", "Run 10 replicas of worker."),
+        ("{min: 2, max: 4}", "sqs", "{}", "Raise `replicas.max` of worker to 10."),
+        ("4", "kafka", "{}", "Run 10 replicas of worker, with a partition for each consumer."),
+        ("4", "kafka", "{partitions: 4}", "Run 10 replicas of worker, and raise `partitions` of bus/scans to 10."),
+        ("18", "kafka", "{partitions: 4}", "Raise `partitions` of bus/scans to 18, so that each consumer has one."),
+    ],
+)
+def test_consumers_are_sized_for_the_peak_and_never_cut(replicas, technology, topic, advice) -> None:
+    body = SLOW_CONSUMERS.replace("REPLICAS", replicas).replace("TECHNOLOGY", technology).replace("TOPIC", topic)
+    assert remedy(body, "LAW133").startswith(advice)
+
+
+COLD_CACHE = """
+services:
+  web:
+    replicas: 10
+    load: {peak: 6000/s}
+    calls: [{to: pages, access: read}, MISSES]
+caches:
+  pages: {technology: memcached, nodes: 2, backed_by: db, hit_ratio: 97%}
+datastores:
+  db: {capacity: {reads: 900/s}}
+"""
+
+
+def test_the_misses_of_a_cold_cache_are_limited_before_the_store_grows() -> None:
+    call = "{to: db, access: read, share: 3%, MORE}"
+    bulkhead = first_quote(remedy(COLD_CACHE.replace("MISSES", call.replace(", MORE", "")), "PRM112"))
+    assert risks(COLD_CACHE.replace("MISSES", call.replace("MORE", bulkhead)), "PRM112", "PRM102") == []
+
+
+def test_a_reader_without_a_call_to_the_store_is_shown_one() -> None:
+    call = first_quote(remedy(COLD_CACHE.replace(", MISSES", ""), "PRM112"))
+    assert call.startswith("{to: db, access: read, share: 3%, bulkhead:")
+    assert risks(COLD_CACHE.replace("MISSES", call), "PRM112", "PRM102") == []
+
+
+WAITING_FUNCTION = """
+services:
+  pay: {technology: aws-lambda, timeout: 10s, calls: [{to: bank, access: read, timeout: TIMEOUT}]}
+externals:
+  bank: {LATENCY}
+"""
+
+
+@pytest.mark.parametrize(
+    ("code", "timeout", "latency", "advice"),
+    [
+        ("PRM092", "none", "", "Set `timeout` to 5s. Use more"),
+        ("PRM092", "none", "latency: {p50: 300ms, p99: 2s}", "Set `timeout` to 3s."),
+        ("LAW065", "500ms", "latency: {p50: 300ms, p99: 2s}", "Set `timeout` to 3s."),
+        ("LIM180", "30s", "latency: {p50: 1s, p99: 5s}", "Set `timeout` of pay -> bank to 8s"),
+        ("LIM180", "30s", "latency: {p50: 1s, p99: 8s}", "Answer at once, and call bank later"),
+    ],
+)
+def test_a_timeout_is_well_above_the_p99_of_its_target(code, timeout, latency, advice) -> None:
+    assert remedy(WAITING_FUNCTION.replace("TIMEOUT", timeout).replace("LATENCY", latency), code).startswith(advice)
