@@ -68,7 +68,7 @@ def test_more_replicas_name_the_pool_though_another_fix_adds_shards() -> None:
     # 600/s at 70% of 100/s need 9 replicas, and 100 connections give each 11.
     assert more_replicas == (
         "Run 9 replicas of web. To stay within the connection limit, also lower `pool.size` of web -> db to 11 "
-        "(LAW022). Or make each one faster."
+        "(LAW022)."
     )
     assert "`shards`" in more_shards
 
