@@ -241,8 +241,8 @@ class Question:
     `count` is the number of components without the field; the question names the most important of them. Questions of
     one `kind` have the same words. `who` knows the answer: code, monitoring, provider or person. `at_stake` is a
     sentence on what an ordinary answer would break, if it breaks anything. `matters_at` is the answer that would be a
-    finding. `otherwise` is the usual answer other than the `example`. `other_paths` are further places that the
-    question asks about. `answer_path` is where to write the answer, if that is not `path`.
+    finding. `other_paths` are further places that the question asks about. `answer_lines` say for each place where
+    to type what.
     """
 
     file: str
@@ -259,9 +259,8 @@ class Question:
     found_in: str = ""
     at_stake: str = ""
     matters_at: str = ""
-    otherwise: str = ""
     other_paths: tuple[str, ...] = ()
-    answer_path: str = ""
+    answer_lines: tuple[str, ...] = ()
 
     @property
     def in_full(self) -> str:

@@ -18,7 +18,7 @@ class FieldQuestion:
 
     `stake` is the sentence that follows the question: what the worst answer would break.
     `harm` and `when` are those of the worst answer, on the scales of `archlint.plugin.check`.
-    `otherwise` is the usual answer besides the `example`, such as `none`.
+    `choices` says what to type for which answer, with each value in backticks and `{example}` for the `example`.
     """
 
     text: str
@@ -28,7 +28,7 @@ class FieldQuestion:
     harm: int
     when: int
     who: str = "person"
-    otherwise: str = ""
+    choices: str = "`{example}`, for example"
 
     def about(self, name: str, target: str = "its target", key: str = "key") -> str:
         """Return the question with these names in it."""

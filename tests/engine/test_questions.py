@@ -131,15 +131,15 @@ CASES = [
     (system(", depends_on: [dns]", more="externals: {dns: {}}"), "[dns].fallback", "none", "dns is a single point"),
     (mailing("{}"), "calls[mail].fallback", "none", "an outage of mail stops buy"),
     (system(), ".zones", "[a]", "an outage of that zone stops buy"),
-    (queue(broker="kinesis"), "a.partitions", "1", "One partition is not enough"),
+    (queue(broker="kinesis"), "a.partitions", "1", "cannot take its load"),
     (
         queue(topic=f"partitions: 8, {HOT}", broker="kinesis", sent="size: 100B"),
         "publishes[bus/a].rate",
         "5000/s",
         "bus/a is overloaded",
     ),
-    (system(call=", pool: {size: 20}").replace("postgresql@16", "our-own"), "db.connections.max", "100", "120 conn"),
-    (system(db=", connections: {max: 100}"), "calls[db].pool.size", "20", "120 connections"),
+    (system(call=", pool: {size: 20}").replace("postgresql@16", "our-own"), "db.connections.max", "100", "Below 1"),
+    (system(db=", connections: {max: 100}"), "calls[db].pool.size", "20", "db refuses connections"),
     (system().replace("every: 1d", "every: 1d, restore_time: 9h"), "db.rto", "4h", "too slow"),
     (system().replace(", backup: {every: 1d}", ""), "db.backup", "none", "loses that data"),
     (system(call=", retries: {attempts: 4}"), "calls[db].retries.backoff", "none", "the retries hit db"),
@@ -313,11 +313,8 @@ def test_a_tool_that_applies_changes_is_in_use():
 def test_the_line_to_write_for_an_unused_service_is_at_its_caller():
     text = system().replace("services: {", "services: {chef: {replicas: 2}, ")
     question = next(question for question in questions(text) if question.question == "who calls chef?")
-    assert (question.path, question.answer_path, question.example) == (
-        "services.chef",
-        "services.CALLER.calls",
-        "[chef]",
-    )
+    assert (question.path, question.example) == ("services.chef", "[chef]")
+    assert question.answer_lines[0].startswith("services.CALLER.calls: `[chef]`")
 
 
 def test_trials_compute_nothing_with_what_is_stated_to_be_absent():
@@ -358,7 +355,7 @@ def test_a_question_names_five_fields_at_most():
             "LAW133",
         ),
         (
-            system().replace("postgresql@16", "opensearch"),
+            system().replace("postgresql@16", "opensearch, partition_key: {name: tenant}"),
             "datastores.db.partition_key.hottest=80%",
             "datastores.db.shards=5",
             "LAW080",

@@ -99,7 +99,10 @@ def test_a_warning_about_the_manifest_stands_after_risks_and_before_information(
 
 def test_three_questions_of_different_kinds_are_asked(make_report):
     def question(path, kind, system="shop"):
-        return Question("a.yaml", 3, system, path, kind.replace("{name}", "x"), "3", (), 1, 9, kind)
+        words = kind.replace("{name}", "x")
+        return Question(
+            "a.yaml", 3, system, path, words, "3", (), 1, 9, kind, answer_lines=(f"{path}: 3, for example",)
+        )
 
     asked = ("who owns {name}?", "who owns {name}?", "how large is {name}?", "where is {name}?", "why is {name}?")
     report = make_report(questions=[question(f"datastores.db{at}.f{at}", kind) for at, kind in enumerate(asked)])

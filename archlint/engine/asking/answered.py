@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
+from archlint.analysis.load.callers import calls_to
 from archlint.analysis.load.consumers import pace_of
 from archlint.analysis.load.dead_letters import dead_letter_topics
 from archlint.analysis.load.hot_keys import is_spread_by_key, partitions_of
@@ -22,11 +23,27 @@ from archlint.analysis.technology import (
 )
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.analysis.values import Known
+from archlint.engine.asking.wording import is_consumer_only, key_name_at
 from archlint.knowledge.words import word_list
-from archlint.system.elements import NONE, Broker, Cache, Component, Consume, Datastore, Element, Network, Topic, stated
+from archlint.system.elements import (
+    NONE,
+    Broker,
+    Cache,
+    Component,
+    Consume,
+    Datastore,
+    Element,
+    Network,
+    Service,
+    Topic,
+    stated,
+)
 
 _NODE_FIELDS = ("nodes", "replicas", "zones", "failover", "replication_factor")
-_OF_ONE_INSTANCE = ("capacity.per_replica", "capacity.concurrency")
+_OF_MACHINES = ("replication.factor", "replication.mode", "on_partition", "disk.size", "voters", "failover.scope")
+_OF_ONE_INSTANCE = ("capacity.per_replica", "capacity.concurrency", "queue", "memory.working_set")
+_NOT_OF_BUCKETS = ("capacity.", "load.", "replication.", "connections.", "consistency", "growth")
+_NOT_OF_CONSUMERS = ("queue", "latency.", "rate_limit")
 _UPPER_BOUNDS = {
     "duration_max": ("timeout",),
     "processing.mean": ("processing.p99", "processing.p999", "timeout"),
@@ -65,7 +82,7 @@ def _states_its_speed(consume: Element) -> bool:
     if _states_any(consume, "per_instance", "processing.mean", "processing.p50"):
         return True
     service = consume.consumer
-    if service.entered_by or service.incoming_calls:
+    if not is_consumer_only(service):
         return False
     return usual_time(service) is not None or _states_any(service, "capacity.per_replica")
 
@@ -112,7 +129,23 @@ def _is_above_one(count: object) -> bool:
 def _has_known_spread(element: Element) -> bool:
     """Return whether other fields of the partition key already tell how the load spreads over its values."""
     is_constant = stated(element.spec, "partition_key.cardinality") == 1
-    return is_constant or _states_any(element, "partition_key.zipf", "partition_key.grows")
+    return is_constant or _states_any(element, "partition_key.zipf", "partition_key.grows") or _has_unique_key(element)
+
+
+def _has_unique_key(element: Element) -> bool:
+    """Return whether the partition key is also the ID by which its readers or writers recognise a duplicate."""
+    key = key_name_at(element.system, (*element.path, "partition_key"))
+    if key is None or not isinstance(element, Component):
+        return False
+    if isinstance(element, Topic):
+        consumes = list(element.consumers)
+        calls = [call for consume in consumes for call in consume.consumer.calls]
+    else:
+        calls = list(calls_to(element))
+        consumes = [consume for call in calls if isinstance(call.caller, Service) for consume in call.caller.consumes]
+    ids = [stated(consume.spec, "dedupe.by") for consume in consumes]
+    ids += [stated(call.spec, "idempotency.key") for call in calls]
+    return key in ids
 
 
 def _has_known_size(topic: Element) -> bool:
@@ -135,6 +168,7 @@ _FOLLOWS_FROM_OTHERS: Mapping[str, Callable[[Element], bool]] = {
     "nodes": _has_several_nodes,
     "replication_factor": _has_known_copies,
     "partition_key.hottest": _has_known_spread,
+    "partition_key.cardinality": _has_unique_key,
     "message_size": _has_known_size,
     "retries.backoff": _waits_before_retries,
 }
@@ -144,12 +178,16 @@ _FOLLOWS_FROM_OTHERS: Mapping[str, Callable[[Element], bool]] = {
 def _team_knows(element: Element, field: str) -> bool:
     """Return whether the field has an answer that the team decides or can look up."""
     if field.startswith("partition_key"):
-        return is_spread_by_key(element) and not _is_one_partition(element) and not _takes_dead_letters(element)
+        return _team_chose_a_key(element) and not _is_one_partition(element) and not _takes_dead_letters(element)
+    if field.startswith(_NOT_OF_BUCKETS) and isinstance(element, Datastore) and keeps_objects(element):
+        return False
+    if field.startswith(_NOT_OF_CONSUMERS) and is_consumer_only(element):
+        return False
     if field.startswith("capacity.") and isinstance(element, Datastore) and spreads_itself(element):
         return False  # its quotas are known
     if field in _OF_ONE_INSTANCE and isinstance(element, Component) and runs(element, "lambda"):
         return False  # the platform starts an instance for each request
-    if field not in _NODE_FIELDS or not isinstance(element, Component):
+    if field not in (*_NODE_FIELDS, *_OF_MACHINES) or not isinstance(element, Component):
         return True
     if field == "failover" and stated(element.spec, "kind") in ("resolver", "cdn"):
         return True  # to a second provider
@@ -158,6 +196,14 @@ def _team_knows(element: Element, field: str) -> bool:
     if field == "zones" and _zones_are_decided(element):
         return False
     return not spreads_itself(element) and not _is_run_by_provider(element)
+
+
+def _team_chose_a_key(element: Element) -> bool:
+    """Return whether a key of the team may decide the partition. Indexes and buckets need none."""
+    if isinstance(element, Datastore) and not _states_any(element, "partition_key"):
+        is_index = stated(element.spec, "model") == "search" or behaves(element, "asks-all-shards")
+        return not is_index and not keeps_objects(element)
+    return is_spread_by_key(element)
 
 
 def _takes_dead_letters(element: Element) -> bool:
@@ -186,7 +232,7 @@ def _is_run_by_provider(component: Component) -> bool:
     """Return whether a component is a cloud's gateway, balancer, bus or bucket, for which a team rents no machines."""
     technology = known_technology(component)
     if technology is None:
-        is_rented = component.system.drafted or stated(component.spec, "kind") == "cdn"
+        is_rented = component.system.drafted or stated(component.spec, "kind") == "cdn" or _states_any(component, "sla")
         return keeps_objects(component) or (isinstance(component, Network) and is_rented)
     if runs(component, *word_list("sold without nodes")) or mode_of(component) == "serverless":
         return True

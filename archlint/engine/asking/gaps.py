@@ -12,6 +12,7 @@ from archlint.analysis.memo import remembering
 from archlint.analysis.operations.derived_data import fills_again
 from archlint.analysis.technology import runs
 from archlint.engine.asking.answered import is_worth_asking
+from archlint.engine.asking.capacities import needed_capacity
 from archlint.engine.asking.specific import elements_pointing_to_risk
 from archlint.engine.asking.wording import UNUSED, question_at, route_pattern
 from archlint.engine.places import concrete_path
@@ -148,6 +149,8 @@ class GapFinder:
         by_route.pop(_OBJECTIVE, None)
         for route, place in by_route.items():
             words = field_questions()[route]
+            if stake := needed_capacity(self._system, place.path, self._analyses):
+                words = replace(stake.applied_to(words), stake=stake.sentence)
             question = question_at(self._system, place.path, words, place.reach, place.codes, place.count)
             yield Missed(route, question, _weight(words, place.reach))
         if callee := self._callee():
@@ -155,7 +158,8 @@ class GapFinder:
                 "who calls {name}?", _WHERE_TO_FIND_CALLS, f"[{callee.name}]", _UNJUDGED, 3, 2, "code"
             )
             question = question_at(self._system, callee.path, words, 1, [UNUSED], len(self._unused))
-            question = replace(question, answer_path="services.CALLER.calls", at_stake=_UNTIL_STATED)
+            line = f"services.CALLER.calls: `{words.example}`, with the name of the caller for CALLER"
+            question = replace(question, answer_lines=(line,), at_stake=_UNTIL_STATED)
             yield Missed(words.text, question, _weight(words, 1))
 
     def _add_missed(self, by_route: dict[str, _MissedField], code: str, name: str, elements: Sequence[Element]) -> None:
@@ -276,6 +280,7 @@ class GapFinder:
         role, verb = ("consumes", "consume") if topic.publishers else ("publishes", "publish to")
         text = f"does {{name}} {verb} {topic.name}?"
         words = FieldQuestion(text, "code: producers and consumers", f"[{topic.name}]", _OVERLOADED, 3, 4, "code")
+        words = replace(words, choices="`{example}` if yes")
         question = question_at(self._system, (*service.path, role), words, 2, ["LAW133"], len(users))
         return replace(question, at_stake="If so, its load can be compared with the limits of that topic.")
 

@@ -228,7 +228,12 @@ def _joint_question(worst: Confirmed, places: Sequence[Place]) -> Question:
     if unnamed := len(places) - len(names):
         names.append(f"{unnamed:,} more")
     text = words.text.format(names=listed(names, words.conjunction))
-    return replace(worst.question, question=text, other_paths=tuple(place.route for place in places[1:_MAX_PLACES]))
+    return replace(
+        worst.question,
+        question=text,
+        other_paths=tuple(place.route for place in places[1:_MAX_PLACES]),
+        answer_lines=tuple(place.answer_line for place in places[:_MAX_PLACES]),
+    )
 
 
 def _topic(answer: int) -> str:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from archlint.engine.asking.wording import name_at, target_at
+from archlint.engine.asking.examples import Stake, unit_of
+from archlint.engine.asking.wording import in_terms_of_its_work, name_at, target_at
 from archlint.phrases import listed
 from archlint.plugin import quantity, show
 from archlint.system.elements import Call, Element, Path
@@ -14,13 +15,13 @@ if TYPE_CHECKING:
     from archlint.knowledge.questions import OrdinaryAnswer
     from archlint.plugin import Finding
 
-ONE_KEY = "One key stays in one partition, so more partitions do not help a busy key."
+ONE_KEY = Stake("One key stays in one partition, so more partitions do not help a busy key.")
 """What is at stake where no limit of a partition is known."""
 _MAX_NAMED_FLOWS = 3
 
 
-def stake_of(answer: OrdinaryAnswer, finding: Finding, path: Path, analyses: Analyses) -> str:
-    """Return the answer's sentence on what is at stake, with names and figures; "" if one of these is not known."""
+def stake_of(answer: OrdinaryAnswer, finding: Finding, path: Path, analyses: Analyses) -> Stake:
+    """Return the answer's sentence with names and figures; the sentence is "" if one of these is not known."""
     system = finding.at.system
     name = name_at(system, path)
     target = target_at(system, path)
@@ -28,31 +29,41 @@ def stake_of(answer: OrdinaryAnswer, finding: Finding, path: Path, analyses: Ana
         "name": name,
         "target": target,
         "subject": _subject_label(finding.at),
-        "finding": finding.summary,
         "threshold": _threshold_text(answer, finding) if "{threshold}" in answer.stake else "",
         "flows": _stopped_flows(finding, path, analyses) if "{flows}" in answer.stake else "",
     }
     if any(f"{{{key}}}" in answer.stake and not text for key, text in words.items()):
-        return ""
-    return answer.stake.format_map(words)
+        return Stake("")
+    sentence = in_terms_of_its_work(answer.stake, system, path).format_map(words)
+    if not words["threshold"]:
+        return Stake(sentence)
+    if answer.stake.startswith("Below"):
+        return Stake(sentence, least=threshold_of(answer, finding))
+    return Stake(sentence, most=threshold_of(answer, finding))
 
 
 def threshold_of(answer: OrdinaryAnswer, finding: Finding) -> float | None:
-    """Return the value at which the finding begins, for an answer that is a duration or a share; else None."""
-    if answer.value[-1] not in "smh%" or "/" in answer.value or not answer.value[0].isdigit():
+    """Return the value at which the finding begins, for a duration or where the sentence names it; else None."""
+    if "{threshold}" not in answer.stake and not _is_duration(answer.value):
         return None
     for clear in finding.clears:
         if clear.field == answer.field and not isinstance(clear.value, str):
             return clear.value
+    if not finding.exposure or finding.exposure <= 1 or answer.stake.startswith("Below"):
+        return None
     # What the finding compares grows in proportion to such an answer.
-    return quantity(answer.value) / finding.exposure if finding.exposure and finding.exposure > 1 else None
+    return quantity(answer.value) / finding.exposure
+
+
+def _is_duration(value: str) -> bool:
+    return value[0].isdigit() and unit_of(value) == "s"
 
 
 def _threshold_text(answer: OrdinaryAnswer, finding: Finding) -> str:
     threshold = threshold_of(answer, finding)
     if threshold is None:
         return ""
-    return show(threshold, "fraction" if answer.value.endswith("%") else "s")
+    return show(threshold, unit_of(answer.value))
 
 
 def _subject_label(element: Element) -> str:

@@ -4,15 +4,19 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from archlint.analysis.formulas.thresholds import round_down
 from archlint.analysis.growing.open_ceilings import OpenCeiling, OpenCeilings
 from archlint.analysis.load.consumers import rate_in_group, slots_of_consumer
 from archlint.analysis.values import Known
+from archlint.engine.asking.examples import Stake
 from archlint.engine.places import concrete_path
 from archlint.plugin import show
 from archlint.system.elements import Component, Consume, Path, Topic
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
+
+_SHARE_OF_DATA = "what share of the data of {name} belongs to the largest {key}?"
 
 
 def condition_of(ceiling: OpenCeiling) -> str:
@@ -41,13 +45,13 @@ def condition_of(ceiling: OpenCeiling) -> str:
     return f"an item has over {show(threshold, 'B')}, at {load}"
 
 
-def thresholds_in(analyses: Analyses) -> dict[Path, str]:
+def thresholds_in(analyses: Analyses) -> dict[Path, Stake | None]:
     """Return for each open ceiling a sentence on the value at which it is full, by the path of the missing field.
 
-    The sentence is empty if no answer fills the ceiling.
+    It is None if no answer fills the ceiling.
     """
     ceilings = OpenCeilings(analyses)
-    sentences: dict[Path, str] = {}
+    sentences: dict[Path, Stake | None] = {}
     components = (component for system in analyses.systems.values() for component in system.components.values())
     for component in components:
         for ceiling in ceilings.of(component):
@@ -57,31 +61,44 @@ def thresholds_in(analyses: Analyses) -> dict[Path, str]:
     return sentences
 
 
-def _threshold_sentence(ceiling: OpenCeiling) -> str:
-    """Return a sentence with the threshold in the unit of the missing field, or "" if no answer reaches it."""
+def _threshold_sentence(ceiling: OpenCeiling) -> Stake | None:
+    """Return a sentence with the threshold in the unit of the missing field, or None if no answer reaches it."""
     name = ceiling.component.label
     load = show(ceiling.load, ceiling.unit)
     limit = show(ceiling.limit, ceiling.unit)
     has_room = ceiling.missing == "key" and ceiling.threshold >= 1
     if (has_room or ceiling.missing == "key alone") and _has_consumer_of_unknown_pace(ceiling.component):
-        return "All messages of one key go to one consumer, so more consumers do not help a busy key."
+        return Stake("All messages of one key go to one consumer, so more consumers do not help a busy key.")
     if has_room:
-        return ""
-    if ceiling.missing == "key":
-        share = show(ceiling.threshold, "fraction")
-        if ceiling.unit == "B":
-            return f"If it also has over {share} of the {load} of data, its partition grows beyond {limit}."
-        return f"Above {share}, one partition is full ({ceiling.what}: {load} in total, {limit} for a partition)."
-    if ceiling.missing == "key alone":
-        return f"One key is limited to {limit} of {ceiling.what}, however many partitions there are."
+        return None
+    if ceiling.missing in ("key", "key alone"):
+        return _key_sentence(ceiling)
     if ceiling.missing == "share":
-        return f"Above {limit} from all publishers, {name} is full."
+        return Stake(f"Above {limit} from all publishers, {name} is full.", most=ceiling.limit)
     if ceiling.missing == "size":
-        return f"Above {show(ceiling.threshold, 'B')}, {name} is over its limit."
+        return Stake(f"Above {show(ceiling.threshold, 'B')}, {name} is over its limit.", most=ceiling.threshold)
     if isinstance(ceiling.at, Consume):
         return _pace_sentence(ceiling, ceiling.at)
-    slots = show(ceiling.limit)
-    return f"Above {show(ceiling.threshold, 's')}, {name} is full: it gets {load}, and handles {slots} at once."
+    reason = f"it gets {load}, and handles {show(ceiling.limit)} at once"
+    return Stake(f"Above {show(ceiling.threshold, 's')}, {name} is full: {reason}.", most=ceiling.threshold)
+
+
+def _key_sentence(ceiling: OpenCeiling) -> Stake:
+    """Return a sentence on the share of one key that fills a partition. A limit on data asks for a share of data."""
+    load = show(ceiling.load, ceiling.unit)
+    limit = show(ceiling.limit, ceiling.unit)
+    is_data = ceiling.unit == "B"
+    if ceiling.missing == "key alone":
+        if is_data:
+            return Stake(f"If that key holds more than {limit}, its partition is too large.", question=_SHARE_OF_DATA)
+        return Stake(f"One key is limited to {limit} of {ceiling.what}, however many partitions there are.")
+    if is_data:
+        share = round_down(ceiling.threshold, "fraction").text
+        sentence = f"Above about {share} ({limit} of {load}), its partition is too large."
+        return Stake(sentence, most=ceiling.threshold, question=_SHARE_OF_DATA)
+    figures = f"{ceiling.what}: {load} in total, {limit} for a partition"
+    share = show(ceiling.threshold, "fraction")
+    return Stake(f"Above {share}, one partition is full ({figures}).", most=ceiling.threshold)
 
 
 def _has_consumer_of_unknown_pace(topic: Component) -> bool:
@@ -89,12 +106,12 @@ def _has_consumer_of_unknown_pace(topic: Component) -> bool:
     return any(not isinstance(rate_in_group(consume), Known) for consume in consumes)
 
 
-def _pace_sentence(ceiling: OpenCeiling, consume: Consume) -> str:
+def _pace_sentence(ceiling: OpenCeiling, consume: Consume) -> Stake:
     """Return a sentence on the rate per consumer below which messages pile up."""
     consumers = ceiling.limit
     if ceiling.missing == "time":  # its limit counts the slots of all consumers
         consumers /= slots_of_consumer(consume) or 1
-    start = f"Below {show(ceiling.load / consumers)}/s, messages pile up"
-    if consumers == 1:
-        return f"{start}: one consumer gets them all."
-    return f"{start}: {show(consumers)} consumers share {show(ceiling.load)}/s."
+    pace = ceiling.load / consumers
+    shared = f"{show(consumers)} consumers share {show(ceiling.load)}/s"
+    reason = "one consumer gets them all" if consumers == 1 else shared
+    return Stake(f"Below {show(pace)}/s, messages pile up: {reason}.", least=pace)

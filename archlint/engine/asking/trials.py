@@ -12,6 +12,8 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.asking.answered import is_out_of_reach
 from archlint.engine.asking.attribution import answers_behind
+from archlint.engine.asking.capacities import needed_capacity
+from archlint.engine.asking.examples import Stake, answer_line
 from archlint.engine.asking.stakes import ONE_KEY, stake_of, threshold_of
 from archlint.engine.asking.wording import key_name_at, name_at, question_at, route_pattern, stated_at
 from archlint.engine.judging import SystemChecker
@@ -39,11 +41,12 @@ MIN_TRIAL_COST = 40
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """Where a field can be stated: its route, the name of its component, and what its finding is about."""
+    """Where a field can be stated: its route, its component's name, what its finding is about, what to type."""
 
     route: str
     name: str
     subject: Path
+    answer_line: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,7 +87,7 @@ class Trials:
         self._analyses_of = analyses_of
         self._settings_of = settings_of
         self._findings = findings
-        self._thresholds_by_file: dict[str, Mapping[Path, str]] = {}
+        self._thresholds_by_file: dict[str, Mapping[Path, Stake | None]] = {}
         self._results: dict[Opening, Confirmed | None] = {}
         self.ruled_out: set[tuple[str, str]] = set()
 
@@ -125,6 +128,7 @@ class Trials:
         if opening.partner and answers_behind(raised, opening.partner.paths):
             severity = min(severity, WARNING)  # two bad answers at once are less likely than one
         threshold = self._thresholds(opening.file).get(path) if answer.topic == "partition" else None
+        threshold = threshold or needed_capacity(raised.finding.at.system, path, analyses)
         stake = threshold or stake_of(answer, raised.finding, path, analyses)
         question = self._question(opening, raised.finding.at.system, path, raised.reach, stake)
         equally_bad = [cause for cause in causes if cause[0].severity >= min(severity, WARNING)]
@@ -146,7 +150,7 @@ class Trials:
                 continue
             if stake := self._thresholds(opening.file).get(path, ONE_KEY):
                 question = self._question(opening, system, path, opening.reach, stake)
-                place = Place(question.path, name_at(system, path), path[:-2])
+                place = Place(question.path, name_at(system, path), path[:-2], question.answer_lines[0])
                 return Confirmed(question, opening, WARNING, is_specific=True, places=(place,), leaves=False)
         return None
 
@@ -155,11 +159,11 @@ class Trials:
         key = _route(system, path[:-1])
         return any(name == system.name and route.startswith(key) for _, name, route in self._existing_severities)
 
-    def _question(self, opening: Opening, system: System, path: Path, reach: int, stake: str) -> Question:
+    def _question(self, opening: Opening, system: System, path: Path, reach: int, stake: Stake) -> Question:
         """Return the question for the field at `path`, with the opening's checks and with what is at stake."""
         codes = [check.code for check in self._checks(opening)]
-        words = field_questions()[route_pattern(path)]
-        return replace(question_at(system, path, words, reach, codes, len(opening.paths)), at_stake=stake)
+        words = stake.applied_to(field_questions()[route_pattern(path)])
+        return replace(question_at(system, path, words, reach, codes, len(opening.paths)), at_stake=stake.sentence)
 
     def _causes(self, opening: Opening, outcomes: Outcomes) -> Iterator[tuple[Raised, Path]]:
         """Yield each new finding with the path of an answer that led to it, the worst first."""
@@ -173,7 +177,7 @@ class Trials:
                 else:
                     yield raised, path
 
-    def _thresholds(self, file: str) -> Mapping[Path, str]:
+    def _thresholds(self, file: str) -> Mapping[Path, Stake | None]:
         """Return the sentences on the thresholds of a file's open ceilings, by the path of the missing field."""
         from archlint.engine.asking.thresholds import thresholds_in
 
@@ -254,7 +258,8 @@ def _places(causes: Iterable[tuple[Raised, Path]]) -> tuple[Place, ...]:
     places: dict[Path, Place] = {}
     for raised, path in causes:
         system = raised.finding.at.system
-        places.setdefault(path, Place(_route(system, path), name_at(system, path), raised.finding.at.path))
+        line = answer_line(system, path, field_questions()[route_pattern(path)])
+        places.setdefault(path, Place(_route(system, path), name_at(system, path), raised.finding.at.path, line))
     return tuple(places.values())
 
 

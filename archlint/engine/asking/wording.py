@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 
+from archlint.engine.asking.examples import answer_line, example_at
 from archlint.engine.priority import priority
 from archlint.engine.results import Question
 from archlint.knowledge.questions import FieldQuestion
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.routes import format_route, item_name
 from archlint.manifest.text.reader import Document
-from archlint.system.elements import Path, System
+from archlint.records import replace
+from archlint.system.elements import Element, Path, Service, System
 
 UNUSED = "MAN010"
 """The check that finds what nothing calls."""
@@ -41,22 +44,37 @@ def question_at(
 ) -> Question:
     """Return the question for the field at `path`, with the names of its component and target in the wording."""
     document = system.document
+    asked = replace(words, text=in_terms_of_its_work(words.text, system, path))
     return Question(
         file=document.name,
         line=document.spans.nearest(path)[1].line,
         system=system.name,
         path=format_route(path, document.data, system.ordinals),
-        question=words.about(name_at(system, path), target_at(system, path), key_name_at(system, path) or _ANY_KEY),
-        example=words.example,
+        question=asked.about(name_at(system, path), target_at(system, path), key_name_at(system, path) or _ANY_KEY),
+        example=example_at(system, path, words.example),
         codes=tuple(sorted(codes)),
         count=count,
         priority=priority(words.harm, words.when, reach),
         kind=words.text,
         who=words.who,
         found_in=words.found,
-        matters_at=words.stake,
-        otherwise=words.otherwise,
+        matters_at=in_terms_of_its_work(words.stake, system, path),
+        answer_lines=(answer_line(system, path, words),),
     )
+
+
+def in_terms_of_its_work(template: str, system: System, path: Path) -> str:
+    """Return the template with "message" for "request" if the path leads into a service that only consumes."""
+    service = system.services.get(name_at(system, path)) if path[0] == "services" else None
+    if not is_consumer_only(service):
+        return template
+    return re.sub(r"\brequest", "message", template)
+
+
+def is_consumer_only(element: Element | None) -> bool:
+    if not isinstance(element, Service):
+        return False
+    return bool(element.consumes) and not element.entered_by and not element.incoming_calls
 
 
 def name_at(system: System, path: Path) -> str:

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.asking.questions import Questions
+from archlint.plugin import WARNING
 from archlint.report.style import paint, wrapped
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Question, Report
+    from archlint.engine.results import Question, Report, ReportedFinding
     from archlint.report import RenderOptions
 
 QUESTIONS = 3
@@ -22,7 +24,7 @@ def question_lines(report: Report, options: RenderOptions) -> list[str]:
     # Who commits a change has no time for questions.
     if report.summary.no_verdict or report.since is not None:
         return []
-    questions = first_questions(report.questions)
+    questions = first_questions(report.questions, report.findings)
     if not questions:
         return []
     heading = "Worth stating next" + (", in a manifest (archlint init --live)" if report.drafted else "")
@@ -30,17 +32,20 @@ def question_lines(report: Report, options: RenderOptions) -> list[str]:
     return [paint(heading, "strong", options.color), *lines, ""]
 
 
-def first_questions(questions: Iterable[Question]) -> list[Question]:
-    """Return the first questions of different kinds, at most two about one component if there are others."""
+def first_questions(questions: Iterable[Question], findings: Sequence[ReportedFinding] = ()) -> list[Question]:
+    """Return the first questions of different kinds, at most two about one component if there are others.
+
+    A field is not asked for if the Fix of one of the findings says what to write there.
+    """
     kinds: set[str] = set()
     per_component = Counter[tuple[str, ...]]()
     first: list[Question] = []
     deferred: list[Question] = []
     for question in questions.leading() if isinstance(questions, Questions) else questions:
-        if question.kind in kinds:
+        if question.kind in kinds or any(_is_answered_by(finding, question) for finding in findings):
             continue
         kinds.add(question.kind)
-        component = tuple(question.path.split(".")[:2])
+        component = _component_of(question.path)
         per_component[component] += 1
         (first if per_component[component] <= _MAX_PER_COMPONENT else deferred).append(question)
         if len(first) == QUESTIONS:
@@ -48,11 +53,23 @@ def first_questions(questions: Iterable[Question]) -> list[Question]:
     return [*first, *deferred][:QUESTIONS]
 
 
+def _component_of(route: str) -> tuple[str, ...]:
+    return tuple(route.split(".")[:2])
+
+
+def _is_answered_by(finding: ReportedFinding, question: Question) -> bool:
+    """Return whether the finding is a warning or error on the same component, whose Fix gives the field a value."""
+    if finding.system != question.system or _component_of(finding.path) != _component_of(question.path):
+        return False
+    if finding.suppressed or finding.severity < WARNING:
+        return False
+    key = re.escape(question.path.rpartition(".")[2])
+    return re.search(rf"[`{{ .]{key}: ", " ".join(re.findall("`[^`]*`", finding.remedy))) is not None
+
+
 def _one_question_lines(question: Question, options: RenderOptions) -> Iterator[str]:
     """Yield the question, then what to write at each place that it asks about."""
     yield from wrapped(question.in_full, options.columns, "-", "  ")
-    choice = f"or {question.otherwise}" if question.otherwise else "for example"
-    fields = [f"{question.answer_path or question.path}: {question.example}, {choice}"]
-    fields += [f"{path}: likewise" for path in question.other_paths]
-    for field in fields:
-        yield from (paint(line, "help", options.color) for line in wrapped(field, options.columns, "  ", "    "))
+    for answer_line in question.answer_lines:
+        lines = wrapped(answer_line, options.columns, "  ", "    ")
+        yield from (paint(line, "help", options.color) for line in lines)

@@ -1,0 +1,61 @@
+"""Works out the capacity that a component needs for its load, in the unit of the field that is asked for."""
+
+from __future__ import annotations
+
+import math
+from typing import TYPE_CHECKING
+
+from archlint.analysis.load.hot_keys import is_cached
+from archlint.analysis.load.instances import most_runs
+from archlint.analysis.timing.usual_times import usual_time
+from archlint.engine.asking.examples import Stake
+from archlint.engine.asking.wording import in_terms_of_its_work
+from archlint.plugin import show
+from archlint.system.elements import Component, Path, Service, System
+
+if TYPE_CHECKING:
+    from archlint.analysis.analyses import Analyses
+
+
+def needed_capacity(system: System, path: Path, analyses: Analyses) -> Stake | None:
+    """Return a sentence on the least capacity at the path that serves the peak; None if no stated figure gives it."""
+    component = system.components.get(str(path[1])) if path[2:3] == ("capacity",) else None
+    if component is None:
+        return None
+    if path[-1] in ("reads", "writes"):
+        return _needed_by_store(component, str(path[-1]), analyses)
+    if isinstance(component, Service) and path[-1] in ("per_replica", "concurrency"):
+        return _needed_by_instance(component, path, analyses)
+    return None
+
+
+def _needed_by_store(store: Component, access: str, analyses: Analyses) -> Stake | None:
+    rate = analyses.load.access_at_least(store, access)
+    if rate < 1:
+        return None
+    sentence = f"Below {_rate_text(rate)}, {access} wait or fail at peak."
+    if access == "reads" and is_cached(store):
+        sentence += " When its cache is empty, it gets far more."
+    return Stake(sentence, least=rate)
+
+
+def _needed_by_instance(service: Service, path: Path, analyses: Analyses) -> Stake | None:
+    """Return a sentence on the rate, or the requests at once, that each instance gets at peak and at full scale."""
+    rate = analyses.load.at_least(service)
+    instances = most_runs(service)
+    if not instances or rate < instances:
+        return None
+    harm = in_terms_of_its_work("requests pile up at peak", service.system, path)
+    shared = f"{show(instances)} instances share" if instances > 1 else "its only instance gets"
+    load = f"{shared} {_rate_text(rate)}"
+    if path[-1] == "per_replica":
+        return Stake(f"Below {_rate_text(rate / instances)}, {harm}: {load}.", least=rate / instances)
+    seconds = usual_time(service) or 0.0
+    at_once = math.ceil(rate * seconds / instances)
+    if at_once <= 1:
+        return None
+    return Stake(f"Below {show(at_once)}, {harm}: {load}, and each takes {show(seconds, 's')}.", least=at_once)
+
+
+def _rate_text(rate: float) -> str:
+    return f"{show(math.ceil(rate))}/s"

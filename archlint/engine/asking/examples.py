@@ -1,0 +1,131 @@
+"""Fits the example of a question to a manifest: to its names, to its short forms, and to a threshold."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+
+from archlint.analysis.formulas.thresholds import round_down, round_up
+from archlint.analysis.load.dead_letters import dead_letter_topics
+from archlint.analysis.load.instances import zones
+from archlint.knowledge.questions import FieldQuestion
+from archlint.manifest.routes import format_route
+from archlint.manifest.text.tree import value_at
+from archlint.plugin import quantity
+from archlint.records import dataclass, replace
+from archlint.system.elements import Path, System, stated
+
+_MARGIN = 2
+"""An example keeps this factor away from the threshold of its question."""
+_UNITS_BY_ENDING = {"/s": "/s", "%": "fraction", "B": "B", "s": "s", "m": "s", "h": "s"}
+_MAX_ZONES = 3
+
+
+@dataclass(frozen=True, slots=True)
+class Stake:
+    """The sentence after a question, and the `least` or `most` that is a safe answer, if it names such a threshold.
+
+    `question` replaces the field's own question if the sentence is about another reading of the field.
+    """
+
+    sentence: str
+    least: float | None = None
+    most: float | None = None
+    question: str = ""
+
+    def applied_to(self, words: FieldQuestion) -> FieldQuestion:
+        """Return the words with the question that fits the sentence, and an example on its safe side."""
+        return replace(words, text=self.question or words.text, example=self._safe_example(words.example))
+
+    def _safe_example(self, example: str) -> str:
+        if self.least and quantity(example) < self.least * _MARGIN:
+            return round_up(self.least * _MARGIN, unit_of(example)).text
+        if self.most and quantity(example) > self.most / _MARGIN:
+            return round_down(self.most / _MARGIN, unit_of(example)).text
+        return example
+
+
+def unit_of(figure: str) -> str:
+    """Return the canonical unit of a figure as a manifest has it: "s" for 5m, "" for a count."""
+    return next((unit for ending, unit in _UNITS_BY_ENDING.items() if figure.endswith(ending)), "")
+
+
+def example_at(system: System, path: Path, example: str) -> str:
+    """Return an example with this system's zones, regions or queues if the field takes these; else `example`."""
+    if path[-1] == "dead_letter":
+        return _dead_letter_queue(system, path) or example
+    if path[-1] == "primary" and (store_zones := zones(system.datastores[str(path[1])])):
+        return store_zones[0]
+    if path == ("topology", "links") and len(regions := list(_regions(system))) > 1:
+        return re.sub(r"\[[^][]*\]", lambda _: _as_list(regions[:2]), example)
+    if path[-1] == "zones" and len(known_zones := _known_zones(system)) > 1:
+        return _as_list(known_zones[:_MAX_ZONES])
+    return example
+
+
+def _as_list(names: list[str]) -> str:
+    return f"[{', '.join(names)}]"
+
+
+def _known_zones(system: System) -> list[str]:
+    """Return the longest list of zones that a component or a region states."""
+    lists = [list(zones(component)) for component in system.components.values()]
+    lists += [list(stated(region, "zones") or ()) for region in _regions(system).values()]
+    return max(lists, key=len, default=[])
+
+
+def _regions(system: System) -> Mapping[str, object]:
+    return stated(system.manifest.topology, "regions") or {}
+
+
+def _dead_letter_queue(system: System, path: Path) -> str | None:
+    """Return a dead letter queue of the broker that the consume at the path reads, or a name for a new one."""
+    topic = next((consume.topic for consume in system.consumes if consume.path == path[:-1]), None)
+    if topic is None:
+        return None
+    queues = (queue for queue in dead_letter_topics(system) if queue.broker is topic.broker and queue is not topic)
+    return next((queue.label for queue in queues), f"{topic.broker.label}/failed")
+
+
+def answer_line(system: System, path: Path, words: FieldQuestion) -> str:
+    """Return a line that says where to type the answer for the field at the path, and what to type for which answer.
+
+    Nothing can be added to a short form. So beside `pool: 5`, the choice for `pool.hold` is `{size: 5, hold: 12ms}`.
+    """
+    choices = words.choices.replace("{example}", example_at(system, path, words.example))
+    if short_form := _short_form_above(system, path):
+        from archlint.manifest.text.writing import flow  # most runs need no writer
+
+        holder, field, value = short_form
+        written = f"{field}: {flow(value)}"
+        keys = path[len(holder) :]
+        choices = re.sub("`([^`]*)`", lambda choice: f"`{{{written}, {_entry(keys, choice[1])}}}`", choices)
+        path = holder
+    return f"{format_route(path, system.document.data, system.ordinals)}: {choices}"
+
+
+def _entry(keys: Path, value: str) -> str:
+    """Return the entry of a mapping that has the value below these keys: `retries: {attempts: 2}`."""
+    if len(keys) == 1:
+        return f"{keys[0]}: {value}"
+    return f"{keys[0]}: {{{_entry(keys[1:], value)}}}"
+
+
+def _short_form_above(system: System, path: Path) -> tuple[Path, str, object] | None:
+    """Return the path of the short form that the path leads into, the field that it stands for, and its value."""
+    if system.drafted:
+        return None
+    document = system.document
+    if path[-2:-1] == ("partition_key",):
+        for key_path in (path[:-1], (*path[:-2], "key")):
+            if isinstance(name := value_at(document.data, key_path), str):
+                return path[:-1], "name", name
+    holder = document.spans.nearest(path)[0]
+    mapping = value_at(document.data, holder)
+    if holder == path or not isinstance(mapping, dict):
+        return None
+    # The tree has the long form. The text has no key of it, and a trial may have added the field itself.
+    keys = [key for key in mapping if key != path[len(holder)]]
+    if len(keys) != 1 or document.spans.nearest((*holder, keys[0]))[0] != holder:
+        return None
+    return holder, keys[0], mapping[keys[0]]

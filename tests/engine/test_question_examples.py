@@ -1,0 +1,207 @@
+"""A question can be answered by typing what its line shows, and quotes nothing that the reader did not write."""
+
+import datetime
+import re
+
+import pytest
+
+from archlint.engine.session import Request, run
+from archlint.knowledge.questions import field_questions, ordinary_answers
+from archlint.manifest.corrections.examples import _slot_at, parse_value
+from archlint.plugin import INFO
+from archlint.records import replace
+from archlint.report.findings.questions import first_questions
+
+FLOW = "flows: {buy: {entry: web, peak: 6000/s, slo: 99.9%}}\n"
+DB = "datastores: {db: {technology: postgresql@16, nodes: 2}}\n"
+
+
+def report(text, *overrides):
+    manifest = f"archlint: 1\nsystem: {{name: shop}}\n{text}".encode()
+    today = datetime.date(2026, 11, 20)
+    return run(Request(today=today, paths=("-",), stdin=manifest, stdin_filename="a.yaml", overrides=overrides))
+
+
+def asked(text, field):
+    return next((question for question in report(text).questions if question.path.endswith(field)), None)
+
+
+def mistakes(result):
+    return [
+        finding.message for finding in result.findings if finding.code.startswith("MAN") and finding.severity > INFO
+    ]
+
+
+def choices(line):
+    return re.findall("`([^`]*)`", line)
+
+
+def web(call="{to: db, access: write}", more="replicas: 12", rest=DB):
+    return f"{FLOW}services: {{web: {{{more}, calls: [{call}]}}}}\n{rest}"
+
+
+def store(fields, call=""):
+    return web(f"{{to: db, access: write{call}}}", rest=f"datastores: {{db: {{{fields}}}}}\n")
+
+
+def stream(topic="", consume="", worker="", broker="kafka", rest=""):
+    return (
+        f"{FLOW}services:\n  web: {{replicas: 3, publishes: [{{to: bus/a, rate: 3000/s, size: 100B}}]}}\n"
+        f"  work: {{replicas: 4{worker}, consumes: [{{from: bus/a{consume}}}]}}\n"
+        f"brokers: {{bus: {{technology: {broker}, topics: {{a: {{{topic}}}}}}}}}\n{rest}"
+    )
+
+
+def test_each_choice_is_a_value_of_its_field():
+    for route, words in field_questions().items():
+        values = choices(words.choices.replace("{example}", words.example))
+        assert words.example in values, route
+        if ".settings." not in route:
+            assert all(_slot_at(route).accepts(parse_value(value)) for value in values), route
+
+
+def test_a_question_for_yes_or_no_says_what_to_type_for_both():
+    for route, words in field_questions().items():
+        if re.match("(does|do|can|is|are|must|may|if) ", words.text) and not re.search(
+            ", or | or (KRaft|a (quorum|64))", words.text
+        ):
+            assert re.fullmatch("`.+ if yes.*, `.+` if no", words.choices), route
+
+
+def test_no_sentence_quotes_the_answer_of_a_trial():
+    for answer in ordinary_answers():
+        assert not re.search(r"\d", answer.stake), answer
+
+
+@pytest.mark.parametrize(
+    ("text", "field", "short", "line"),
+    [
+        (
+            web("{to: db, access: write, pool: 5}"),
+            "pool.hold",
+            "5",
+            "services.web.calls[db].pool: `{size: 5, hold: 12ms}`",
+        ),
+        (web("db"), "[db].timeout", "db", "services.web.calls[db]: `{to: db, timeout: 300ms}`"),
+        (
+            web("{to: db, access: read, retries: 3}"),
+            "retries.backoff",
+            "3",
+            "services.web.calls[db].retries: `{attempts: 4, backoff: exponential}` if yes",
+        ),
+        (
+            store("technology: dynamodb, partition_key: tenant"),
+            "hottest",
+            "tenant",
+            "datastores.db.partition_key: `{name: tenant, hottest: 1%}`",
+        ),
+        (
+            "flows: {buy: web}\nservices: {web: {}}\n",
+            "availability",
+            "web",
+            "flows.buy: `{entry: web, slo: {availability: 99.9%}}`",
+        ),
+    ],
+    ids=["pool", "call", "retries", "key", "flow"],
+)
+def test_a_short_form_is_answered_by_a_mapping_in_its_place(text, field, short, line):
+    question = asked(text, field)
+    assert question.answer_lines[0].startswith(line)
+    for choice in choices(question.answer_lines[0]):
+        answered = report(re.sub(rf"\b{short}(?=[]}}])", choice, text, count=1))
+        assert not mistakes(answered)
+        assert question.path not in [question.path for question in answered.questions]
+
+
+def test_the_key_of_a_topic_is_repeated_in_its_partition_key():
+    question = asked(stream("partitions: 8, key: tenant"), "hottest")
+    mapping = choices(question.answer_lines[0])[0]
+    assert mapping == "{name: tenant, hottest: 1%}"
+    answered = report(stream(f"partitions: 8, key: tenant, partition_key: {mapping}"))
+    assert not mistakes(answered)
+
+
+@pytest.mark.parametrize(
+    ("text", "field", "sentence", "example"),
+    [
+        (web(), "web.capacity.per_replica", "Below 500/s", "1k/s"),  # 6,000 / 12
+        (web(), "db.capacity.writes", "Below 6,000/s", "12k/s"),
+        (web(more="replicas: 12, latency: {mean: 100ms}"), "web.capacity.concurrency", "Below 50,", "100"),
+        (stream("partitions: 4"), "per_instance", "Below 750/s", "1.5k/s"),  # 3,000 / 4
+        (
+            web(rest=DB + "jobs: {sync: {every: 10m, calls: [{to: db, access: write}]}}"),
+            "duration_max",
+            "Above 10m",
+            "5m",
+        ),
+        (
+            store("technology: cassandra, size: 900GB, partition_key: {name: day}"),
+            "hottest",
+            "of the data of db belongs to the largest day? Above about 0.01% (100MB of 900GB)",
+            "0.005%",
+        ),
+    ],
+    ids=["replica", "store", "threads", "consumer", "job", "data"],
+)
+def test_the_example_is_on_the_safe_side_of_the_threshold(text, field, sentence, example):
+    question = asked(text, field)
+    assert sentence in question.in_full
+    assert question.example == example
+
+
+@pytest.mark.parametrize(
+    ("text", "field", "example"),
+    [
+        (store("nodes: 2, zones: [fsn1, nbg1]"), "web.zones", "[fsn1, nbg1]"),
+        (stream(broker="rabbitmq"), "dead_letter", "bus/failed"),
+    ],
+)
+def test_the_example_has_the_names_of_the_manifest(text, field, example):
+    assert asked(text, field).example == example
+
+
+def behind(balancer):
+    return web(rest=f"{DB}networks: {{edge: {{{balancer}}}}}\n").replace("entry: web", "entry: web, through: [edge]")
+
+
+CANNOT_APPLY = [
+    ("edge.nodes", behind("kind: balancer"), behind("kind: balancer, sla: 99.99%")),
+    ("edge.zones", behind("technology: haproxy, sla: 99.99%"), behind("kind: balancer, sla: 99.99%")),
+    ("hottest", store("technology: elasticsearch, partition_key: tenant"), store("technology: elasticsearch")),
+    ("hottest", stream("key: id", ", dedupe: {by: event_id}"), stream("key: id", ", dedupe: {by: id}")),
+    (
+        "hottest",
+        store("technology: dynamodb, partition_key: id"),
+        store("technology: dynamodb, partition_key: id", ", idempotency: {key: id}"),
+    ),
+    ("capacity.writes", store("nodes: 2"), store("technology: azure-blob-storage")),
+    ("replication_factor", stream(broker="kafka"), stream(broker="azure-service-bus")),
+]
+
+
+@pytest.mark.parametrize(("field", "applies", "does_not"), CANNOT_APPLY, ids=[case[0] for case in CANNOT_APPLY])
+def test_what_cannot_apply_is_not_asked(field, applies, does_not):
+    assert asked(applies, field) is not None
+    assert asked(does_not, field) is None
+
+
+def test_a_service_that_only_consumes_is_asked_about_messages():
+    text = stream(worker=", calls: [{to: db, access: write, pool: 5}]", rest=DB)
+    sentences = [question.in_full for question in report(text).questions if question.path.startswith("services.work")]
+    assert sentences
+    assert not [sentence for sentence in sentences if "request" in sentence]
+
+
+@pytest.mark.parametrize(
+    ("path", "is_shown"),
+    [
+        ("services.work.calls[bank].idempotency", False),
+        ("services.work.calls[bank].timeout", True),
+        ("services.web.calls[bank].idempotency", True),
+    ],
+)
+def test_the_screen_does_not_ask_for_what_a_fix_tells_to_write(path, is_shown):
+    bank = "externals: {bank: {duplicates: harmful}}"
+    result = report(stream("", ", dedupe: none", ", calls: [{to: bank, access: write}]", "sqs", bank))
+    question = replace(result.questions[0], path=path)
+    assert bool(first_questions([question], result.findings)) == is_shown
