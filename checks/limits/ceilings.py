@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.formulas.thresholds import exceeds, round_up
 from archlint.analysis.limits.ceilings import INSTANCES, NEAR, Use, growth_of_use, use_of
 from archlint.analysis.limits.growth import SOON, reached_within
 from archlint.analysis.load.instances import instances_field
@@ -104,6 +104,7 @@ def growing_ceilings(component: Component, analyses: Analyses, horizon: float) -
             yield None
             continue
         month, months, ahead = reached
+        used_later = used * growth.factor_after(ahead) ** power
         unit, rate = _unit_of(ceiling), show(growth.rate, "fraction")
         yield Finding(
             at=component,
@@ -116,12 +117,16 @@ def growing_ceilings(component: Component, analyses: Analyses, horizon: float) -
                 f"{component.label} reaches its {ceiling.name} limit in {month}",
                 f"{component.label} reaches a limit in {month}",
             ),
-            exposure=used * growth.factor_after(ahead) ** power / maximum,
+            exposure=used_later / maximum,
             evidence=(Evidence("growth a month", growth.rate, "fraction"), Evidence("months until reached", months)),
-            remedy=f"Raise the limit for {ceiling.name} before {month} (`max`). Or use less.",
+            remedy=f"{_advise_higher_ceiling(ceiling.name, used_later, unit)} before {month}.",
             key=ceiling.name,
             when=0 if months > SOON else None,
         )
+
+
+def _advise_higher_ceiling(name: str, used: float, unit: str) -> str:
+    return f"Raise the limit for {name} to {round_up(used / NEAR, unit).text} (`max`)"
 
 
 def _ceiling_finding(component: Component, index: int, ceiling: Any, use: Use) -> Finding:
@@ -137,7 +142,8 @@ def _ceiling_finding(component: Component, index: int, ceiling: Any, use: Use) -
     if not exceeds(use.at_most, maximum):
         effect = f", which is above {NEAR:.0%}{effect}"
     scale = f"`{instances_field(component)}`" if (ceiling.grows_with or "").lower() in INSTANCES else "the load"
-    cap_advice = f" Or cap {scale} so that the limit is never reached." if is_scaled_up else ""
+    use_less = f"cap {scale}" if is_scaled_up else "use less (`use`)"
+
     return Finding(
         at=component,
         field=f"ceilings[{index}].max",
@@ -156,6 +162,6 @@ def _ceiling_finding(component: Component, index: int, ceiling: Any, use: Use) -
         formula=""
         if not is_scaled_up
         else "in use x (largest scale / measured scale)" + ("^2" if ceiling.scale == "quadratic" else ""),
-        remedy=f"Raise the limit for {ceiling.name} (`max`).{cap_advice or ' Or lower its `use`.'}",
+        remedy=f"{_advise_higher_ceiling(ceiling.name, use.at_most, unit)}. If that is not possible, {use_less}.",
         key=ceiling.name,
     )

@@ -119,7 +119,7 @@ def finding_of(
         evidence=tuple(_counter_evidence(counter, date, months_left, options)),
         formula="(last - now) / rate",
         clears=tuple(_bit_width_clears(store, index, needed_range)),
-        remedy=f"Widen {counter.name} to 64 bits before it runs out (`bits`). Add an alert on the share in use.",
+        remedy=f"Widen {counter.name} to 64 bits, with all columns that refer to it (`bits: 64`).",
         key=counter.name,
         harm=OUTAGE if months_left <= 1 or counter.left == 0 else None,
     )

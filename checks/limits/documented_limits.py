@@ -154,8 +154,7 @@ def beyond_recommended(component: Component, analyses: Analyses) -> Iterator[Fin
 
     At 3 AM: a routine restart takes an hour instead of a minute, or a failover does not finish.
 
-    How to fix: reduce the figure with more nodes, fewer partitions or another shard. Or measure failover and recovery
-    at your own size.
+    How to fix: reduce the figure with more nodes, fewer partitions or another shard.
 
     When it is wrong: you have tested recovery at this size, with this version and hardware. Waive the finding and name
     the date of the test.

@@ -159,8 +159,8 @@ def _rate_limit_finding(
         formula="sum of rate x share x per_request over callers, against what is allowed",
         clears=() if is_partial else (Clear(quota.field, needed_quota.value, needed_quota.text, WARNING),),
         remedy=(
-            f"Ask the provider to allow {needed_quota.text} before the next peak (`{quota.field}`). "
-            "Or send less, with a cache or a queue."
+            f"Ask the provider for a higher limit, then set `{quota.field}` to {needed_quota.text}. "
+            "If it refuses, send fewer requests, or queue those that can wait."
         ),
     )
 

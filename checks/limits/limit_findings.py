@@ -5,16 +5,18 @@ from __future__ import annotations
 import datetime
 import math
 
-from archlint.analysis.formulas.thresholds import at_least, at_most
+from archlint.analysis.formulas.thresholds import at_least, at_most, round_down, round_up
 from archlint.analysis.limits.comparison import Breach
 from archlint.analysis.limits.connections import pools_at, shards_sharing
 from archlint.analysis.limits.growth import after, figures_date, growth_of, month_name
-from archlint.analysis.limits.stated_limits import Bound, setting_that_allows
+from archlint.analysis.limits.stated_limits import Bound, setting_owners, setting_that_allows
+from archlint.analysis.load.hot_keys import hot_key
 from archlint.analysis.values import Unknown
 from archlint.checks.alternatives import either
 from archlint.checks.limits.sentences import sentence
 from archlint.checks.pool_sizes import fewer_connections, smaller_pools
-from archlint.checks.split_keys import unless_split
+from archlint.checks.setting_advice import quote_settings, set_settings
+from archlint.checks.split_keys import advise_cooler_key, advise_more_values, unless_split
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
@@ -22,6 +24,7 @@ from archlint.plugin import (
     Call,
     Citation,
     Clear,
+    Component,
     Element,
     Evidence,
     Finding,
@@ -33,6 +36,7 @@ from archlint.plugin import (
     given,
     quantity,
     show,
+    stated,
 )
 
 _UNITS = {"bytes": "B", "seconds": "s", "per_second": "/s", "bytes_per_second": "B/s", "fraction": "fraction"}
@@ -45,9 +49,12 @@ _HOW_TO_LOWER = {
     "size": "Archive or split the data",
     "records": "Archive or split the data",
     "latency": "Do less work in one request",
+    "capacity.service_time": "Do less work in one request",
     "processing": "Do less work for one message",
 }
 """Advice by field. These fields are measured, so nobody can just set them."""
+
+SEND_A_REFERENCE = "Put the data into object storage and send a reference to it"
 
 _SUMMARIES = {
     "hard": "{0} needs {1}, the limit is {2}",
@@ -233,8 +240,10 @@ def evidence_of(breach: Breach) -> Iterator[Evidence]:
 def remedy_of(breach: Breach) -> str:
     """Return what to do, and how to state that it was done."""
     limit = breach.bound.limit
-    use_less = _advise_less_use(breach)
-    if limit.direction == "min":
+    use_less = advise_less_use(breach)
+    relation = breach.measured.relation
+    adds_parts = relation is not None and relation.inverse
+    if limit.direction == "min" or (limit.kind == "hard" and adds_parts):
         return either(use_less)
     if breach.level == "beyond":
         return either(use_less, _alternative_beyond_recommended(breach))
@@ -247,32 +256,46 @@ def remedy_of(breach: Breach) -> str:
         return f"{either(use_less, raise_limit)} At most {figure_of(breach, breach.advised.amount)} is recommended."
     if _advise_fewer_connections(breach) or _is_message_size(breach):
         return either(use_less, raise_limit)
-    return either(raise_limit[0].upper() + raise_limit[1:], use_less if breach.measured.field else "")
+    return either(raise_limit[0].upper() + raise_limit[1:], use_less if _change_of_field(breach) else "")
 
 
 def _alternative_beyond_recommended(breach: Breach) -> str:
-    """Return the second piece of advice for a figure that is beyond the recommended or tested range."""
+    """Return the alternative for a figure that is beyond the recommended or tested range, or "" if there is none."""
     relation = breach.measured.relation
     if relation is not None and relation.inverse and not _unit_symbol(breach):
         return f"Use fewer {breach.bound.limit.unit}"
-    return "Test failover and recovery at this size"
+    return ""
 
 
-def _advise_less_use(breach: Breach) -> str:
+def advise_less_use(breach: Breach) -> str:
     """Return the advice that brings the figure within the limit, with no final period."""
     field = breach.measured.field or ""
     if instruction := _advise_fewer_connections(breach):
         return instruction
     if field == "partition_key":
-        return f"Use a finer `partition_key`, so that one key needs {target_of(breach)} or less"
+        return _advise_finer_key(breach)
     change = _change_of_field(breach)
     if change is None:
         return _advise_target_figure(breach)
+    is_lowered = _is_lower_better(breach)
+    value = _round_figure(breach, float(change.value), given(breach.measured.relation).unit, down=is_lowered)
     if _is_message_size(breach):
-        return f"Split the data or send a reference to it, so that `{field}` is {change.text} or less"
-    if method := _HOW_TO_LOWER.get(field.partition(".")[0]):
-        return f"{method}, so that `{field}` is {change.text} or less"
-    return f"{'Lower' if _is_lower_better(breach) else 'Raise'} `{field}` to {change.text}"
+        return f"{SEND_A_REFERENCE}, to bring `{field}` to {value} or less"
+    if method := _HOW_TO_LOWER.get(field) or _HOW_TO_LOWER.get(field.partition(".")[0]):
+        return f"{method}, to bring `{field}` to {value} or less"
+    return f"{'Lower' if is_lowered else 'Raise'} `{field}` to {value}"
+
+
+def _advise_finer_key(breach: Breach) -> str:
+    """Return the advice for a key whose values hold or get too much each."""
+    component = breach.subject.component
+    excess = breach.exposure / breach.aim
+    values = stated(component.spec, "partition_key.cardinality")
+    if values and breach.measured.means == "held_per_partition":
+        return advise_more_values(component, values * excess)
+    if key := hot_key(component):
+        return advise_cooler_key(component, key.share / excess)
+    return f"Use a finer `partition_key`, so that one key needs {target_of(breach)} or less"
 
 
 def _advise_target_figure(breach: Breach) -> str:
@@ -301,13 +324,22 @@ def _advise_fewer_connections(breach: Breach) -> str:
 
 
 def target_of(breach: Breach) -> str:
-    """Return, as text, the highest figure that gets no finding, not even for being near the limit."""
+    """Return, as text, a round figure that gets no finding, not even for being near the limit."""
     highest = breach.bound.usable * breach.aim
     unit = _unit_symbol(breach)
     if not unit:
         return figure_of(breach, math.floor(highest))
-    is_exact = math.isclose(quantity(show(highest, unit)), highest)
-    return show(highest, unit) if is_exact else _format_rounded(highest, unit, down=True)
+    return _round_figure(breach, highest, unit, down=True)
+
+
+def _round_figure(breach: Breach, value: float, unit: str, *, down: bool) -> str:
+    """Return the nearest figure that people write, on the safe side. Sizes get the kind of unit that the limit has."""
+    rounded = round_down if down else round_up
+    if unit != "B" or not show(breach.bound.amount, "B").endswith("iB"):
+        return rounded(value, unit).text
+    name, size = next(((name, size) for name, size in _SIZES if value >= size), _SIZES[-1])
+    tenths = rounded(value / size * 10).value  # a count is rounded to a whole number, and 1.5MiB is round too
+    return f"{tenths / 10:g}{name}"
 
 
 def _describe_ceiling(breach: Breach) -> str:
@@ -348,51 +380,83 @@ def how_to_raise(breach: Breach) -> str:
     """Return the advice on how far to raise a quota or default, and how to state that in the manifest."""
     bound, limit = breach.bound, breach.bound.limit
     if limit.lifted_by is not None and not bound.said:
-        return f"{lifted(bound)} and state it under `settings`"
+        return set_settings(owner_of_setting(breach), {given(limit.key): limit.lifted_by})
     owner = breach.subject.component
     # The limit of a gateway is reported at the service behind it, and that of a topic at its publisher.
     of_owner = f" of {owner.label}" if isinstance(owner, Network | Topic) and owner is not breach.measured.at else ""
-    if bound.said and not bound.said.startswith("settings") and limit.key_unit:
-        return (
-            f"raise `{bound.said}`{of_owner} to "
-            f"{_format_rounded(_needed_limit(breach), _unit_symbol(breach), down=False)} or more"
-        )
-    needed = _needed_setting(breach)
-    if bound.said:
-        key = bound.said.removeprefix("settings.") if limit.also else limit.key or bound.said
-        # What the manifest states under `limits` wins over the setting.
-        stated_too = (
-            f", and `{bound.said}` to {needed}" if bound.said.startswith("limits.") and key != bound.said else ""
-        )
-        return f"raise `{key}`{of_owner} to {needed} or more{stated_too}"
-    # Deployment files state a key by themselves once it is set there.
-    lead_in = "; if it is already higher, state" if owner.system.drafted else ", and state"
-    how_to_state = f"{lead_in} that as {_manifest_statement(breach, needed)}"
+    figure = _advised_limit(breach)
+    if bound.said and not bound.said.startswith("settings"):
+        return f"raise `{bound.said}`{of_owner} to {figure}{_how_it_is_raised(breach)}"
     if limit.key is None:
-        return f"ask the provider for a quota of {needed} or more{how_to_state}"
-    return f"raise `{limit.key}`{of_owner} to {needed} or more{how_to_state}"
+        return f"ask the provider for a quota of {figure} ({_manifest_statement(breach)})"
+    key = key_of_setting(breach)
+    if not owner.system.drafted:
+        value = figure if limit.per_key is None else advised_setting(breach)
+        return f"raise `{key}` of {owner_of_setting(breach).label} to {value} ({_manifest_statement(breach)})"
+    advice = f"raise `{key}`{of_owner} to {advised_setting(breach)} or more"
+    # Deployment files state a key by themselves once it is set there.
+    return advice if bound.said else f"{advice}; if it is already higher, state that as {_manifest_statement(breach)}"
 
 
-def _needed_setting(breach: Breach) -> str:
-    """Return the needed limit as text for the setting's key. A key that has its own unit takes a bare number."""
+def _how_it_is_raised(breach: Breach) -> str:
+    """Return the words that say what a field of the manifest means in the running system."""
     limit = breach.bound.limit
+    if limit.key is None:
+        return ", after the provider has granted it"
+    return "" if limit.key == breach.bound.said else f" (`{limit.key}` in {breach.subject.technology.name})"
+
+
+def key_of_setting(breach: Breach) -> str:
+    """Return the key that raises the limit: of its several names, the one that is stated."""
+    bound = breach.bound
+    if bound.limit.also and bound.said.startswith("settings."):
+        return bound.said.removeprefix("settings.")
+    return given(bound.limit.key)
+
+
+def owner_of_setting(breach: Breach) -> Component:
+    """Return the component that states the setting of the limit, or else the one that would."""
+    subject = breach.subject
+    key = key_of_setting(breach)
+    owners = [owner for owner in setting_owners(subject, breach.measured) if isinstance(owner, Component)]
+    for owner in owners:
+        if key in subject.others.settings_by_key(owner, subject.technology):
+            return owner
+    if breach.bound.limit.scope in ("producer", "consumer"):
+        return owners[-1]
+    return subject.component if key in subject.fields else subject.component.host
+
+
+def _advised_limit(breach: Breach) -> str:
+    """Return a round value of the limit that leaves headroom, with its unit."""
+    needed = _needed_limit(breach)
+    unit = _unit_symbol(breach)
+    figure = _round_figure(breach, needed, unit, down=False)
+    if breach.ceiling is not None and quantity(figure) > breach.ceiling.amount:
+        return _format_rounded(needed, unit, down=False)
+    return figure
+
+
+def advised_setting(breach: Breach) -> str:
+    """Return the advised limit as text for the setting's key. A key that has its own unit takes a bare number."""
+    limit = breach.bound.limit
+    figure = _advised_limit(breach)
     if limit.key and (limit.key_unit or limit.per_key is not None):
-        return at_least(setting_that_allows(limit, _needed_limit(breach))).text
-    return _format_rounded(_needed_limit(breach), _unit_symbol(breach), down=False)
+        return at_least(setting_that_allows(limit, quantity(figure))).text
+    return figure
 
 
-def lifted(bound: Bound) -> str:
-    """Return the advice to set the limit's key to the value that removes the limit."""
-    return f"set `{bound.limit.key}: {bound.limit.lifted_by}`"
-
-
-def _manifest_statement(breach: Breach, value: str) -> str:
-    """Return the field or setting with which the manifest would state the raised limit."""
+def _manifest_statement(breach: Breach) -> str:
+    """Return the field or setting, with its value, with which the manifest would state the raised limit."""
     limit = breach.bound.limit
-    field = breach.subject.fields.get(limit.key or "")
-    if field is not None:
-        return f"`{field}`"
-    return f"`settings: {{{limit.key}: {value}}}`" if limit.key else f"`limits: {{{limit.id}: {value}}}`"
+    if limit.key is None:
+        return f"`limits: {{{limit.id}: {_advised_limit(breach)}}}`"
+    field = breach.subject.fields.get(limit.key)
+    if field is None or breach.bound.said:
+        return quote_settings({key_of_setting(breach): advised_setting(breach)})
+    value = _advised_limit(breach) if limit.per_key is None else advised_setting(breach)
+    section, _, name = field.partition(".")
+    return f"`{section}: {{{name}: {value}}}`" if name else f"`{field}: {value}`"
 
 
 def _breach_clears(breach: Breach) -> Iterator[Clear]:

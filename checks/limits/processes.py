@@ -92,7 +92,7 @@ def more_threads_than_connections(call: Call, analyses: Analyses) -> Iterator[Fi
         evidence=(Evidence("threads of a process", threads), Evidence("connections of a process", size)),
         formula="pool size >= concurrency / processes",
         clears=(Clear("pool.size", threads, str(threads), WARNING),),
-        remedy=f"Set `pool.size` to {threads}. Or run fewer threads.",
+        remedy=f"Give each thread a connection: set `pool.size` to {threads}.",
         related=(Related(call.caller, f"{threads} threads", "capacity.concurrency"),),
         mistake=True,
     )
@@ -167,7 +167,7 @@ def unbounded_connections(call: Call, analyses: Analyses) -> Iterator[Finding]:
             f"Nothing limits the connections of {caller.label} to {call.called}: when {call.called} is slow, "
             "each request opens one more, until it refuses all callers"
         ),
-        remedy="Limit the pool, and state its `pool.size`.",
+        remedy="Limit the connections of each instance: write `pool: {size: 10}` in place of the old `pool`.",
     )
 
 
@@ -223,6 +223,9 @@ def processes_follow_the_node(service: Service, analyses: Analyses) -> Iterator[
             f"{service.name} starts {count} for each processor of the node, whatever its limit of {limit}: "
             "a larger node runs more of them within the same limit"
         ),
-        remedy="Set a fixed number of `processes`, such as `--concurrency` of Celery.",
+        remedy=(
+            "Start a fixed number of processes, as `--concurrency` of Celery does. "
+            "State it as `processes`, in place of `processes_per_core`."
+        ),
         mistake=True,
     )

@@ -169,13 +169,23 @@ def _growth_finding(breach: Breach, growth: Growth, month: str, months: float, a
             "months = (limit / figure - 1) / growth"
         ),
         clears=tuple(_growth_clears(breach, growth, ahead)),
-        remedy=(
-            f"Raise the limit before {month}, and allow time for the change itself. "
-            "Or add partitions or shards."
-        ),
+        remedy=_growth_remedy(breach, growth.factor_after(ahead), month),
         key=breach.bound.limit.name,
         when=0 if months > SOON else None,
     )  # fmt: skip
+
+
+def _growth_remedy(breach: Breach, growth_factor: float, month: str) -> str:
+    """Return the advice for the figure that growth gives at the horizon."""
+    from archlint.checks.limits.limit_findings import advise_less_use, can_be_raised, how_to_raise
+
+    grown = breach._replace(measured=breach.measured.scaled(growth_factor))
+    relation = breach.measured.relation
+    if breach.bound.limit.raisable and can_be_raised(grown):
+        return f"Before {month}, {how_to_raise(grown)}."
+    if relation is not None and relation.inverse:  # more partitions, shards or nodes
+        return f"{advise_less_use(grown)} before {month}."
+    return f"Before {month}, archive what is old, or move a part of {breach.subject.component.label} to a second one."
 
 
 def _describe_limit_kind(breach: Breach) -> str:
@@ -272,20 +282,37 @@ def limit_older_than_two_years(component: Component, analyses: Analyses, options
     }
     if not old:
         return
-    names = ", ".join(f"{name} ({breach.bound.limit.source.year})" for name, breach in sorted(old.items()))
+    breaches = [breach for _, breach in sorted(old.items())]
     oldest = min(breach.bound.limit.source.year for breach in old.values())
     yield Finding(
         at=component,
         field="" if next(iter(old.values())).subject.protocol else _field_of_technology(component),
-        message=f"{component.label} is near or over limits known only from old documents: {names}",
+        message=(
+            f"{component.label} is near or over limits known only from old documents: "
+            f"{', '.join(map(_describe_old_limit, breaches))}"
+        ),
         summary=f"{component.label} relies on limits documented in {oldest}",
         exposure=(analyses.today.year - oldest) / options.years,
         evidence=tuple(
             Evidence(name, f"{breach.bound.limit.source.title}, {breach.bound.limit.source.year}")
             for name, breach in sorted(old.items())
         ),
-        remedy="Look up the limits in the current documentation. State the current values under `limits`.",
+        remedy=_old_limit_remedy(breaches),
     )
+
+
+def _describe_old_limit(breach: Breach) -> str:
+    from archlint.checks.limits.limit_findings import figure_of
+
+    limit = breach.bound.limit
+    return f"{limit.id.replace('_', ' ')} of {figure_of(breach, breach.bound.amount)} ({limit.source.year})"
+
+
+def _old_limit_remedy(breaches: Sequence[Breach]) -> str:
+    advice = f"Check the current documentation of {breaches[0].subject.technology.name}, or measure the limit."
+    limits = (breach.bound.limit for breach in breaches)
+    values = ", ".join(f"{limit.id}: VALUE" for limit in limits if limit.raisable)
+    return f"{advice} State what you find as `limits: {{{values}}}`." if values else advice
 
 
 def _compared_limits(component: Component, analyses: Analyses) -> Sequence[Breach]:

@@ -113,7 +113,7 @@ def golden_signals_missing(system: System, analyses: Analyses) -> Iterator[Findi
         exposure=highest_use[fullest],
         evidence=(Evidence("use at peak", highest_use[fullest], "fraction"),),
         formula="use = peak / capacity",
-        remedy="Alert when slots, connections, CPU, memory or disk are 80% full, and add saturation to `signals`.",
+        remedy="Alert when slots, connections, CPU, memory or disk are 80% full, and add `saturation` to `signals`.",
         related=(Related(fullest, "is nearly full at peak", "capacity"),),
     )
 

@@ -8,7 +8,8 @@ from archlint.analysis.operations.derived_data import fills_again, has_a_source
 from archlint.analysis.primitives.message_loss import must_be_kept
 from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.replication.failover import coordinates
-from archlint.analysis.technology import runs, server_of
+from archlint.analysis.technology import keeps_objects, runs, server_of
+from archlint.checks.setting_advice import in_manifest
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
@@ -23,6 +24,12 @@ from archlint.plugin import (
     check,
     stated,
 )
+
+_POINT_IN_TIME = "backup.point_in_time: 5m"
+_RESTORED_FROM_SNAPSHOTS = (
+    "cassandra", "clickhouse", "elasticsearch", "etcd", "opensearch", "redis", "scylladb", "valkey",
+)  # fmt: skip
+"""Technologies whose usual backup is a snapshot, without a log that restores any moment."""
 
 
 @check("OPS010", "no-backup", severity=ERROR, harm=5, when=2)
@@ -99,15 +106,25 @@ def no_backup(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
         message=f"{store.label} {lack}{replica_note}",
         summary=f"{store.label} has no {'known ' if backup is None else ''}backup",
         evidence=_size_evidence(store),
-        remedy=(
-            "Take backups, and keep them with the log in another region "
-            "(`backup: {every: 1d, point_in_time: 5m, retention: 35d, location: other-region}`)."
-        ),
+        remedy=_backup_remedy(store),
         unstated="backup" if backup is None else "",
         question=backup is None,
         cause="no backup",
         loses_store=True,
     )
+
+
+def _backup_remedy(store: Datastore) -> str:
+    method = "Take daily backups with point-in-time recovery"
+    times = "every: 1d, point_in_time: 5m"
+    if keeps_objects(store):
+        method = "Keep old versions of the objects"
+        times = "every: 1h"
+    elif runs(store, *_RESTORED_FROM_SNAPSHOTS):
+        method = "Take a snapshot every hour"
+        times = "every: 1h"
+    backup = f"backup: {{{times}, retention: 35d, location: other-region}}"
+    return f"{method}, and keep a copy in another region (`{backup}`)."
 
 
 def _no_point_in_time_findings(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
@@ -123,7 +140,7 @@ def _no_point_in_time_findings(store: Datastore, analyses: Analyses) -> Iterator
             severity=WARNING if analyses.promises.concern(store) or analyses.promises.matters(store) else INFO,
             message=f"{store.label} has no point-in-time recovery and no known backup: deleted data stays lost",
             summary=fitting(f"{store.label} has no known backup", "no known backup"),
-            remedy="Switch on point-in-time recovery, or add the table to a backup plan.",
+            remedy=f"Switch on point-in-time recovery{in_manifest(store, _POINT_IN_TIME)}.",
             cause="no backup",
             loses_store=True,
         )
@@ -134,7 +151,7 @@ def _no_point_in_time_findings(store: Datastore, analyses: Analyses) -> Iterator
             severity=WARNING,
             message=f"{store.label} has no point-in-time recovery: a restore loses all writes since its last dump",
             summary=fitting(f"{store.label} has no point-in-time recovery", "no point-in-time recovery"),
-            remedy="Switch on the automated backups of the provider, and keep them for 7 days or more.",
+            remedy=f"Switch on automated backups, kept for 7 days or more{in_manifest(store, _POINT_IN_TIME)}.",
             cause="no point-in-time recovery",
             harm=4,
         )

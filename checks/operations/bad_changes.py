@@ -22,6 +22,7 @@ from archlint.analysis.operations.buffers import manual_recovery
 from archlint.analysis.operations.deploys import stops_all_old, time_of_deploy
 from archlint.analysis.operations.rollout_targets import around_entry, behind_entries, crashed_by, stopped_flows, takes
 from archlint.analysis.orchestration import is_scheduled
+from archlint.checks.operations.rollout_advice import release_in_steps
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -193,7 +194,7 @@ def _fast_deploy_findings(system: System, name: str, strictest: Allowance, analy
             Evidence("error budget per window", strictest.allowed, "s"),
         ),
         formula="deploy = batches x startup < detection",
-        remedy="Release in `steps`, and watch each one (`bake`) for longer than detection takes.",
+        remedy=release_in_steps(system, strictest.allowed / restore),
         related=(Related(service, "is replaced before an alert comes", "deploy"),),
     )
 
@@ -276,7 +277,7 @@ def _deploy_rollback_findings(service: Service, analyses: Analyses) -> Iterator[
         message=f"Nothing rolls back a version of {service.label} that does not start: {effect} until you act",
         summary=f"a failed deploy of {service.label} is not rolled back",
         mistake=is_down,
-        remedy="Let a failed deploy roll back automatically (`deploy.rollback`).",
+        remedy="Let a failed deploy roll back automatically (`deploy.rollback: automatic`).",
         cause="down after a failed deploy" if is_down else "no rollback of a failed deploy",
     )
 
@@ -461,7 +462,7 @@ def _is_staged(spec: ChangeSpec) -> bool:
 
 def _large_first_step_finding(system: System, name: str, share: float, restore: float, strictest: Allowance) -> Finding:
     cost, allowed, flow = share * restore, strictest.allowed, strictest.flow
-    largest_step = at_most(allowed / restore, "fraction")
+
     spec = system.manifest.changes[name]
     is_first = not isinstance(spec.steps, list) or share == float(spec.steps[0])
     field, words = ("steps", "starts with") if is_first else ("bake", "has reached")
@@ -483,9 +484,6 @@ def _large_first_step_finding(system: System, name: str, share: float, restore: 
         ),
         formula="cost = users affected x time to restore",
         clears=(Clear("restore", at_most(allowed / share, "s").value, at_most(allowed / share, "s").text, WARNING),),
-        remedy=(
-            f"Start with {largest_step.text} of the users or less in `steps`, "
-            "and watch each step (`bake`) for longer than detection takes."
-        ),
+        remedy=release_in_steps(system, allowed / restore),
         related=(Related(flow, "has this budget", "slo"),),
     )

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, exceeds
+from archlint.analysis.formulas.thresholds import at_least, exceeds, round_up
 from archlint.analysis.operations.buffers import (
     Lasting,
     Outage,
@@ -37,6 +37,9 @@ from archlint.plugin import (
     show,
     stated,
 )
+
+MARGIN = 1.25
+"""How many times the expected outage an advised buffer lasts."""
 
 
 def _has_bounded_buffer(edge: Item) -> bool:
@@ -144,9 +147,11 @@ def _producer_buffer_finding(publish: Publish, topic: Topic, endurance: Lasting,
     severity = ERROR if outage.usual and not is_disposable(topic) else WARNING
     if endurance.size is None or endurance.rate is None:
         enough = at_least(outage.seconds, "s")
+        advised = round_up(MARGIN * outage.seconds, "s")
         size_text, field = "", "buffer.time"
     else:
         enough = at_least(outage.seconds * endurance.rate, "B")
+        advised = round_up(MARGIN * enough.value, "B")
         size_text = f" ({show(endurance.size, 'B')} at {show(endurance.rate, 'B/s')})"
         field = "buffer" if isinstance(publish.spec.buffer, float | int) else "buffer.size"
     return Finding(
@@ -163,7 +168,7 @@ def _producer_buffer_finding(publish: Publish, topic: Topic, endurance: Lasting,
         evidence=_buffer_evidence(endurance, outage, "B", "B/s"),
         formula="buffer / (messages of one instance x size) >= outage",
         clears=(Clear(field, enough.value, enough.text, severity),),
-        remedy=f"Use an outbox (`via: outbox`). Or let the `buffer` hold {enough.text} or more, on disk.",
+        remedy=f"Use an outbox (`via: outbox`). Or buffer on disk, and raise `{field}` to {advised.text}.",
         related=(Related(topic.broker, f"{outage.words} {show(outage.seconds, 's')}"),),
     )
 
@@ -209,7 +214,7 @@ def _full_queue_finding(consume: Consume, topic: Topic, endurance: Lasting, outa
     by_size = topic.spec.max_length is None and isinstance(size, float | int) and message_size
     field = "max_size" if by_size else "max_length"
     enough = at_least(math.ceil(messages) * given(message_size), "B") if by_size else at_least(messages)
-    room = enough.text if by_size else f"{enough.text} messages"
+    advised = round_up(MARGIN * enough.value, "B" if by_size else "")
     return Finding(
         at=topic,
         field=field,
@@ -224,7 +229,7 @@ def _full_queue_finding(consume: Consume, topic: Topic, endurance: Lasting, outa
         evidence=_buffer_evidence(endurance, outage, "messages", "/s"),
         formula="length / messages per second >= outage",
         clears=(Clear(field, enough.value, enough.text, WARNING, topic),),
-        remedy=f"Let the topic hold {room} or more, as far as the disk allows. Or restart consumers automatically.",
+        remedy=f"Raise `{field}` of {topic.label} to {advised.text}, and check that its disk holds that much.",
         related=(Related(consume, "reads them"),),
         key=consume.consumer.name,
     )

@@ -261,7 +261,7 @@ def rollout_without_health_check(service: Service, analyses: Analyses) -> Iterat
         ),
         summary=fitting(f"{service.label} rolls out without an HTTP check", f"no HTTP check on {service.label}"),
         mistake=True,
-        remedy="Add a `health_check` that asks the application over HTTP.",
+        remedy="Add a `health_check` that asks the application over HTTP, and not only its port.",
         cause="rollout without a health check",
     )
 
@@ -354,7 +354,10 @@ def deploy_resets_autoscaling(service: Service, analyses: Analyses) -> Iterator[
         exposure=before_deploy.value / reset_replicas if reset_replicas else None,
         evidence=tuple(evidence),
         clears=(Clear("deploy.replicas", before_deploy.value, str(before_deploy.value), INFO),),
-        remedy="Remove `replicas` from the file that deploys it: the autoscaler decides.",
+        remedy=(
+            "Leave the number of replicas to the autoscaler: remove `replicas` from the file that deploys it"
+            f"{'' if service.system.drafted else ', and `deploy.replicas` here'}."
+        ),
     )
 
 

@@ -9,6 +9,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.operations.backups import backup_of, keeps_versions
 from archlint.analysis.operations.derived_data import has_a_source
 from archlint.analysis.settings.meanings import setting_for, switch_for
+from archlint.checks.setting_advice import set_settings
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     INFO,
@@ -118,7 +119,7 @@ def _replacement_finding(store: Datastore) -> Finding:
         ),
         summary=fitting(f"a change that replaces {store.label} deletes it", "a replacement deletes a retained store"),
         mistake=True,
-        remedy="Set `UpdateReplacePolicy` to `Retain`.",
+        remedy=f"Keep the old one when it is replaced: {set_settings(store, {'UpdateReplacePolicy': 'Retain'})}.",
         rule="replacement",
         cause="deleted when it is replaced",
     )
@@ -137,6 +138,7 @@ def _unprotected_store_findings(store: Datastore) -> Iterator[Finding]:
     if is_protected is None:
         raise Unknown("settings.deletion_protection")
     if not is_protected:
+        protection = {"deletion_protection": "true", "skip_final_snapshot": "false"}
         yield Finding(
             at=store,
             field=skip_setting.field,
@@ -146,7 +148,7 @@ def _unprotected_store_findings(store: Datastore) -> Iterator[Finding]:
             ),
             summary=fitting(f"one change can delete {store.label} and its backups", f"{store.label} can be deleted"),
             mistake=True,
-            remedy="Set `deletion_protection` to true and `skip_final_snapshot` to false.",
+            remedy=f"Protect the data: {set_settings(store, protection)}.",
             rule="deletion-protection",
             cause="deleted with its backups",
         )
@@ -208,7 +210,7 @@ def _unguarded_command_finding(place: Guard, field: str) -> Finding:
             f"{', and it is irreversible' if place.spec.soft is False else ''}"
         ),
         summary=f"{place.name} can touch all of {names or 'the system'}",
-        remedy="Set a `limit` on how much one command can delete. Or use soft deletion (`soft: true`).",
+        remedy="Let one command delete only a small part (`limit: 5%`). Or use soft deletion (`soft: true`).",
         rule="unlimited-command",
         key=place.name,
     )

@@ -6,7 +6,7 @@ import datetime
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
+from archlint.analysis.formulas.thresholds import at_least, exceeds, round_down, round_up
 from archlint.analysis.limits.disks import disk_of, disk_use, is_enlarged, share_of_a_node
 from archlint.analysis.limits.growth import MONTH, after, figures_date, month_name
 from archlint.analysis.limits.technology_limits import NEAR
@@ -43,6 +43,9 @@ URGENT_MONTHS = 1.0
 MONTHS_AHEAD = 24.0
 """A disk without an alert is reported if it is full within these months: by then, those who knew have moved on."""
 DAY = 86400.0
+YEAR_IN_MONTHS = 12.0
+ROOMY_USE = 0.7
+"""The use of an enlarged disk, which is well below its alert."""
 
 NEARLY_FULL = 0.9
 """The use of a disk that is reported even if the growth is not stated."""
@@ -137,7 +140,7 @@ def disk_full_within_horizon(store: Datastore, analyses: Analyses, options: Hori
     is_soon = use.months - months_past <= URGENT_MONTHS
     when = "now" if use.months <= months_past or date is None else _date_phrase(date, analyses.today)
     enough = at_least(use.after(months_ahead), "B")
-    with_headroom = at_least(use.after(months_ahead) / NEAR, "B")
+    lasting = round_up(use.after(max(months_ahead, months_past + YEAR_IN_MONTHS)) / NEAR, "B")
     yield Finding(
         at=store,
         field="disk.size",
@@ -156,10 +159,21 @@ def disk_full_within_horizon(store: Datastore, analyses: Analyses, options: Hori
         ),
         formula="months until full = (disk - data) / growth",
         clears=(Clear("disk.size", enough.value, enough.text, WARNING),),
-        remedy=f"Raise `disk.size` to {with_headroom.text}. Or archive old data.",
+        remedy=f"Raise `disk.size` to {lasting.text}, which lasts over a year.{_advise_missing_alert(store)}",
         harm=OUTAGE if is_soon else None,
         when=None if is_soon else 1,  # months are left
     )
+
+
+def _advise_alert(highest: float = NEAR) -> str:
+    """Return the advice to alert at the usual use of a disk, or at `highest` if the usual one comes too late."""
+    share = round_down(min(NEAR, highest), "fraction").text
+    return f"Alert when the disk is {share} full (`disk.alert_at: {share}`)."
+
+
+def _advise_missing_alert(store: Datastore) -> str:
+    """Return a further sentence, after a space, if the disk has no alert: OPS040 would ask for it next."""
+    return f" {_advise_alert()}" if stated(store.spec, "disk.alert_at") == NONE else ""
 
 
 def _date_phrase(date: datetime.date, today: datetime.date) -> str:
@@ -182,7 +196,7 @@ def _nearly_full_finding(store: Datastore, data: float, disk: float) -> Finding:
         summary=f"the disk of {store.label} is {show(data / disk, 'fraction')} full",
         exposure=data / disk,
         evidence=(Evidence("disk of a node", disk, "B"), Evidence("data on a node", data, "B")),
-        remedy="Raise `disk.size`. Or archive old data.",
+        remedy=f"Raise `disk.size` to {round_up(data / ROOMY_USE, 'B').text}.{_advise_missing_alert(store)}",
         when=2,
     )
 
@@ -260,7 +274,7 @@ def disk_alert(store: Datastore | Broker, analyses: Analyses, options: Notice) -
         return
     date = after(start, use.months)
     month_text = "" if date is None else f" in {month_name(date)}"
-    highest_alert = at_most(1 - options.days * DAY / MONTH * use.growth / use.disk, "fraction")
+    highest_alert = 1 - options.days * DAY / MONTH * use.growth / use.disk
     problem = f"No alert comes before the disk of {store.label} is full{month_text}"
     if not is_missing:
         problem = (
@@ -276,8 +290,7 @@ def disk_alert(store: Datastore | Broker, analyses: Analyses, options: Notice) -
         else (f"the alert leaves {show(seconds_left, 's')} for the disk"),
         evidence=(Evidence("free at the alert", free, "B"), Evidence("growth a month", use.growth, "B")),
         formula="time left = free space at the alert / growth",
-        remedy=f"Set an alert at {highest_alert.text} or lower (`disk.alert_at`), "
-        f"and add one on the time until it is full.",
+        remedy=_advise_alert(highest_alert),
     )
 
 
@@ -293,7 +306,7 @@ def _no_alert_finding(store: Datastore | Broker) -> Finding:
         summary=fitting(f"the disk of {store.label} has no alert", "a disk has no alert"),
         remedy="Add an alarm on `FreeStorageSpace`, or let the disk grow (`MaxAllocatedStorage`)."
         if is_fixed
-        else "Set an alert at 80% (`disk.alert_at`), and add one on the time until it is full.",
+        else _advise_alert(),
         caused_by=alarm and Related(*alarm),
     )
 
@@ -314,5 +327,5 @@ def _read_only_before_alert_finding(store: Datastore, alert: float, analyses: An
             f"from {show(FLOOD_STAGE, 'fraction')} on, its indexes accept no writes"
         ),
         summary=f"{store.label} is read-only when the alert comes",
-        remedy="Set an alert at 80% (`disk.alert_at`), and add one on the time until it is full.",
+        remedy=_advise_alert(),
     )

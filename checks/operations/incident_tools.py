@@ -8,6 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.operations.tools import lost_with, needed_by_users, primaries
 from archlint.analysis.orchestration import is_platform
 from archlint.analysis.requests.graph import shared_graph
+from archlint.phrases import listed
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -35,6 +36,12 @@ TOOLS = {
     "status_page": "the status page",
 }
 """The tools that `operations.independence` lists, in the order in which an incident needs them."""
+_EXAMPLES = {
+    "admin_access": ", such as through an emergency account with its own login and network",
+    "paging": ", such as through a hosted service",
+    "status_page": ", such as at another provider",
+}
+
 FROM_OUTSIDE = frozenset({"paging", "status_page", "failover_controller"})
 NEEDED_TO_REPAIR = frozenset({"admin_access", "paging", "rollback", "failover_controller"})
 
@@ -93,7 +100,7 @@ def incident_tools_depend_on_the_incident(system: System, analyses: Analyses) ->
     tools_lost_with: dict[Component, list[str]] = {}
     has_foreign = False
     for tool in TOOLS:
-        references = _tool_dependencies(system, tool, independence)
+        references = _tool_dependencies(system, tool)
         tool_components = [resolved for name in references if (resolved := _find_component(system, name)) is not None]
         has_foreign = has_foreign or any("/" in name and _find_component(system, name) is None for name in references)
         for component in dict.fromkeys(
@@ -118,7 +125,7 @@ def _shared_domain_findings(
     """Yield a finding for each tool that is in the same failure domain as a component that users need."""
     for tool in tools:
         # Only the tools that work from outside count: nobody deploys to a place that is lost.
-        references = list(_tool_dependencies(system, tool, independence)) if tool in FROM_OUTSIDE else []
+        references = list(_tool_dependencies(system, tool)) if tool in FROM_OUTSIDE else []
         if not references:
             continue
         tool_domains = lost_with(
@@ -143,11 +150,15 @@ def _shared_domain_findings(
             )
 
 
-def _tool_dependencies(system: System, tool: str, independence: object) -> Iterable[str]:
-    """Return the names that the tool depends on. With break-glass access, that access counts for `admin_access`."""
+def _field_of_tool(system: System, tool: str) -> str:
+    """Return the field of `operations` that lists what the tool needs. Break-glass access counts for `admin_access`."""
     if tool == "admin_access" and stated(system.manifest.operations, "access.break_glass") is True:
-        return stated(system.manifest.operations, "access.depends_on") or ()
-    return stated(independence, tool) or ()
+        return "access.depends_on"
+    return f"independence.{tool}"
+
+
+def _tool_dependencies(system: System, tool: str) -> Iterable[str]:
+    return stated(system.manifest.operations, _field_of_tool(system, tool)) or ()
 
 
 def _find_component(system: System, reference: str) -> Component | None:
@@ -164,10 +175,26 @@ def _first_shared_dependency(tool: Component, needed: dict[Component, None]) -> 
     )
 
 
+def _advise_removal(system: System, component: Component, tools: list[str]) -> str:
+    """Return the sentence that says which names to remove from which lists, once the tools work without them."""
+    references = [name for tool in tools for name in _tool_dependencies(system, tool)]
+    fields = [f"`{_field_of_tool(system, tool)}`" for tool in tools]
+    return f"Then remove {listed(_names_that_need(system, references, component))} from {listed(fields)}."
+
+
+def _names_that_need(system: System, references: Iterable[str], component: Component) -> list[str]:
+    """Return the references that name the component, or something that needs it."""
+    return [
+        name
+        for name in dict.fromkeys(references)
+        if component in shared_graph().needed_by(_find_components(system, [name]), with_timers=True)
+    ]
+
+
 def _shared_component_finding(place: Element, component: Component, tools: list[str]) -> Finding:
     """Return the finding for incident tools that fail with a component which users need too."""
     words = [TOOLS[tool] for tool in tools]
-    names = words[0] if len(words) == 1 else f"{', '.join(words[:-1])} and {words[-1]}"
+    names = listed(words)
     fails = "fails" if len(words) == 1 and not words[0].endswith("s") else "fail"
     delay_text = ": the repair has to wait" if NEEDED_TO_REPAIR.intersection(tools) else ""
     is_inherent = tools == ["deploy"] and stated(component.spec, "plane") == "control"
@@ -179,7 +206,10 @@ def _shared_component_finding(place: Element, component: Component, tools: list[
         message=f"If {component.label} fails, users notice it, and {names} {fails} too{delay_text}",
         summary=f"{words[0]} {'fails' if not words[0].endswith('s') else 'fail'} together with {component.label}",
         evidence=(Evidence("tools", names),),
-        remedy=f"Make {names} work without {component.label}, and correct `independence`.",
+        remedy=(
+            f"Make {names} work without {component.label}{_EXAMPLES.get(tools[0], '') if len(tools) == 1 else ''}. "
+            f"{_advise_removal(place.system, component, tools)}"
+        ),
         related=(Related(component, "users need it"),),
         key=component.name,
     )
@@ -258,7 +288,10 @@ def break_glass_depends_on_the_system(system: System, analyses: Analyses) -> Ite
             "log in to repair it"
         ),
         summary=f"no access when {first.label} fails",
-        remedy=f"Make the emergency access work without {first.label}, and correct `depends_on`.",
+        remedy=(
+            f"Make the emergency access work without {first.label}: give it its own login and network.  "
+            f"Then remove {listed(_names_that_need(system, access.depends_on, first))} from `depends_on`."
+        ),
         related=(Related(first, f"{other_users} it too"),),
         key=first.name,
     )

@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.failures.changes import classes_of, is_of_database
-from archlint.analysis.formulas.thresholds import at_most, exceeds
+from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
+from archlint.analysis.limits.technology_limits import NEAR
 from archlint.analysis.load.consumers import group_of
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.rate_limits import rate_limit
@@ -371,7 +372,10 @@ def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Find
         ),
         formula="time = per_request_max / (capacity - load)",
         clears=(Clear("per_request_max", largest_fan_out.value, largest_fan_out.text, WARNING),),
-        remedy=f"Lower `per_request_max` to {largest_fan_out.text}, and let readers fetch the rest.",
+        remedy=(
+            "Do not push to the largest audiences: let their readers fetch what is new. "
+            f"Push only up to a limit (`per_request_max: {round_down(NEAR * largest_fan_out.value).text}`)."
+        ),
         related=(Related(target, "is kept busy", "capacity"),),
     )
 

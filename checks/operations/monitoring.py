@@ -9,6 +9,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import zones
 from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.technology import runs, runs_on_one_of
+from archlint.phrases import listed
 from archlint.plugin import (
     WARNING,
     Call,
@@ -235,7 +236,10 @@ def _shared_component_finding(place: Element, paths: list[tuple[Component, ...]]
         field="runs_on",
         message=f"Monitoring runs on {hosts}, which {relation}: when {lost} fails, no one gets an alert{although}",
         summary=f"monitoring fails together with {lost}",
-        remedy=(f"Send metrics and alerts without {lost}, such as through another provider, and correct `runs_on`."),
+        remedy=(
+            "Move the monitoring and its alerts to a place that needs nothing of the system, such as a hosted service. "
+            f"Then remove {listed([path[0].label for path in paths])} from `runs_on`."
+        ),
     )
 
 
@@ -248,7 +252,7 @@ def _shared_zone_finding(place: Element, zone: str, component: Component) -> Fin
             "an alert"
         ),
         summary=f"monitoring fails together with {zone}",
-        remedy=f"Send metrics and alerts to a place outside {zone}, or watch {component.label} from there.",
+        remedy=f"Run the monitoring outside {zone}, and name its new place in `runs_on`.",
     )
 
 

@@ -5,14 +5,16 @@ from __future__ import annotations
 from math import inf
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_most, exceeds
+from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
 from archlint.analysis.load.consumers import keeps_order
 from archlint.analysis.operations.alarms import meant_for
 from archlint.analysis.primitives.deliveries import deliveries_of, has_a_policy, lease_of, usual, usual_deliveries
 from archlint.analysis.settings.meanings import setting_for
 from archlint.analysis.technology import behaves, mode_of, runs
 from archlint.analysis.timing.retries import time_of_deliveries
+from archlint.checks.operations import dead_letter_advice
 from archlint.checks.summaries import fitting
+from archlint.phrases import listed
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -41,6 +43,8 @@ WEEKEND = 2 * 86400.0
 """Seconds. Dead letters that are kept for less can be gone before anybody looks."""
 SHORT_RETENTION = 900.0
 """Seconds. A team that keeps messages no longer than this has chosen to lose those that are not handled at once."""
+
+_LIMIT_DELIVERIES = "Set `max_deliveries: 5`, so that such a message reaches the dead letter queue."
 
 _REFUSALS = {
     "policy": ("has no policy that lets it send", "Add a queue policy that allows `sqs:SendMessage` to the topic."),
@@ -170,7 +174,7 @@ def _topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
             "and again until it expires, and is then lost"
         ),
         summary=f"{topic.name.rpartition('/')[2]} has no dead letter queue",
-        remedy="Set `dead_letter` with a limit on deliveries, and add an alert on what arrives there.",
+        remedy=dead_letter_advice.for_topic(topic),
         rule="no-dead-letters",
         cause="queue without dead letters",
     )
@@ -207,7 +211,7 @@ def _unwatched_dead_letters_finding(topic: Topic, dead_letters: Topic) -> Findin
             f"consumer: they expire{expiry_text}, and nobody knows"
         ),
         summary=fitting(f"nothing watches the dead letters in {name}", f"nothing watches {name}"),
-        remedy="Add an alert on the number of messages in it (`alert: true`).",
+        remedy=f"Add an alert on the number of messages in {name} (`alert: true`).",
         key=topic.name,
         rule="no-alert",
         cause="dead letters without an alert",
@@ -293,7 +297,7 @@ def _skipped_records_finding(consume: Consume) -> Finding:
             "of what it calls, these records are never handled, and nothing lists them"
         ),
         summary=fitting(f"{name} drops records that fail", "a stream consumer drops records that fail"),
-        remedy="Set `dead_letter` to a queue or bucket, and add an alert on what arrives there.",
+        remedy=dead_letter_advice.for_consumer(consume, limits_deliveries=False),
         rule="skipped-records",
         cause="drops records",
         harm=4,
@@ -362,7 +366,7 @@ def _endless_redelivery_finding(consume: Consume, analyses: Analyses, *, crashes
         severity=ERROR if crash_hits_users and is_important and crashes else INFO if is_mild else WARNING,
         message=message,
         summary=summary,
-        remedy="Add a dead letter queue, name it in `dead_letter`, and set `max_deliveries: 5`.",
+        remedy=_LIMIT_DELIVERIES if _has_dead_letters(consume) else dead_letter_advice.for_consumer(consume),
         rule="no-dead-letters",
         caused_by=None if topic is None else Related(topic.broker, "delivers it again", "topics"),
     )
@@ -459,9 +463,25 @@ def poison_message_blocks(consume: Consume, analyses: Analyses) -> Iterator[Find
         evidence=(Evidence("time blocked", blocked, "s"), Evidence("largest lag", allowed, "s")),
         formula="time blocked = max_deliveries x lease" + (" + delays between deliveries" if delays else ""),
         clears=(Clear("lease", shorter.value, shorter.text, WARNING),) if shorter.value else (),
-        remedy="Lower `max_deliveries`. Or shorten "
-        + ("`retry_delay`." if delays > blocked / 2 else "the lease, and let the worker renew it."),
+        remedy=_shorter_block_remedy(consume, deliveries, lease, allowed),
     )
+
+
+def _shorter_block_remedy(consume: Consume, deliveries: int, lease: float, allowed: float) -> str:
+    """Return the advice that makes all deliveries of a bad message fit into the `allowed` seconds."""
+    for fewer in range(min(deliveries, dead_letter_advice.DELIVERIES), 2, -1):
+        if not exceeds(time_of_deliveries(consume, fewer, lease), allowed):
+            return f"Put a bad message aside sooner: set `max_deliveries` to {fewer}."
+    tries = min(deliveries, 3)
+    # Half of the time is for the leases, and half for the delays between them.
+    longest = round_down(allowed / tries / 2, "s")
+    changes = [f"`max_deliveries` to {tries}"] if tries < deliveries else []
+    if (consume.spec.retry_delay or 0.0) > longest.value:
+        changes.append(f"`retry_delay` to {longest.text}")
+    if lease <= longest.value:
+        return f"Set {listed(changes)}."
+    changes.append(f"`lease` to {longest.text}")
+    return f"Set {listed(changes)}. Let the worker renew the lease while it works."
 
 
 def _blocked_forever_finding(consume: Consume, max_lag: float) -> Finding:
@@ -474,7 +494,7 @@ def _blocked_forever_finding(consume: Consume, max_lag: float) -> Finding:
             f"deliveries); the consumer may fall behind by {show(max_lag, 's')}"
         ),
         summary="one bad message blocks the others forever",
-        remedy="Set `max_deliveries` to a number, so that such a message reaches the dead letter topic.",
+        remedy=_LIMIT_DELIVERIES,
     )
 
 

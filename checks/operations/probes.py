@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import math
+
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, exceeds
+from archlint.analysis.formulas.thresholds import at_least, exceeds, round_up
 from archlint.analysis.load.instances import fewest
 from archlint.analysis.operations.probes import (
     TIMEOUT,
@@ -284,11 +286,20 @@ def _little_start_time_finding(service: Service, start: Start) -> Finding:
         assumes="an estimate of startup",
         evidence=(Evidence("time to start", start.last_probe, "s"),),
         formula="time to start = startup grace + interval x (failures - 1)",
-        remedy="Add a startup probe that allows 2 minutes. Or raise `startup_grace`.",
+        remedy="Add a startup probe that allows 2 minutes. Or set `startup_grace` to 2m.",
         cause="little time to start",
         harm=3,
         when=2,
     )
+
+
+def _quote_startup_probe(service: Service, start: Start, seconds: float) -> str:
+    """Return the words that state a startup probe for these seconds, in brackets and after a space."""
+    if service.system.drafted:
+        failures = failures_for(start, seconds)
+        return f" (`failures: {failures}`)" if failures else ""
+    probe = f"{{kind: startup, interval: 10s, failures: {math.ceil(seconds / 10)}}}"
+    return f" (`{probe}`, in a list with the other probes of `health_check`)"
 
 
 def _restart_during_start_finding(service: Service, startup: float, start: Start) -> Finding:
@@ -296,7 +307,7 @@ def _restart_during_start_finding(service: Service, startup: float, start: Start
     severity = WARNING if start.assumed else ERROR
     grace = f"{show(start.grace, 's')} + " if start.grace else ""
     allowed = f"{show(start.allowed, 's')} ({grace}{start.failures} x {show(start.interval, 's')})"
-    enough_failures = failures_for(start, 2 * startup)
+    allowance = round_up(2 * startup, "s")
     enough_grace = at_least(startup - start.interval * start.failures, "s")
     has_one_probe = not isinstance(service.spec.health_check, list)
     return Finding(
@@ -323,9 +334,8 @@ def _restart_during_start_finding(service: Service, startup: float, start: Start
         if has_one_probe
         else (),
         remedy=(
-            f"Add a startup probe that allows {show(2 * startup, 's')}"
-            f"{f' (`failures: {enough_failures}`)' if enough_failures else ''}. "
-            f"Or set `startup_grace` to {show(startup, 's')} or more."
+            f"Add a startup probe that allows {allowance.text}{_quote_startup_probe(service, start, allowance.value)}. "
+            f"Or set `startup_grace` to {allowance.text}."
         ),
     )
 

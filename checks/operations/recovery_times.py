@@ -7,7 +7,7 @@ from typing import Any
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.failures.domains import Domain
 from archlint.analysis.failures.takeovers import is_proven, lacks_failover
-from archlint.analysis.formulas.thresholds import at_most, exceeds
+from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down, round_up
 from archlint.analysis.operations.recovery_times import (
     Recovery,
     keeps_its_address,
@@ -166,7 +166,7 @@ def _no_failover_findings(store: Component, restored: set[str], analyses: Analys
                 ),
                 summary=f"{store.label} has no failover, RTO {show(promised, 's')}",
                 exposure=failure.recovery / promised if promised else None,
-                remedy=f"Let another node of {store.label} take over (`failover`). Or raise `{route}`.",
+                remedy=f"Let another node of {store.label} take over automatically (`failover: {{automatic: true}}`).",
                 key="failover",
             )
             return
@@ -179,6 +179,16 @@ def _is_reported_elsewhere(recovery: Recovery) -> bool:
         has_own_check.get(step.name, False) and step.seconds is not None and exceeds(step.seconds, recovery.promised)
         for step in recovery.steps
     )
+
+
+def _advise_shorter_step(step: str, field: str, time_left: float, *, is_manual: bool) -> str:
+    """Return the advice to shorten the longest step of a recovery to the seconds that the other steps leave."""
+    if time_left <= 0:
+        return f"Shorten the {STEP_NAMES[step]} (`{field}`), and the other steps too"
+    change = f"Speed up the {STEP_NAMES[step]}"
+    if is_manual and field.startswith("failover"):
+        change = "Make the failover `automatic`"
+    return f"{change}, until a test brings `{field}` to {round_down(time_left, 's').text} or less"
 
 
 def _late_recovery_finding(store: Component, recovery: Recovery) -> Finding:
@@ -213,8 +223,8 @@ def _late_recovery_finding(store: Component, recovery: Recovery) -> Finding:
         formula=f"{' + '.join(STEP_NAMES[step.name] for step in steps)} <= RTO",
         clears=(Clear(longest.field, shorter.value, shorter.text, severity),) if is_store_field and shorter else (),
         remedy=(
-            f"Shorten the {STEP_NAMES[longest.name]}{f' to {shorter.text} or less' if shorter else ''}. "
-            f"Or set `{recovery.route}` to what the recovery takes."
+            f"{_advise_shorter_step(longest.name, longest.field, time_left, is_manual=manual)}. "
+            f"Or accept the longer outage: set `{recovery.route}` to {round_up(recovery.total, 's').text}."
         ),
         key=recovery.by,
         concerns=(store,) if manual or is_proven(store) else (store.system,),
@@ -292,6 +302,6 @@ def dns_ttl_longer_than_rto(system: System, analyses: Analyses) -> Iterator[Find
         evidence=(Evidence("DNS TTL", ttl, "s"), Evidence("RTO", promised, "s")),
         formula="DNS TTL <= RTO",
         clears=(Clear("ttl", shorter.value, shorter.text, severity),) if promised else (),
-        remedy=f"Set `ttl` to {at_most(min(promised / 2, 60), 's').text}. Or use an address that does not change.",
+        remedy=f"Set `ttl` to {at_most(min(promised / 2, 60), 's').text}.",
         related=(Related(store, f"promises {show(promised, 's')}", route),),
     )

@@ -104,7 +104,10 @@ def _stays_down_finding(components: list[Component], analyses: Analyses) -> Find
         message=f"{subject} down after a crash or a reboot: nothing starts {pronoun} again",
         summary=f"{short_subject} down after a crash or reboot",
         exposure=len(components) if others else None,
-        remedy=f"Let the platform start {pronoun} again: `restart: unless-stopped` in a Compose file.",
+        remedy=(
+            f"Let the platform start {pronoun} again: `restart: unless-stopped` in a Compose file"
+            f"{'' if first.system.drafted else ', and `restart: always` here'}."
+        ),
         related=tuple(Related(other, "is not started again", "restart") for other in others),
         cause="nothing starts it again",
     )

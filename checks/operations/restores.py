@@ -7,13 +7,14 @@ from typing import Any
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import is_unchecked, of_protection
 from archlint.analysis.failures.domains import WIDE, Domain
-from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.formulas.thresholds import exceeds, round_down, round_up
 from archlint.analysis.operations.backups import backup_of, copy_time, returns_without_restore
 from archlint.analysis.operations.derived_data import has_a_source
 from archlint.analysis.operations.recovery_times import has_copy_far_away
 from archlint.analysis.replication.failover import failover_targets
 from archlint.analysis.replication.recovery import restore_time
 from archlint.analysis.technology import does, runs_itself
+from archlint.checks.alternatives import either
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -32,6 +33,9 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import works
+
+RESTORE_SHARE = 0.8
+"""The share of the RTO that a restore should take. The rest is for noticing the damage and deciding."""
 
 SHARED_DOMAIN_KINDS = {"same-zone": "zone", "same-region": "region"}
 """The kind of domain that a backup shares with its store, by its stated location."""
@@ -107,7 +111,7 @@ def backup_unproven(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
         message=f"{store.label} has a backup that {lack}: it may be empty or impossible to read",
         summary=f"{lack} the backup of {store.label}" if is_never else f"no restore test names {store.label}",
         evidence=_size_evidence(store),
-        remedy="Restore it to an empty server, and set `backup.proven` to that date. Let a program repeat it.",
+        remedy="Restore the backup to an empty server, and set `backup.proven` to that date. Automate that test.",
     )
 
 
@@ -291,8 +295,16 @@ def restore_slower_than_rto(store: Datastore, analyses: Analyses) -> Iterator[Fi
             # A longer `rto` for all losses would also admit a slow failover, which LAW120 then reports.
             *([] if is_general_rto else [Clear("rto.corruption", time, show(time, "s"), severity)]),
         ),
-        remedy="Restore from snapshots or in parallel, and state the new `backup.restore_time`. Or raise the `rto`.",
+        remedy=either(
+            _advise_faster_restore(promised),
+            "" if is_general_rto else f"Accept the longer outage: set `rto.corruption` to {round_up(time, 's').text}",
+        ),
     )
+
+
+def _advise_faster_restore(promised: float) -> str:
+    target = round_down(RESTORE_SHARE * promised, "s").text
+    return f"Restore from disk snapshots or in parallel, until a test brings `backup.restore_time` to {target} or less"
 
 
 def _too_large_to_restore_finding(store: Datastore, promised: float | None) -> Finding:
@@ -314,5 +326,5 @@ def _too_large_to_restore_finding(store: Datastore, promised: float | None) -> F
         exposure=copy_seconds / promised if promised else None,
         evidence=(Evidence("restore", copy_seconds, "s"), Evidence("RTO", promised, "s"), *_size_evidence(store)),
         formula="data of one node / rate <= RTO",
-        remedy="Measure a restore, and state it as `backup.restore_time`. Snapshots or smaller shards make it faster.",
+        remedy=either(_advise_faster_restore(promised)),
     )

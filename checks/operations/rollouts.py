@@ -11,6 +11,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.operations.rollout_targets import around_entry, behind_entries, crashed_by, flows_failing_with
 from archlint.analysis.requests.graph import shared_graph
+from archlint.checks.operations.rollout_advice import release_in_steps
 from archlint.phrases import listed
 from archlint.plugin import (
     ERROR,
@@ -183,7 +184,7 @@ def same_window_everywhere(system: System, analyses: Analyses) -> Iterator[Findi
             finding,
             field="same_window_everywhere",
             summary=f"all take {finding.at.name} in one window",
-            remedy="Give each zone or region its own window, a day apart. Or release the updates in `steps`.",
+            remedy="Give each zone or region its own window, a day apart (`same_window_everywhere: false`).",
         )
 
 
@@ -273,10 +274,7 @@ def _unstaged_change_finding(
             *([Evidence("error budget per window", allowed, "s")] if allowed is not None else []),
         ),
         formula="exposure = time to restore / error budget per window" if restore is not None and allowed else "",
-        remedy=(
-            "Release in `steps`, and watch each one (`bake`) for longer than detection takes. "
-            "Or validate each change, and let instances keep the last good one."
-        ),
+        remedy=release_in_steps(system),
         related=tuple(Related(flow, "can stop") for flow in flows[:MAX_NAMED]),
     )
 

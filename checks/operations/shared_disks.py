@@ -116,7 +116,7 @@ def _shared_disk_finding(store: Component, neighbours: list[Neighbour], *, alert
         ),
         summary=f"{name} can fill the disk of {store.label}",
         evidence=() if size is None else (Evidence("disk", float(size), "B"),),
-        remedy=f"Give {name} a volume or quota of its own. Or let it delete what is old, and set `disk.alert_at: 80%`.",
+        remedy=f"Give {name} a volume or quota of its own, and remove it from `disk.shared_with`.",
         related=tuple(Related(topic, "keeps everything", "retention") for topic in topics[:3])
         or (Related(first.component, "writes to the same disk"),),
         concerns=(store, *topics),

@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, exceeds
+from archlint.analysis.formulas.thresholds import exceeds, round_up
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.load.surges import TOGETHER, Herd, Reached, reached_by
 from archlint.analysis.timing.retry_policy import thins_out, try_limit
@@ -88,7 +88,7 @@ def synchronised_work(call: Call, analyses: Analyses) -> Iterator[Finding]:
     herd = _herd(call)
     if isinstance(herd, Unknown):
         raise herd
-    period = stated(call.caller.spec, "every") if isinstance(call.caller, Job) else call.spec.every
+    period = _period(call)
     if period is not None and herd.value.spread >= period:
         return  # as even as the mean load, which has these calls
     limit = try_limit(call)
@@ -101,6 +101,12 @@ def synchronised_work(call: Call, analyses: Analyses) -> Iterator[Finding]:
         )
     elif not reached:
         raise Unknown("services.*.capacity.per_replica")
+
+
+def _period(call: Call) -> float | None:
+    """Return the seconds between two starts of the call, or None if that is not stated."""
+    period = stated(call.caller.spec, "every") if isinstance(call.caller, Job) else call.spec.every
+    return None if period is None else float(period)
 
 
 def _herd(call: Call) -> Known[Herd] | Unknown:
@@ -142,7 +148,8 @@ def _longest_wait(herd: Herd, reached: Reached) -> float:
 def _herd_overload_finding(call: Call, herd: Herd, worst: Reached, deadline: float) -> Finding:
     exceeds_maximum = exceeds(worst.rate, worst.most)
     target, served = worst.component, worst.most if exceeds_maximum else worst.now
-    enough = at_least(herd.members * herd.requests / worst.now, "s")
+    # The herd then takes half of the capacity, and leaves the rest to the other load.
+    enough = round_up(min(2 * herd.members * herd.requests / worst.now, _period(call) or math.inf), "s")
     element = call.caller if isinstance(call.caller, Job) else call
     is_passing = served and thins_out(call, herd.members * herd.requests / served)
     return Finding(
@@ -163,6 +170,6 @@ def _herd_overload_finding(call: Call, herd: Herd, worst: Reached, deadline: flo
             Evidence("capacity", worst.now, "/s"),
         ),
         formula="load = instances x calls at once / spread + mean load",
-        remedy=f"Spread the starts at random over {enough.text} or more (`jitter`).",
+        remedy=f"Let each instance wait for a random time of up to {enough.text} first (`jitter: {enough.text}`).",
         related=(Related(target, f"serves {show(served, '/s')}", "capacity"),),
     )

@@ -89,7 +89,10 @@ def control_failed_its_last_test(system: System, analyses: Analyses) -> Iterator
             message=f"{_join_names([name])} failed its last test, on {failed}; nothing has shown since that it works",
             summary=f"{name} failed its last test",
             evidence=(Evidence("failed", str(failed)),),
-            remedy="Correct it, test it again, and state the date as `proven`.",
+            remedy=(
+                f"Find out why the test failed, and repair {name}. When a new test passes, "
+                "write its date as `proven: YYYY-MM-DD` in place of `failed`."
+            ),
         )
 
 
@@ -208,7 +211,7 @@ def evidence_stale(system: System, analyses: Analyses, options: Age) -> Iterator
         ),
         exposure=days / options.days,
         evidence=(Evidence("oldest proof", str(stale[oldest])), Evidence("controls", len(names))),
-        remedy="Repeat the tests: `archlint obligations --write DIR` writes them as experiments.",
+        remedy="Repeat the tests, and update each `proven`. `archlint obligations --write DIR` drafts them.",
         related=tuple(
             Related(holder_of(system, path), "is old too", "proven") for path in list(stale)[1 : MAX_NAMED + 1]
         ),

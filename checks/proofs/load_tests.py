@@ -6,7 +6,7 @@ import re
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.formulas.thresholds import exceeds, round_up
 from archlint.analysis.load.mitigations import sheds_load
 from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.requests.slo_scope import own_flow
@@ -76,13 +76,17 @@ def no_load_test(system: System, analyses: Analyses) -> Iterator[Finding]:
     if test != NONE:
         return
     flow, rate = max(promised.items(), key=lambda pair: pair[1])
+    peak = round_up(rate, "/s").text
     yield Finding(
         at=Element(system, "verification", ("verification",), system.manifest.verification),
         field="load_test",
         message=f"{flow.name} must serve {show(rate, '/s')}, and no load test has shown that it can",
         summary=f"{flow.name} was never tested at {show(rate, '/s')}",
         evidence=(Evidence("promised rate", rate, "/s"),),
-        remedy=f"Send {show(rate, '/s')} of recorded traffic for 2h, and state the date in `load_test.proven`.",
+        remedy=(
+            f"Send {peak} of recorded traffic for 2h. Then state the test: "
+            f"`load_test: {{peak: {peak}, profile: recorded-traffic, duration: 2h, proven: YYYY-MM-DD}}`."
+        ),
         related=(Related(flow, "has this peak", "peak" if isinstance(flow, Flow) else "load"),),
     )
 
@@ -170,7 +174,7 @@ def load_test_below_surge(subject: Flow | Service, analyses: Analyses) -> Iterat
         evidence=(Evidence("tested", tested, "/s"), Evidence("needed", needed, "/s")),
         formula="needed = peak x surge",
         clears=(Clear("peak", needed, show(needed, "/s"), WARNING),),
-        remedy=f"Repeat the test at {show(needed, '/s')}. Or admit only what was tested, with `rate_limit`.",
+        remedy=f"Repeat the load test at a higher rate. When it holds, set `peak` to {round_up(needed, '/s').text}.",
         related=(Related(flow, "promises more", "peak"),),
         key=flow.name,
     )
@@ -222,7 +226,7 @@ def uniform_load(system: System, analyses: Analyses) -> Iterator[Finding]:
         field="profile",
         message=f"The load test sent a {test.profile} load: it cannot show a hot key in {split.name}",
         summary=f"the load test hid hot keys in {split.name}",
-        remedy="Replay recorded traffic, or draw keys from a Zipf distribution.",
+        remedy="Repeat the test with recorded traffic, which has the real hot keys (`profile: recorded-traffic`).",
         related=(Related(split, "has keys"),),
     )
 

@@ -33,6 +33,8 @@ from archlint.plugin import (
 
 DAY = 86400.0
 
+_WATCHED = {"monitoring": "`monitoring: {signals: [errors, latency]}`", "alerts": "`alerts: {slo_burn: true}`"}
+
 
 @check("PRF060", "slo-not-monitored", severity=WARNING, mentions=("operations",), harm=2, when=2)
 def slo_not_monitored(system: System, analyses: Analyses) -> Iterator[Finding]:
@@ -77,9 +79,9 @@ def slo_not_monitored(system: System, analyses: Analyses) -> Iterator[Finding]:
     place = Element(system, "operations", ("operations",), operations)
     if NONE in (monitoring, alerts):
         field = "monitoring" if monitoring == NONE else "alerts"
-        yield _unwatched_objective_finding(
-            place, field, flows[0], WARNING, "no alert would report it", "Alert on errors and latency."
-        )
+        statements = [statement for name, statement in _WATCHED.items() if stated(operations, name) == NONE]
+        remedy = f"Alert on errors and latency ({', '.join(statements)})."
+        yield _unwatched_objective_finding(place, field, flows[0], WARNING, "no alert would report it", remedy)
         return
     signals = getattr(monitoring, "signals", None)
     if signals is not None:
@@ -89,7 +91,7 @@ def slo_not_monitored(system: System, analyses: Analyses) -> Iterator[Finding]:
             if missing:
                 element = Element(system, "monitoring", ("operations", "monitoring"), monitoring)
                 text = f"no signal shows {missing} ({', '.join(signals) or 'none'})"
-                remedy = f"Watch the {missing} of {flow.name}."
+                remedy = f"Watch the {missing} of {flow.name}, and add `{missing}` to `signals`."
                 yield _unwatched_objective_finding(
                     element, "signals", flow, WARNING, text, remedy, of_time=missing != "errors"
                 )
@@ -97,9 +99,8 @@ def slo_not_monitored(system: System, analyses: Analyses) -> Iterator[Finding]:
     if getattr(alerts, "slo_burn", None) is False:
         element = Element(system, "alerts", ("operations", "alerts"), alerts)
         text = "no alert follows how fast its error budget is used"
-        yield _unwatched_objective_finding(
-            element, "slo_burn", flows[0], INFO, text, "Alert on the burn rate, over an hour and over three days."
-        )
+        remedy = "Alert on the burn rate, over an hour and over three days (`slo_burn: true`)."
+        yield _unwatched_objective_finding(element, "slo_burn", flows[0], INFO, text, remedy)
 
 
 def _unwatched_signal(objective: Any, signals: list[str]) -> str:

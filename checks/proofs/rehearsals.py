@@ -119,7 +119,10 @@ def control_never_proven(system: System, analyses: Analyses) -> Iterator[Finding
             message=f"{subject} that nobody has tried: {listed}",
             summary=f"nobody has tried {names[0]}",
             evidence=(Evidence("untried controls", len(controls)),),
-            remedy="Slow down each dependency on purpose, and state the date: `archlint obligations --write DIR`.",
+            remedy=(
+                "Slow down each dependency on purpose, and state the date as `proven` of each control. "
+                "`archlint obligations --write DIR` drafts the experiments."
+            ),
             related=tuple(Related(call, "was never tried") for call, _ in controls[:MAX_NAMED]),
             key=owner,
         )
@@ -205,7 +208,7 @@ def no_chaos(system: System, analyses: Analyses) -> Iterator[Finding]:
         summary=f"nobody has tried {flow.name} without a zone",
         evidence=(Evidence("zones", len(zones)),) if zones else (),
         remedy=f"Take {_first_zone_text(zones)} out of the balancer for 15 minutes on a quiet day, "
-        f"and state the date in `chaos`.",
+        "and state it as `chaos: {scenarios: [zone-loss], proven: YYYY-MM-DD}`.",
         related=(Related(flow, "has an objective"),),
     )
 
@@ -299,7 +302,7 @@ def failure_mode_never_exercised(system: System, analyses: Analyses) -> Iterator
         summary=f"nobody has tried {flow.name} without a zone",
         evidence=(Evidence("zones", len(zones)),) if zones else (),
         remedy=f"Take {_first_zone_text(zones)} out of the balancer for 15 minutes on a quiet day, "
-        f"and add `zone-loss`.",
+        "and add `zone-loss` to `scenarios`.",
         related=(Related(flow, "has this objective", "slo"),),
     )
 
@@ -353,7 +356,7 @@ def game_day_older_than_a_quarter(system: System, analyses: Analyses, options: Q
             field="game_day",
             message="There has been no game day: the on-call engineers have never practised a failure of this system",
             summary="nobody has practised an incident",
-            remedy="Let the people on call solve an old incident in staging, and set `proven` to that date.",
+            remedy="Let the people on call solve an old incident in staging, and set `game_day.proven` to that date.",
         )
         return
     day = of_control(stated(system.manifest.verification, "game_day"), "game_day").last  # a failed one is practice too
@@ -372,5 +375,5 @@ def game_day_older_than_a_quarter(system: System, analyses: Analyses, options: Q
         summary=f"the last game day was {days} days ago",
         exposure=days / options.days,
         evidence=(Evidence("last game day", str(day)), Evidence("age", days, "days")),
-        remedy="Let the people on call solve an old incident in staging, and set `proven` to that date.",
+        remedy="Let the people on call solve an old incident in staging, and set `game_day.proven` to that date.",
     )

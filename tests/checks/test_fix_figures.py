@@ -36,9 +36,10 @@ FIGURE = r"(?<![\w./@-])\d+(?:,\d{3})*(?:\.\d+)?[A-Za-z%]*(?:/[a-z]+)?"
 ASSIGNMENT = re.compile(r"`([\w.]+): ([^`]+)`")
 PROMISES_LESS = r"(lower|raise) the objective|promise (less|no more)|set an objective|require less"
 NEEDS_MORE_THAN_ITS_QUOTE = (
-    r"\.\.\.|BROKER/TOPIC"  # a name to fill in
+    r"\.\.\.|BROKER/TOPIC|YYYY|VALUE|-dead"  # a name or a date to fill in
     r"|`async: true`|work without|`tenancy.isolation|`pooler:|state that as|on the call"  # goes to another element
-    r"|`steps`|startup probe|the probe test|Compose file"  # goes with further changes, or to a probe or a file
+    r"|aise `\S+` of|in place of the old|Next to it|To read and write"  # test_typed_fixes.py follows these
+    r"|`steps|startup probe|the probe test|Compose file"  # goes with further changes, or to a probe or a file
 )
 
 
@@ -141,7 +142,10 @@ def with_assignments(text: str, finding: ReportedFinding) -> Iterator[list[str]]
     fields: dict[str, object] = {}
     for name, written in ASSIGNMENT.findall(text):
         value = yaml.safe_load(written.replace("{on:", "{'on':"))
-        fields |= {f"{name}.{key}": part for key, part in value.items()} if isinstance(value, dict) else {name: value}
+        if isinstance(value, dict):
+            fields |= {f'{name}["{key}"]' if "." in key else f"{name}.{key}": part for key, part in value.items()}
+        else:
+            fields[name] = value
     # "Run 2 nodes. State that as `failover: ...`" is one change.
     counts = [f"{value.path}={value.value}" for value in finding.advised if value.path.endswith(".nodes")]
     keys = finding.path.split(".")

@@ -276,7 +276,7 @@ FIXES = [
     ("OPS095", memory("elasticsearch", "-Xmx: 2g"), "`-Xmx` to 768m, and `-Xms` too"),
     ("OPS095", {"compose.yaml": REDIS}, r"`maxmemory` to 768mb\. Or raise `mem_limit` to 4096M\.$"),
     ("OPS096", {"web.yaml": SLEEPS}, r"`terminationGracePeriodSeconds` to \d+ or more"),
-    ("LIM180", function("400s"), r"raise `timeout` \(main.tf:3\) to 500 or more"),
+    ("LIM180", function("400s"), r"raise `timeout` \(main.tf:3\) to 600 or more"),
     ("LIM180", function("900s"), r"behind a queue\.$"),
     ("LAW102", plain(IN_S3 + "flows: {buy: {entry: web, slo: 99.99%}}"), "^Measure how available(?!.*provider)"),
 ]

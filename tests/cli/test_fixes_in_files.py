@@ -74,7 +74,7 @@ FIXES = [
     ),
     ("KUB003", "`terminationGracePeriodSeconds` to 90", kubernetes("Deployment", SLEEP)),
     ("OPS025", "`failureThreshold: 24`", SLOW_START + probed("failureThreshold: <3|24>")),
-    ("OPS025", "`initialDelaySeconds` to 120 ", SLOW_START + probed("initialDelaySeconds: <5|120>")),
+    ("OPS025", "`initialDelaySeconds` to 240.", SLOW_START + probed("initialDelaySeconds: <5|240>")),
     (
         "OPS025",
         "`timeoutSeconds` to 10 and `failureThreshold` to 3",
@@ -201,7 +201,7 @@ spec: {selector: {app: web}}
     assert "`upstream-keepalive-timeout`" in finding.remedy
 
 
-@pytest.mark.parametrize(("rate", "words"), [(8, "`maximumThroughputUnits` to 10."), (36, "Use a higher tier")])
+@pytest.mark.parametrize(("rate", "words"), [(8, "{maximumThroughputUnits: 10}"), (36, "Use a higher tier")])
 @pytest.mark.parametrize("load", ["rate: {}00/s, size: 10kB", "rate: {}000/s, size: 100B"])
 def test_no_more_units_are_advised_than_the_tier_has(load: str, rate: int, words: str) -> None:
     text = "archlint: 1\nsystem: {name: shop}\n"

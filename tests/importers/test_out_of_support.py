@@ -101,7 +101,7 @@ def test_the_runtime_that_a_service_is_built_on(check, dockerfile, pipeline, exp
 def test_the_remedy_does_not_take_an_image_for_a_key(check):
     report = check({"k8s/web.yaml": deployment(), "Dockerfile": "FROM node:18\n", "package.json": "{}"})
     [remedy] = [finding.remedy for finding in report.findings if finding.code == "OPS103"]
-    assert remedy == "Upgrade to `24`, which is supported until 2028-04-30. Run your tests with it first."
+    assert remedy == "Upgrade to `24` (supported until 2028-04-30) or later. Run your tests with it first."
 
 
 @pytest.mark.parametrize(

@@ -127,6 +127,11 @@ class Figure(NamedTuple):
     reserved: float = 0.0
     assumes: str = ""
 
+    def scaled(self, factor: float) -> Figure:
+        """Return the figure as it is with this many times the load or data."""
+        relation = self.relation and self.relation._replace(factor=self.relation.factor * factor)
+        return self._replace(value=self.value * factor, relation=relation)
+
 
 Found = Iterator[Figure | Unknown]
 MeasureFunction = Callable[[Subject], Found]

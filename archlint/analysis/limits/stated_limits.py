@@ -91,7 +91,7 @@ def _stated_override(subject: Subject, measured: Figure, limit: Limit) -> tuple[
     ):
         return annotated
     limit_field = subject.fields.get(limit.key or "")
-    for owner in _setting_owners(subject, measured):
+    for owner in setting_owners(subject, measured):
         spec = getattr(owner, "as_written", owner.spec)  # a setting is named as one
         raised = getattr(spec, "limits", None)
         if raised and limit.raisable:
@@ -134,7 +134,7 @@ def _override_from_annotation(network: Network, element: Element, limit: Limit) 
     return None if amount is None else (f"settings.{name}", amount)
 
 
-def _setting_owners(subject: Subject, measured: Figure) -> Iterator[Element]:
+def setting_owners(subject: Subject, measured: Figure) -> Iterator[Element]:
     """Yield the elements whose settings may set the limit: the component, its broker, the figure's owners."""
     component = subject.component
     yield component

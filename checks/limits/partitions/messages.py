@@ -281,15 +281,14 @@ def _exceeded_limit_finding(overload: PassedLimit, analyses: Analyses) -> Findin
     match breach.bound.limit.measure:
         case "shards_per_node":
             summary = f"{name} has too many shards: {show(overload.gets)} per node"
-            return replace(finding, summary=summary, remedy=remedies.FOR_TOO_MANY_SHARDS, key="count")
+            return replace(finding, summary=summary, remedy=remedies.for_too_many_shards(overload), key="count")
         case "partition_size" | "records_per_partition":
             limit = bare_figure(breach, overload.takes)
             summary = fitting(
                 f"{name} has partitions of {figure_of(breach, overload.gets)}, limit {limit}",
                 f"{name}: partitions of {bare_figure(breach, overload.gets)}, limit {limit}",
             )
-            remedy = f"{remedies.FOR_LARGE_PARTITIONS} Keep each below {figure_of(breach, overload.takes)}."
-            return replace(finding, summary=summary, remedy=remedy, key="")
+            return replace(finding, summary=summary, remedy=remedies.for_large_partitions(overload), key="")
     return _adapt_for_exceeded_rate(finding, overload)
 
 
@@ -300,7 +299,7 @@ def _adapt_for_exceeded_rate(finding: Finding, overload: PassedLimit) -> Finding
     figures = f"gets {bare_figure(breach, overload.gets)}, limit {bare_figure(breach, breach.bound.amount)}"
     summary = fitting(f"{_describe_full_part(overload)} {figures}", f"{name} {figures}")
     message = finding.message
-    remedy = remedies.for_passed_rate(breach, finding.clears)
+    remedy = remedies.for_passed_rate(overload, finding.clears)
     if rise := overload.rise:
         message = f"In a {rise.name} of {show(rise.factor)}x: {message}"
         summary = fitting(f"in a {rise.name}, {summary}", f"a {rise.name} overloads a partition of {name}")
@@ -349,7 +348,7 @@ def _too_many_records_finding(overload: LargePartitions, severity: Severity) -> 
         ),
         formula="records / partition keys",
         clears=(_fewest_partitions_clear(overload, "partition_key.cardinality", severity),),
-        remedy=remedies.FOR_LARGE_PARTITIONS,
+        remedy=remedies.for_large_partitions(overload),
         explains=_ADVICE_ON_PARTITIONS,
     )
 
@@ -420,6 +419,6 @@ def _too_little_heap_finding(overload: TooLittleHeap) -> Finding:
             Evidence("shards per GiB", overload.per_gibibyte),
         ),
         formula="shards per node / heap",
-        remedy=remedies.FOR_TOO_LITTLE_HEAP,
+        remedy=remedies.for_too_many_shards(overload),
         key="heap",
     )

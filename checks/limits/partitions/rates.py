@@ -180,11 +180,9 @@ def _limits_exceeded_in_surge(
     if worst is None or exceeds(worst.exposure, 1) or not exceeds(worst.exposure * rise.factor, 1):
         return
     peak = worst.measured
-    surged = peak._replace(
-        value=peak.value * rise.factor,
+    surged = peak.scaled(rise.factor)._replace(
         terms=(*peak.terms, Term(rise.name, rise.factor)),
         formula=peak.formula and f"{peak.formula} x {rise.name}",
-        relation=peak.relation and peak.relation._replace(factor=peak.relation.factor * rise.factor),
     )
     if worst.level == "near":
         worst = worst._replace(level="hard" if worst.bound.limit.kind == "hard" else "quota")

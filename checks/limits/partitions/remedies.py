@@ -8,7 +8,7 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.formulas.relief import parts_needed
-from archlint.analysis.formulas.thresholds import Threshold, at_least, at_most
+from archlint.analysis.formulas.thresholds import Threshold, at_least, round_down, round_up
 from archlint.analysis.limits.comparison import Breach
 from archlint.analysis.load.hot_keys import HotKey, Lane, hot_key, partitions_of
 from archlint.analysis.technology import runs
@@ -17,18 +17,21 @@ from archlint.checks.limits.partitions.overloads import (
     NEAR,
     HotPartition,
     LargePartitions,
+    Overload,
+    PassedLimit,
     SkewedKey,
     TooFewPartitions,
     TooFewValues,
 )
 from archlint.checks.limits.partitions.rates import BOUGHT, OF_ONE_KEY, OF_ONE_QUEUE
-from archlint.plugin import Clear, Component, Topic, show, stated
+from archlint.checks.setting_advice import set_settings
+from archlint.checks.split_keys import advise_cooler_key, advise_more_values, replace_key, share_of_new_key
+from archlint.plugin import Clear, Component, Topic, given, stated
 
-FOR_TOO_MANY_SHARDS = "Merge small indexes, and roll over by size instead of by day (`shards`). Or add `nodes`."
-FOR_TOO_LITTLE_HEAP = "Merge small indexes into fewer, larger `shards`. Or add `nodes`."
-FOR_LARGE_PARTITIONS = "Add a bucket, such as the day, to `partition_key`, so that partitions stop growing."
+_SEND_IN_BATCHES = "Send up to ten messages in one call (`batch: 10` on each publish)"
 
-_SEND_IN_BATCHES = "Send up to ten messages in one call (`batch`)"
+_SHARE_OF_A_BAD_KEY = 0.5
+"""A key with a value that gets more of the writes than this is the wrong key, and a suffix only postpones its limit."""
 
 
 def _stated_split(component: Component) -> int:
@@ -36,62 +39,69 @@ def _stated_split(component: Component) -> int:
     return int(stated(component.spec, "partition_key.split") or 1)
 
 
-def _advise_finer_key(component: Component, key: HotKey) -> str:
-    if key.field != "partition_key":
-        return "Key the index by a field with many values, such as an ID (`indexes.keys`)"
-    if key.stated_by == "grows":
-        return "Start the key with a field that has many values, such as an ID or a hash (`partition_key`)"
-    name = stated(component.spec, "partition_key.name")
-    if name is None:
-        return "Key by a field with many values, such as an ID (`partition_key`)"
-    return f"Use a finer key than {name} (`partition_key`)"
+def _grows(component: Component, key: HotKey) -> bool:
+    """Return whether the key is a date or a counter, so that new writes go to its newest value."""
+    return key.stated_by == "grows" or stated(component.spec, "partition_key.grows") == "each-period"
 
 
-def _split_or_finer_key(
-    component: Component, key: HotKey, split: str, *, of_reads: bool, max_share: float = 0.0
-) -> str:
-    """Return the advice to `split` the hot key and to use a finer key, the better option first."""
-    finer = _advise_finer_key(component, key)
-    if max_share:
-        finer += f", so that no value gets over {at_most(max_share, 'fraction').text} of the load"
-    if key.field != "partition_key":
+def _advise_finer_key(component: Component, key: HotKey, max_share: float) -> str:
+    """Return the advice to replace the key of the table, topic or index by one that spreads the load."""
+    if key.field == "partition_key":
+        return advise_cooler_key(component, max_share, grows=_grows(component, key))
+    share = share_of_new_key(max_share)
+    return (
+        f"Key the index by an ID, so that no value gets over {share} of the load. "
+        f"Write `{{name: NEW_KEY, hottest: {share}}}` in place of its entry in `indexes.keys`"
+    )
+
+
+def _split_or_finer_key(component: Component, key: HotKey, split: str, finer: str, *, of_reads: bool) -> str:
+    """Return the advice to `split` the hot key and to use a `finer` key: the better one first, and no bad one."""
+    if key.field != "partition_key" or (_grows(component, key) and not of_reads):
         return either(finer)
-    if not isinstance(component, Topic):
-        if key.stated_by in ("grows", "cardinality"):  # a suffix only postpones the limit of such a key
-            return either(finer, split)
-        return either(split, "Answer its reads from a cache" if of_reads else finer)
-    # A split gives up the order of the key's messages.
-    if component.spec.ordering in ("per-key", "total"):
-        return f"{finer}. A suffix would give up the order that `ordering` promises."
-    return either(finer, f"{split}, if its messages need no order")
+    if isinstance(component, Topic):
+        if component.spec.ordering in ("per-key", "total"):  # a split gives up the order of the key's messages
+            return f"{finer}. Messages then keep their order only within each new value."
+        return either(finer, f"{split}, if its messages need no order")
+    if of_reads:
+        return f"{split}. Write its data to all of them, and let each reader pick one."
+    if key.share > _SHARE_OF_A_BAD_KEY:
+        return either(finer)
+    return either(f"{split}, and let readers combine them", finer)
 
 
 def for_hot_partition(overload: HotPartition) -> str:
     """Return the advice for a partition that its hottest key fills."""
-    of_reads = overload.lane.what.startswith("reads")
-    even_share = 1 / overload.partitions if overload.partitions > 1 else 0.0
-    max_share = max(0.0, NEAR * overload.lane.limit / overload.lane.load - even_share)
-    split = _advise_split(overload)
-    return _split_or_finer_key(overload.component, overload.key, split, of_reads=of_reads, max_share=max_share)
-
-
-def _advise_split(overload: HotPartition) -> str:
-    """Return the advice to split the hot key so far that its partitions have headroom for the other keys too."""
-    lane = overload.lane
     component = overload.component
+    lane = overload.lane
+    room = NEAR * lane.limit / lane.load
     if partitions_of(component) is None:  # the technology gives each part of the key its own place
-        return _advise_split_into(component, parts_needed(overload.key.share * lane.load, NEAR * lane.limit))
+        split = _advise_split_into(component, parts_needed(overload.key.share, room))
+        finer = _advise_finer_key(component, overload.key, room)
+    else:
+        partitions = _partitions_with_room(overload)
+        more_partitions = _advise_more_partitions(overload, partitions)
+        split = _advise_split_into(component, _parts_of_key(overload, partitions)) + more_partitions
+        finer = _advise_finer_key(component, overload.key, room - 1 / partitions) + more_partitions
+    return _split_or_finer_key(component, overload.key, split, finer, of_reads=lane.what.startswith("reads"))
+
+
+def _partitions_with_room(overload: HotPartition) -> int:
+    """Return the partitions that have headroom for the parts of the hot key next to the other keys."""
     parts = _parts_of_key(overload, overload.partitions)
     if parts is not None and parts <= overload.partitions:
-        return _advise_split_into(component, parts)
+        return overload.partitions
     # The other keys then take at most half of each partition.
-    partitions = parts_needed(lane.load, NEAR * lane.limit / 2) or overload.partitions
-    split = _advise_split_into(component, _parts_of_key(overload, partitions))
+    return max(overload.partitions, parts_needed(overload.lane.load, NEAR * overload.lane.limit / 2) or 0)
+
+
+def _advise_more_partitions(overload: HotPartition, partitions: int) -> str:
+    """Return the clause that raises the partitions or shards to this number, or "" if there are enough."""
     if partitions <= overload.partitions:
-        return split
-    if isinstance(component, Topic):
-        return f"{split}, and raise `partitions` to {partitions}"
-    return f"{split}, and raise {_shards_and_capacity(lane, partitions)}"
+        return ""
+    if isinstance(overload.component, Topic):
+        return f", and raise `partitions` to {partitions}"
+    return f", and raise {_shards_and_capacity(overload.lane, partitions)}"
 
 
 def _advise_split_into(component: Component, parts: int | None) -> str:
@@ -114,8 +124,11 @@ def _shards_and_capacity(lane: Lane, shards: int) -> str:
 
 
 def for_skewed_key(overload: SkewedKey) -> str:
-    split = "Split the hottest key with a suffix (`partition_key.split`)"
-    return _split_or_finer_key(overload.component, overload.key, split, of_reads=False)
+    component = overload.component
+    fair_share = 1 / max(2, overload.count)
+    split = _advise_split_into(component, parts_needed(overload.key.share, fair_share))
+    finer = _advise_finer_key(component, overload.key, fair_share)
+    return _split_or_finer_key(component, overload.key, split, finer, of_reads=False)
 
 
 def values_needed(overload: TooFewValues) -> int:
@@ -124,7 +137,7 @@ def values_needed(overload: TooFewValues) -> int:
 
 
 def for_too_few_values(overload: TooFewValues) -> str:
-    return f"Key by a field with {show(values_needed(overload), 'values')} or more (`cardinality`), such as an ID."
+    return f"{advise_more_values(overload.component, overload.gets)}."
 
 
 def partitions_needed(lane: Lane) -> Threshold:
@@ -133,17 +146,18 @@ def partitions_needed(lane: Lane) -> Threshold:
 
 def for_too_few_partitions(overload: TooFewPartitions) -> str:
     enough = partitions_needed(overload.lane).text
-    return f"Raise `partitions` to {enough}. Or compress the messages, and state their new `size`."
+    return f"Raise `partitions` to {enough}."
 
 
 def for_flooded_shards(overload: TooFewPartitions) -> str:
     """Return the advice for a store whose shards are all overloaded by a burst."""
     shards = int(partitions_needed(overload.lane).value)
-    return f"Raise {_shards_and_capacity(overload.lane, shards)}. Or let a queue spread the burst."
+    return f"Raise {_shards_and_capacity(overload.lane, shards)}."
 
 
-def for_passed_rate(breach: Breach, clears: tuple[Clear, ...]) -> str:
+def for_passed_rate(overload: PassedLimit, clears: tuple[Clear, ...]) -> str:
     """Return the advice for an exceeded rate limit of a key, partition, queue or broker."""
+    breach = overload.breach
     limit = breach.bound.limit
     if limit.id in BOUGHT:
         return _advise_more_units(breach)
@@ -152,7 +166,7 @@ def for_passed_rate(breach: Breach, clears: tuple[Clear, ...]) -> str:
     if breach.measured.field == "partitions":
         enough = next((clear.text for clear in clears if clear.field == "partitions"), "")
         return f"Raise `partitions` to {enough}." if enough else "Raise `partitions`."
-    return _advise_for_hot_key(breach)
+    return _advise_for_hot_key(overload)
 
 
 def _advise_more_units(breach: Breach) -> str:
@@ -161,37 +175,72 @@ def _advise_more_units(breach: Breach) -> str:
     units = math.ceil(breach.measured.value / per_unit / breach.aim)
     if breach.ceiling is not None and units * per_unit > breach.ceiling.amount:
         return "Use a higher tier (`settings.tier`): this one has too few units. Or use several namespaces."
-    return f"Buy more units: set `{limit.key}` to {units}."
+    return f"Buy more units: {set_settings(breach.subject.component.host, {given(limit.key): units})}."
 
 
 def _advise_for_full_queue(breach: Breach) -> str:
     limit = breach.bound.limit
     if limit.measure == "broker_operation_rate":
-        return "Move to the premium tier (`settings.tier`). Or spread the topics over several namespaces."
-    broker = breach.subject.component.host.label
+        return "Move to the premium tier (`settings: {tier: premium}`)."
+    broker = breach.subject.component.host
     more_throughput = "Spread the messages over several queues (`topics`)"
     if limit.lifted_by:
-        more_throughput = f"Set `settings.{limit.key}` of {broker} to {limit.lifted_by}, and use many message groups"
+        more_throughput = f"Use many message groups, and {set_settings(broker, {given(limit.key): limit.lifted_by})}"
     elif limit.condition.mode == "fifo" and runs(breach.subject.component, "sqs"):
-        more_throughput = f"Set `mode` of {broker} to fifo-high-throughput, and use many message groups"
+        more_throughput = f"Set `mode` of {broker.label} to fifo-high-throughput, and use many message groups"
     return either(_SEND_IN_BATCHES, more_throughput) if limit.measure == "topic_call_rate" else either(more_throughput)
 
 
-def _advise_for_hot_key(breach: Breach) -> str:
-    component = breach.subject.component
+def _advise_for_hot_key(overload: PassedLimit) -> str:
+    breach = overload.breach
+    component = overload.component
     measure = breach.bound.limit.measure or ""
     of_reads = "read" in measure and not isinstance(component, Topic)
     key = hot_key(component, of_writes=not of_reads)
     if key is None or breach.measured.field == "hottest_key":
         return "Keep copies of the hottest key under several names, and read any one. Or cache it in its readers."
+    if measure not in OF_ONE_KEY:
+        return for_hot_partition(_as_hot_partition(overload, key))
+    excess = breach.exposure / NEAR
+    finer = _advise_finer_key(component, key, key.share / excess)
     if measure == "key_call_rate":
-        return either(_SEND_IN_BATCHES, _advise_finer_key(component, key))
-    split = "Split the hottest key with a suffix (`partition_key.split`)"
-    if measure in OF_ONE_KEY:  # on a partition the other keys count too, so only this gives a figure
-        split = _advise_split_into(component, math.ceil(breach.exposure / breach.aim))
-    return _split_or_finer_key(component, key, split, of_reads=of_reads)
+        return either(_SEND_IN_BATCHES, finer)
+    split = _advise_split_into(component, math.ceil(excess))
+    return _split_or_finer_key(component, key, split, finer, of_reads=of_reads)
+
+
+def _as_hot_partition(overload: PassedLimit, key: HotKey) -> HotPartition:
+    """Return the exceeded limit of a partition as a hot partition, whose advice leaves room for the other keys."""
+    lane = Lane(what="messages", load=overload.gets / key.share, limit=overload.takes, unit="", field="")
+    return HotPartition(
+        component=overload.component,
+        gets=overload.gets,
+        takes=overload.takes,
+        key=key,
+        lane=lane,
+        partitions=partitions_of(overload.component) or 1,
+        with_other_keys=False,
+    )
 
 
 def for_large_shards(overload: LargePartitions) -> str:
-    shards = math.ceil(overload.total / overload.takes)
-    return f"Raise `shards` to {shards}: split the large indexes, and roll them over by size."
+    shards = round_up(overload.total / (NEAR * overload.takes)).text
+    return f"Split the large indexes, and roll them over by size: raise `shards` to {shards}."
+
+
+def for_too_many_shards(overload: Overload) -> str:
+    """Return the advice for nodes that hold more shards than they should."""
+    advice = "Merge small indexes, and roll over by size instead of by day"
+    shards = stated(overload.component.spec, "shards")
+    if not shards:
+        return f"{advice} (`shards`)."
+    return f"{advice}: lower `shards` to {round_down(max(1, NEAR * shards / overload.exposure)).text}."
+
+
+def for_large_partitions(overload: Overload) -> str:
+    """Return the advice for a wide-column store whose partitions hold too much."""
+    advice = "Add a bucket, such as the day, to the key, so that partitions stop growing"
+    values = stated(overload.component.spec, "partition_key.cardinality")
+    if not values:
+        return f"{advice} (`partition_key`)."
+    return f"{advice}. {replace_key(f'cardinality: {round_up(values * overload.exposure / NEAR).text}')}."

@@ -8,6 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.quorums import quorums_overlap as quorums_meet
 from archlint.analysis.replication.consistency_levels import Level, level_of, stated_levels
 from archlint.checks.limits.technologies.cassandra_partitions import is_wide_column
+from archlint.checks.setting_advice import set_settings
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -136,7 +137,7 @@ def _too_few_copies_finding(store: Datastore, level: Level, factor: int) -> Find
         exposure=level.copies / factor if factor else None,
         evidence=(Evidence("copies", factor), Evidence("copies asked", level.copies), Evidence("level", level.name)),
         formula="copies asked > copies",
-        remedy=_REMEDY,
+        remedy=_quorum_remedy(store, factor),
         explains=_REPLICATION_FACTOR_LIMITS,
     )
 
@@ -169,7 +170,7 @@ def _quorum_overlap_findings(store: Datastore, levels: dict[str, Level], factor:
             Evidence("copies asked at reads", read.copies),
         ),
         formula="R + W > N",
-        remedy="Set `read_consistency` and `write_consistency` to QUORUM. Or state a weaker `consistency`.",
+        remedy=_quorum_remedy(store, factor),
         explains=_REPLICATION_FACTOR_LIMITS,
     )
 
@@ -198,10 +199,20 @@ def _all_copies_needed_findings(
         exposure=level.copies / (factor - 1),
         evidence=(Evidence("copies", factor), Evidence("copies asked", level.copies), Evidence("level", level.name)),
         formula="copies asked > copies - 1",
-        remedy="Set `read_consistency` and `write_consistency` to QUORUM." if factor >= 3 else _REMEDY,
+        remedy=_quorum_remedy(store, factor),
         explains=_REPLICATION_FACTOR_LIMITS,
     )
 
 
-_REMEDY = "Set `replication.factor` to 3, and read and write with QUORUM."
+def _quorum_remedy(store: Datastore, factor: int) -> str:
+    """Return the advice to read and write with a majority of at least three copies, in the fields that are stated."""
+    levels = set_settings(store, {"read_consistency": "QUORUM", "write_consistency": "QUORUM"})
+    if any(stated(store.spec, f"replication.{access}_quorum") for access in ("read", "write")):
+        majority = max(3, factor) // 2 + 1
+        levels = f"set `replication.read_quorum` to {majority} and `replication.write_quorum` to {majority}"
+    if factor < 3:
+        return f"Set `replication.factor` to 3. To read and write with a majority, {levels}."
+    return f"Read and write with a majority of the copies: {levels}."
+
+
 _REPLICATION_FACTOR_LIMITS = ("cassandra/replication_factor_minimum", "scylladb/replication_factor_minimum")

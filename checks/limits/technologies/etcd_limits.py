@@ -12,6 +12,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.settings.configuration import size
 from archlint.analysis.technology import runs_on_one_of
 from archlint.analysis.values import Unknown
+from archlint.checks.setting_advice import set_settings
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -231,9 +232,9 @@ def _database_size_finding(breach: Breach, analyses: Analyses) -> Finding:
         explains=("etcd/database_size", "etcd/database_size_maximum"),
         remedy="Compact the history and defragment each member. "
         + (
-            f"To gain time, raise `{QUOTA_KEY}` to at most 8GiB and state it under `settings`."
+            f"To gain time, {set_settings(breach.subject.component, {QUOTA_KEY: '8GiB'})}."
             if refuses_writes
-            else "Move large or frequently changed data to another store."
+            else "Move large or frequently changed data to another store, and state the new `size`."
         ),
     )
 
@@ -257,6 +258,6 @@ def _large_quota_findings(store: Datastore, analyses: Analyses) -> Iterator[Find
         evidence=(Evidence("quota", quota, "B"), Evidence("largest quota recommended", LARGEST_QUOTA, "B")),
         formula="quota / largest quota recommended",
         clears=(Clear(stated.field, LARGEST_QUOTA, "8GiB", WARNING),),
-        remedy=f"Set `{QUOTA_KEY}` to 8GiB, and move what does not fit to a second cluster.",
+        remedy=f"Move what does not fit to a second cluster, and {set_settings(store, {QUOTA_KEY: '8GiB'})}.",
         key="quota",
     )

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
+from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_up
 from archlint.analysis.limits.kept_data import Kept, kept_by
 from archlint.analysis.limits.partitioned_logs import keeps_partitions
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.technology import technology_of
+from archlint.checks.alternatives import either
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -31,6 +32,7 @@ NEAR = 0.8
 """The share of the disk above which no broker has room for the partitions of another broker."""
 
 DATA = "broker_data_per_node"
+DAY = 86_400.0
 
 
 class _RetainedData(NamedTuple):
@@ -84,8 +86,8 @@ def kafka_retention_over_disk(broker: Broker, analyses: Analyses) -> Iterator[Fi
     At 3 AM: `No space left on device`. One broker is down, and the next will follow. Lower the retention of the largest
     topic (`retention.ms`); its old segments are deleted within minutes. Never delete files manually.
 
-    How to fix: shorten the retention of the largest topic, or limit its size (`retention.bytes`). Or use larger disks,
-    more brokers or tiered storage. Add an alert at 70%.
+    How to fix: use larger disks, more brokers or tiered storage. Or shorten the retention of the largest topic, or
+    limit its size (`retention.bytes`). Add an alert at 70%.
 
     When it is wrong: `size` is that of messages before compression, and the manifest does not state the compression.
 
@@ -190,12 +192,27 @@ def _full_disk_finding(
         clears=()
         if total.missing
         else tuple(_disk_clears(broker, total, largest, size, nodes, allowed_bytes, severity)),
-        remedy=f"Shorten `retention` of {largest.topic.label}. Or give the brokers a larger `disk.size`.",
+        remedy=either(
+            f"Raise `disk.size` of {broker.label} to {round_up(per_node / NEAR, 'B').text}",
+            _advise_shorter_retention(total, largest, NEAR * size * nodes),
+        ),
         related=(Related(broker, f"each disk holds {show(size, 'B')}", "disk.size"),),
         concerns=(largest.topic, broker),
         explains=replaced,
         key=broker.name,
     )
+
+
+def _advise_shorter_retention(total: _RetainedData, largest: Kept, allowed_bytes: float) -> str:
+    """Return the advice to keep the largest topic for fewer days, or "" if not even one day fits."""
+    retention = largest.retention
+    if retention is None or retention.field != "retention" or stated(largest.topic.spec, "max_size") is not None:
+        return ""
+    room = allowed_bytes - (total.bytes - largest.bytes)
+    days = int(room / (largest.rate * largest.copies) / DAY)
+    if days < 1:
+        return ""
+    return f"Shorten `retention` of {largest.topic.label} to {days}d, if no consumer needs older messages"
 
 
 def _assumptions_text(total: _RetainedData) -> str:

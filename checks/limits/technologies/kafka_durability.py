@@ -16,6 +16,7 @@ from archlint.analysis.limits.partitioned_logs import (
     waits_for_in_sync,
 )
 from archlint.analysis.technology import mode_of, release_of, technology_of
+from archlint.checks.setting_advice import set_settings
 from archlint.plugin import (
     WARNING,
     Broker,
@@ -290,10 +291,7 @@ def _unclean_election_finding(component: Broker | Topic, unclean_setting: Settin
         summary=f"{component.label} can lose messages in a leader election",
         evidence=(Evidence(f"{UNCLEAN_KEY}{unclean_setting.mark}", "true"),),
         clears=(Clear(UNCLEAN_FIELD, "false", "false", WARNING),),
-        remedy=(
-            f"Set `{UNCLEAN_KEY}` to false. Elect such a leader manually when uptime matters more than the lost "
-            "messages."
-        ),
+        remedy=(f"Elect only leaders that have all writes: {set_settings(component, {UNCLEAN_KEY: 'false'})}."),
         related=tuple(Related(topic, text) for topic, text in related),
         unstated=UNCLEAN_FIELD if unclean_setting.by_default else "",
     )

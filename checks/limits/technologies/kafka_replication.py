@@ -125,9 +125,7 @@ def _too_few_brokers_finding(broker: Broker, nodes: int, too_high: list[SettingV
     highest = max(too_high, key=lambda factor: int(factor.value))
     needs = f"{highest.at.label} needs" if isinstance(highest.at, Topic) else f"`{_key_of(highest)}` asks for"
     brokers = show(nodes, "broker" if nodes == 1 else "brokers")
-    factors = f"each replication factor to {nodes}"
-    if len(too_high) == 1:
-        factors = f"`{_key_of(highest)}` of {highest.at.name} to {nodes}"
+
     return Finding(
         at=broker,
         field="nodes",
@@ -141,7 +139,7 @@ def _too_few_brokers_finding(broker: Broker, nodes: int, too_high: list[SettingV
         evidence=(Evidence("copies", highest.value), Evidence("brokers", nodes)),
         formula="each copy of a partition needs a broker of its own",
         clears=(Clear("nodes", highest.value, str(highest.value), ERROR),),
-        remedy=f"Raise `nodes` to {show(highest.value)}. Or set {factors}, if the data may be lost.",
+        remedy=f"Raise `nodes` to {show(highest.value)}.",
         related=tuple(
             Related(factor.at, f"asks for {show(factor.value, 'copies')}", factor.field) for factor in too_high
         ),

@@ -236,7 +236,7 @@ def _spread_findings(component: Component) -> Iterator[Finding | Unknown]:
         yield _missing_control_finding(
             component, absent, INFO if is_single else WARNING, "anti-affinity or spread",
             f"no rule that keeps its {count} apart, so all of them can run on one node",
-            "Spread the replicas over hosts and zones with `scheduling.spread` or `scheduling.anti_affinity`.",
+            "Spread the replicas over zones, and so over hosts (`scheduling.spread: zone`).",
         )  # fmt: skip
 
 
@@ -252,15 +252,21 @@ def _disruption_budget_findings(component: Component) -> Iterator[Finding | Unkn
         yield _missing_control_finding(
             component, problem, INFO, "disruption budget",
             "no disruption budget for its single instance, so each drain of its node stops it",
-            "Run a second replica, and then add a `disruption_budget`.",
+            f"Run a second replica, and then add {_describe_budget(component)}.",
         )  # fmt: skip
     elif problem is not None:
         all_instances = f"all of its {show(count, instances_field(component))}" if count else "all of its instances"
         yield _missing_control_finding(
             component, problem, WARNING, "disruption budget",
             f"no disruption budget, so a node drain can stop {all_instances} at once",
-            "Add a `disruption_budget` that lets at least one replica stop and keeps enough running.",
+            f"Let drains stop one instance at a time: add {_describe_budget(component)}.",
         )  # fmt: skip
+
+
+def _describe_budget(component: Component) -> str:
+    if component.system.drafted:  # the words of its format are added later
+        return "a `disruption_budget`"
+    return "`disruption_budget: {max_unavailable: 1}` under `scheduling`"
 
 
 def _lax_budget_findings(component: Component) -> Iterator[Finding]:
@@ -309,7 +315,7 @@ def _two_replica_findings(component: Component) -> Iterator[Finding]:
             evidence=(Evidence("replicas", 2), Evidence("replicas that survive a failure during a drain", 3)),
             formula="one drained + one failed + one that serves",
             clears=(Clear(instances_field(component), 3, "3", INFO),),
-            remedy="Run 3 replicas. Or accept an outage when one fails during a drain.",
+            remedy="Run 3 replicas, so that two serve during a drain.",
             rule="two-replicas",
             key="replicas",
             harm=1,
@@ -336,7 +342,9 @@ def _blocking_budget_finding(component: Component, blocked: Blocked) -> Finding:
     elif count and count > 1:
         clears.append(Clear(blocked.field, count - 1, str(count - 1), WARNING))
     figures = (("must keep running", must_run), (noun, count))
-    remedy = "Let the budget allow at least one replica to stop."
+    remedy = "Let the budget allow one replica to stop."
+    if not component.system.drafted:
+        remedy += " Write `disruption_budget: {max_unavailable: 1}` in place of the old one."
     if count == 1 and not stated(component.spec, "singleton"):
         key = " (`replicas.min` of its autoscaler)" if stated(component.spec, "replicas.min") else ""
         remedy += f" Add a second replica first{key}."
@@ -373,7 +381,7 @@ def _probe_findings(component: Component) -> Iterator[Finding | Unknown]:
         finding = _missing_control_finding(
             component, absent, WARNING if has_callers and not is_only_pod else INFO, "readiness probe",
             "no readiness probe, so it gets requests when it cannot answer them",
-            "Add a readiness probe that checks only the process itself (`health_check`).",
+            f"Add a readiness probe that checks only the process itself{_quote_probe(component, 'readiness', 3)}.",
         )  # fmt: skip
         yield _as_failing_deploys(component, finding) if absent.said and _is_rolled_under_load(component) else finding
     if "liveness" not in (kinds or ()):
@@ -381,7 +389,7 @@ def _probe_findings(component: Component) -> Iterator[Finding | Unknown]:
         yield _missing_control_finding(
             component, absent, WARNING if is_unwatched else INFO, "liveness probe",
             "no liveness probe, so an instance that hangs is not restarted",
-            "Add a liveness probe if a restart helps. Let it wait longer than the readiness probe.",
+            f"Add a liveness probe that waits longer than the readiness probe{_quote_probe(component, 'liveness', 6)}.",
         )  # fmt: skip
 
 
@@ -587,3 +595,13 @@ def _missing_control_finding(
         when=_WHEN_BY_CONTROL.get(control),
         cause="no resources" if control.endswith(("request", "limit")) else f"no {control}",
     )
+
+
+def _quote_probe(component: Component, kind: str, failures: int) -> str:
+    """Return the words that state a new probe, in brackets and after a space."""
+    if component.system.drafted:
+        return " (`health_check`)"
+    probe = f"{{kind: {kind}, deep: false, interval: 10s, timeout: 5s, failures: {failures}}}"
+    if stated(component.spec, "health_check") in (None, NONE):
+        return f" (`health_check: [{probe}]`)"
+    return f" (`{probe}`, in a list with the other probes of `health_check`)"

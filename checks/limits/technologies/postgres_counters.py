@@ -114,7 +114,7 @@ def _sequence_findings(store: Datastore, index: int, counter: Any, analyses: Ana
         return
     if counter_range.months is None and not exceeds(counter_range.used, NEAR):
         yield Unknown("counters.rate")
-    remedy = "Change the column, and all columns that refer to it, to `bigint`. Add an alert on the share in use."
+    remedy = "Change the column, and all columns that refer to it, to `bigint` (`bits: 64`)."
     for finding in finding_of(store, index, counter_range, analyses, options):
         yield replace(finding, remedy=remedy)
 
@@ -161,8 +161,8 @@ def _overdue_vacuum_finding(store: Datastore, index: int, counter: Any, forced_a
         ),
         formula="days left = (2^31 - 1 - 3 million - age) / rate",
         remedy=(
-            "Find what blocks vacuum: old or prepared transactions, or replication slots. Then freeze the oldest "
-            "tables and add an alert on the age."
+            "End what blocks vacuum: old or prepared transactions and unused replication slots. Then run "
+            "`VACUUM (FREEZE)` on the oldest tables, alert on the age, and state the new age as `now`."
         ),
     )
 
@@ -192,5 +192,5 @@ def _short_vacuum_window_finding(store: Datastore, counter: Any, forced_age: flo
         clears=(Clear(f"settings.{key}", highest_setting, str(highest_setting), WARNING),)
         if highest_setting > 0
         else (),
-        remedy="Put more rows into each transaction, and lower `autovacuum_freeze_max_age`.",
+        remedy=f"Put more rows into each transaction, and state the new `rate`. Lower `{key}` under `settings` too.",
     )

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_most, exceeds
+from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
 from archlint.analysis.limits.disks import share_of_a_node
 from archlint.analysis.limits.measures.members import change_readers
 from archlint.analysis.settings.configuration import size, time
 from archlint.analysis.technology import does, is_postgresql, release_of
+from archlint.checks.setting_advice import set_settings
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -31,6 +32,8 @@ KEPT_SINCE = 13
 
 FORGOTTEN = "idle_replication_slot_timeout"
 
+USUAL_KEPT = "50GB"
+"""The advised limit where the free space is not known."""
 MINUTE, MEBIBYTE = 60.0, 2.0**20
 """Units of bare numbers in the server's configuration."""
 
@@ -148,12 +151,17 @@ def _slot_finding(store: Datastore, slots: int, readers: list[str], bound: float
         evidence=tuple(rows),
         formula="a slot may keep > free on disk" if is_bounded else "",
         clears=(Clear(field, safe.value, str(int(safe.value / MEBIBYTE)) + "MB", WARNING),) if safe else (),
-        remedy=f"Set `{KEPT}`{'' if storage_grows else ' below the free disk space'}, "
-        f"and add an alert on inactive slots."
-        + (
-            f" This needs PostgreSQL {KEPT_SINCE}; until you upgrade, drop slots that fall behind."
-            if is_old_release
-            else ""
-        ),
+        remedy=_slot_remedy(store, free, is_old_release=is_old_release),
         unstated="" if bound is not None or is_old_release else field,
+    )
+
+
+def _slot_remedy(store: Datastore, free: float | None, *, is_old_release: bool) -> str:
+    if is_old_release:
+        return f"Upgrade to PostgreSQL {KEPT_SINCE} or later, and set `{KEPT}`. Until then, drop lagging slots."
+    kept = round_down(free / 2, "B").text if free else USUAL_KEPT
+    basis = "at most half of the free disk" if free else "less if the disk has less free"
+    return (
+        f"Limit the WAL of a slot: {set_settings(store, {KEPT: kept})} ({basis}). "
+        "Alert on inactive slots: a reader that falls further behind must start from a new copy."
     )

@@ -9,6 +9,7 @@ from archlint.analysis.load.callers import calls_to, pooler_of
 from archlint.analysis.load.held_connections import HeldConnection, held_across_calls
 from archlint.analysis.settings.configuration import time
 from archlint.analysis.technology import is_postgresql, runs_itself
+from archlint.checks.setting_advice import set_settings
 from archlint.plugin import WARNING, Call, Datastore, Evidence, Finding, NotApplicable, Related, Unknown, check, show
 
 IDLE = "idle_in_transaction_session_timeout"
@@ -123,7 +124,7 @@ def _idle_finding(store: Datastore, connection: HeldConnection | None, *, is_sta
             else ()
         ),
         formula="connection held >= in the store + in the other call" if connection is not None else "",
-        remedy=f"Set `{IDLE}` to a few seconds for application roles. Make remote calls outside transactions.",
+        remedy=f"Make remote calls outside transactions. Then {set_settings(store, {IDLE: '30s'})}.",
         related=(Related(connection.call, "holds the connection", "pool.hold"),) if connection is not None else (),
         unstated="" if is_stated else f"settings.{IDLE}",
     )

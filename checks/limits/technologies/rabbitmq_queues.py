@@ -5,6 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.partitioned_logs import runs_version
 from archlint.analysis.technology import runs, technology_of
+from archlint.checks.setting_advice import set_settings
 from archlint.plugin import (
     WARNING,
     Broker,
@@ -146,5 +147,11 @@ def _mirrored_queue_finding(broker: Broker, component: Broker | Topic, policy: o
         summary=f"{component.label} has no mirrors from RabbitMQ 4.0 on",
         evidence=tuple(evidence),
         clears=(Clear(f'settings["{TYPE}"]', "quorum", "quorum", WARNING),) if isinstance(component, Topic) else (),
-        remedy="Use quorum queues with 3 members (`x-queue-type`). Then remove the mirroring policy.",
+        remedy=_quorum_queue_remedy(component, has_policy=policy is not None),
     )
+
+
+def _quorum_queue_remedy(component: Broker | Topic, *, has_policy: bool) -> str:
+    key = GENERAL_TYPE if isinstance(component, Broker) else TYPE
+    advice = f"Move the messages to new quorum queues: {set_settings(component, {key: 'quorum'})}"
+    return f"{advice}, and remove `{MIRROR}`." if has_policy else f"{advice}."

@@ -10,8 +10,9 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.partitioned_logs import default
 from archlint.analysis.primitives.message_loss import holds_only_disposable
 from archlint.analysis.replication.counts import replication_of
-from archlint.analysis.settings.configuration import Setting, size
+from archlint.analysis.settings.configuration import Setting, named_setting, size
 from archlint.analysis.technology import runs_itself, runs_on_one_of, technology_of
+from archlint.checks.setting_advice import set_settings
 from archlint.plugin import (
     NONE,
     WARNING,
@@ -127,7 +128,10 @@ def _shared_memory_findings(server: Component, policy: Setting | None, analyses:
         summary=f"{cache.label} can fill the memory of {queue.label}",
         evidence=(Evidence(POLICY, policy_name),),
         assumes="" if policy else f"the default of `{POLICY}`",
-        remedy=f"Run {cache.label} on a separate server. Or give it a `ttl`, and set `{POLICY}` to volatile-lru.",
+        remedy=(
+            f"Run {cache.label} and {queue.label} on separate servers, and remove `runs_on`. "
+            f"Or give {cache.label} a `ttl`, and {set_settings(server, {POLICY: 'volatile-lru'})}."
+        ),
         key="shared",
     )
 
@@ -175,7 +179,10 @@ def _only_copy_findings(component: Component, policy: Setting | None, analyses: 
         summary=f"{component.label} deletes data when memory is full",
         evidence=(Evidence(POLICY, str(policy.value)),),
         clears=(Clear(policy.field, REFUSES, REFUSES, WARNING),),
-        remedy=f"Set `{POLICY}` to {REFUSES} and add an alert on memory. If it is a cache too, move the cache out.",
+        remedy=(
+            f"Refuse writes instead of deleting keys: {set_settings(component, {POLICY: REFUSES})}, and alert on its "
+            "memory. If it is a cache too, move the cache to another server."
+        ),
         key="evicts",
     )
 
@@ -225,7 +232,7 @@ def _full_cache_finding(
         if has_no_limit
         else f"refuses writes when memory is full: {reason}"
     )
-    policy = f"`{POLICY}` to allkeys-lru or allkeys-lfu"
+
     if not has_no_limit and policy_name != REFUSES:
         effect += ", and no entry expires"
     field = "settings.maxmemory" if has_no_limit else f"settings.{POLICY}"
@@ -238,12 +245,18 @@ def _full_cache_finding(
         evidence=tuple(rows),
         formula="in use > memory" if figures else "",
         clears=() if has_no_limit or not is_stated else (Clear(field, "allkeys-lru", "allkeys-lru", WARNING),),
-        remedy=f"Set `maxmemory` below the memory of the machine. Set {policy}."
-        if has_no_limit
-        else f"Set {policy}." + (" Set `maxmemory` below the memory of the machine." if runs_itself(cache) else ""),
+        remedy=_eviction_remedy(cache, has_no_limit=has_no_limit),
         unstated="" if is_stated or has_no_limit else field,
         key="refuses",
     )
+
+
+def _eviction_remedy(cache: Cache, *, has_no_limit: bool) -> str:
+    advice = f"Evict the least used entries: {set_settings(cache, {POLICY: 'allkeys-lru'})}."
+    # Without `maxmemory`, the policy never acts. Providers set it.
+    if has_no_limit or (runs_itself(cache) and named_setting(cache, "maxmemory") is None):
+        return f"{advice} Next to it, set `maxmemory` to about three quarters of the memory of a node."
+    return advice
 
 
 def _has_no_memory_limit(component: Component, analyses: Analyses) -> bool:

@@ -14,7 +14,9 @@ from archlint.analysis.limits.crash_loss import (
     objective_for,
     scopes_without_copy,
 )
+from archlint.analysis.settings.configuration import named_setting
 from archlint.checks.limits.technologies.redis_memory import is_redis
+from archlint.checks.setting_advice import set_settings
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
@@ -133,7 +135,7 @@ def _lost_jobs_findings(queue: Component, analyses: Analyses) -> Iterator[Findin
     if "instance" not in scopes:
         return
     lost = "all jobs that wait in it" if loss.is_total else "the jobs that were queued since its last snapshot"
-    is_self_hosted = loss.key != IN_MEMORY and not loss.managed
+
     yield Finding(
         at=queue,
         field="nodes" if loss.key == IN_MEMORY else f"settings.{loss.key}",
@@ -142,9 +144,7 @@ def _lost_jobs_findings(queue: Component, analyses: Analyses) -> Iterator[Findin
         message=f"{queue.label} has the only copy of a job queue, and a crash loses {lost}: "
         f"{_describe_persistence(loss)}",
         summary=fitting(f"a crash of {queue.label} loses queued jobs", f"{queue.label} can lose jobs"),
-        remedy="Set `appendonly` to yes, and keep its data on a volume."
-        if is_self_hosted
-        else _persistence_remedy(loss, 1.0),
+        remedy=_persistence_remedy(queue, loss, SYNCED["everysec"]),
         related=(Related(queue, "holds jobs", "holds_jobs"),) if isinstance(queue, Cache) else (),
         unstated="" if loss.said else f"settings.{loss.key}",
         cause="jobs in memory",
@@ -179,23 +179,31 @@ def _crash_loss_finding(
         ),
         formula="lost in a crash > RPO",
         clears=tuple(_persistence_clears(component, loss, allowed, analyses)),
-        remedy=_persistence_remedy(loss, allowed),
+        remedy=_persistence_remedy(component, loss, allowed),
         unstated="" if loss.said else f"settings.{loss.key}",
     )
 
 
-_ADD_REPLICAS = (
-    "Add replicas in other zones with automatic failover. Or use a service that writes to disk, such as MemoryDB."
-)
+def _persistence_remedy(component: Component, loss: CrashLoss, allowed: float) -> str:
+    if loss.key == IN_MEMORY or loss.managed:
+        return _replica_remedy(component)
+    values = {"appendonly": "yes"}
+    if allowed < SYNCED["everysec"]:
+        values["appendfsync"] = "always"
+    elif loss.how or named_setting(component, "appendfsync"):
+        values["appendfsync"] = "everysec"
+    advice = f"Log each write to a disk that outlives the instance: {set_settings(component, values)}"
+    if stated(component.spec, "durability.acknowledged_after") == "memory":
+        return f"{advice}, and remove its `durability`, which then no longer holds."
+    return f"{advice}."
 
 
-def _persistence_remedy(loss: CrashLoss, allowed: float) -> str:
-    if loss.key == IN_MEMORY:
-        return _ADD_REPLICAS
-    if loss.managed:
-        return "Add replicas in other zones with automatic failover. Or switch on AOF persistence, if your tier has it."
-    always = "always, or use a store that writes to disk before it acknowledges"
-    return f"Set `appendonly` to yes and `appendfsync` to {always if allowed < SYNCED['everysec'] else 'everysec'}."
+def _replica_remedy(component: Component) -> str:
+    """Return the advice for a managed service, whose provider decides what is written to disk."""
+    nodes = 2 * (stated(component.spec, "shards") or 1)
+    if (stated(component.spec, "nodes") or 0) >= nodes:
+        return f"Keep a replica of {component.label} in another zone, with automatic failover (`zones`)."
+    return f"Add a replica in another zone, with automatic failover: set `nodes` to {nodes}, and name both `zones`."
 
 
 def _describe_persistence(loss: CrashLoss) -> str:

@@ -5,25 +5,32 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from archlint.analysis.limits.comparison import Breach
+from archlint.checks.alternatives import either
 from archlint.checks.limits.limit_findings import (
+    SEND_A_REFERENCE,
+    advised_setting,
     allowed,
     assumed_default,
     bare_figure,
+    can_be_raised,
     clear_by_raising,
     describe_consequence,
     evidence_of,
     field_of,
     figure_of,
-    lifted,
+    how_to_raise,
+    key_of_setting,
     limit_name,
+    owner_of_setting,
     severity_of,
     source_of,
     target_of,
     use,
     written_size,
 )
+from archlint.checks.setting_advice import set_settings
 from archlint.checks.summaries import fitting
-from archlint.plugin import Clear, Evidence, Finding
+from archlint.plugin import Clear, Component, Evidence, Finding
 
 
 def finding_of(breaches: Sequence[Breach]) -> Finding:
@@ -74,17 +81,22 @@ def _replaced_limit_names(breaches: Sequence[Breach]) -> tuple[str, ...]:
 
 
 def _message_size_remedy(breaches: Sequence[Breach]) -> str:
-    keys = [
-        f"`{breach.bound.limit.key}`" for breach in breaches if breach.bound.limit.raisable and breach.bound.limit.key
-    ]
     smallest = breaches[0]
-    shrink = f"Split the data or send a reference to it, so that a message has at most {target_of(smallest)}."
-    if smallest.bound.limit.lifted_by is not None and not smallest.bound.said:
-        return f"{shrink} Or {lifted(smallest.bound)}, and state it."
-    if len(keys) < len(breaches):
-        return shrink
-    keys_text = " and ".join(keys) + (" together, and state the new values" if len(keys) > 1 else ", and state it")
-    return f"{shrink} Or raise {keys_text}."
+    field = smallest.measured.field
+    shrink = f"{SEND_A_REFERENCE}, so that a message has at most {target_of(smallest)}"
+    return either(f"{shrink} (`{field}`)" if field else shrink, _advise_higher_limits(breaches))
+
+
+def _advise_higher_limits(breaches: Sequence[Breach]) -> str:
+    """Return the advice to raise all limits that refuse the message, or "" if one of them cannot be raised."""
+    if not all(breach.bound.limit.key and can_be_raised(breach) for breach in breaches):
+        return ""
+    if len(breaches) == 1:
+        return how_to_raise(breaches[0])
+    by_owner: dict[Component, dict[str, str]] = {}
+    for breach in breaches:
+        by_owner.setdefault(owner_of_setting(breach), {})[key_of_setting(breach)] = advised_setting(breach)
+    return ", and ".join(set_settings(owner, values) for owner, values in by_owner.items())
 
 
 def _message_size_clears(breaches: Sequence[Breach]) -> Iterator[Clear]:

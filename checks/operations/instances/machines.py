@@ -142,6 +142,6 @@ def runs_on_cpu_credits(component: Service | Datastore | Cache | Broker, analyse
             "slows down or costs more"
         ),
         summary=f"{len(users)} services share the small {name}" if is_crowded else f"{name} runs on CPU credits",
-        remedy="Use a size with a fixed CPU. Or add an alert on the credit balance.",
+        remedy=f"Set `{size.key}` to a size with a fixed CPU, such as a general-purpose one with the same memory.",
         cause="small and shared" if is_crowded else "burstable size",
     )

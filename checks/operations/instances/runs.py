@@ -73,7 +73,11 @@ def hung_run_stops_its_schedule(job: Job, analyses: Analyses) -> Iterator[Findin
             "all later runs, and none of them is reported as failed"
         ),
         summary=fitting(f"one hung run stops {job.label} for good", f"a hung run stops {job.label}"),
-        remedy="Limit the time of a run (`activeDeadlineSeconds` of the job in Kubernetes).",
+        remedy=(
+            "Limit the time of a run (`activeDeadlineSeconds` of the job in Kubernetes)."
+            if job.system.drafted
+            else "Stop a run that hangs: set `timeout` to about twice the time of the longest normal run."
+        ),
         related=(limited_job,) if limited_job else (),
         cause="hung run stops its schedule",
     )

@@ -7,6 +7,7 @@ import math
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.orchestration import is_called, is_scheduled
+from archlint.checks.setting_advice import in_manifest
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     INFO,
@@ -98,7 +99,10 @@ def _no_stop_delay_finding(service: Service) -> Finding:
             "seconds more, each deploy fails a few"
         ),
         summary=f"{service.label} stops before its balancer knows",
-        remedy=f"Wait {SPARE_SECONDS}s before the stop signal, with a preStop sleep.",
+        remedy=(
+            f"Wait {SPARE_SECONDS}s before the stop signal, with a preStop sleep"
+            f"{in_manifest(service, f'deploy.stop_delay: {SPARE_SECONDS}s')}."
+        ),
         key="no wait",
         cause="no wait before the stop signal",
         harm=2,
@@ -223,7 +227,10 @@ def stop_signal_does_not_arrive(service: Service, analyses: Analyses) -> Iterato
             ),
             summary=fitting(f"the stop signal never reaches {service.label}", f"{service.label} gets no SIGTERM"),
             mistake=True,
-            remedy="Start the program with `exec`, in each script on the way. Or start it without a shell.",
+            remedy=(
+                "Start the program with `exec` in each script on the way, so that it gets the signal"
+                f"{in_manifest(service, 'deploy.gets_stop_signal: true')}."
+            ),
             cause="gets no stop signal",
         )
 
@@ -284,6 +291,9 @@ def proxy_stops_first(service: Service, analyses: Analyses) -> Iterator[Finding]
             ),
             summary=f"the proxy of {service.label} stops too early",
             mistake=True,
-            remedy=f"Let the preStop hook of the proxy sleep for {SPARE_SECONDS}s first.",
+            remedy=(
+                f"Let the preStop hook of the proxy sleep for {SPARE_SECONDS}s first"
+                f"{in_manifest(service, 'deploy.proxy_stops_first: false')}."
+            ),
             cause="proxy stops first",
         )

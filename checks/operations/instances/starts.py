@@ -10,6 +10,7 @@ from archlint.analysis.operations.probes import start_of
 from archlint.analysis.orchestration import is_scheduled
 from archlint.analysis.settings.configuration import flag, setting
 from archlint.analysis.timing.proxies import standbys
+from archlint.checks.setting_advice import in_manifest
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     INFO,
@@ -84,7 +85,10 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
             summary=fitting(f"{name} starts each task up to {max_replicas} times", f"{name} starts tasks twice"),
             mistake=True,
             exposure=max_replicas,
-            remedy="Run the scheduler as a service of its own, with 1 replica. Or use one that takes a lock.",
+            remedy=(
+                "Run the scheduler as a service of its own, and stop the old instance first in a deploy: "
+                "set `replicas` to 1 and `deploy.strategy` to `recreate`."
+            ),
             related=(Related(service, "must run once", "singleton"),),
             when=4,
         )
@@ -169,7 +173,7 @@ def restart_changes_version(component: Service | Datastore | Cache | Broker, ana
         message=f"{name} pulls the image tag `{tag}`, which moves: {effect}",
         summary=fitting(f"a restart can upgrade {name} (`{tag}`)", f"a restart can upgrade {name}"),
         mistake=severity == WARNING,
-        remedy="Name a version or a digest in the image.",
+        remedy=f"Name a version or a digest in the image{in_manifest(component, 'deploy.moving_tag: none')}.",
         cause="moving tag on stored data" if severity == WARNING else "moving tag",
         harm=None if severity == WARNING else 2,
     )
@@ -257,7 +261,10 @@ def _unordered_migration_finding(service: Service) -> Finding:
         ),
         summary=fitting(f"{service.label} starts before its migration ends", "new pods do not wait for the migration"),
         mistake=True,
-        remedy="Let the deploy wait for the job, as a `pre-upgrade` hook of Helm or a `PreSync` hook of Argo CD does.",
+        remedy=(
+            "Let the deploy wait for the job, as a `pre-upgrade` hook of Helm or a `PreSync` hook of Argo CD does"
+            f"{in_manifest(service, 'deploy.migrations: once')}."
+        ),
         cause="does not wait for its migration",
     )
 
@@ -279,7 +286,7 @@ def _probe_kills_migration_finding(service: Service, analyses: Analyses) -> Find
         ),
         summary=fitting(f"a probe kills migrations of {service.label}", f"a probe kills migrations after {allowed}"),
         mistake=True,
-        remedy="Migrate once for each deploy, before new instances start. Or add a startup probe that waits for it.",
+        remedy=_migrate_once(service),
         cause="migrates under its liveness probe",
     )
 
@@ -302,6 +309,11 @@ def _concurrent_migration_finding(service: Service, tag: str | None) -> Finding:
         message=f"Each instance of {name} migrates the database as it starts, {effect}",
         summary=fitting(f"each instance of {name} migrates at its start", f"{name} migrates at each start"),
         mistake=is_likely,
-        remedy="Migrate once for each deploy, in a job or release step before new instances start.",
+        remedy=_migrate_once(service),
         cause="migrates at each start",
     )
+
+
+def _migrate_once(service: Service) -> str:
+    statement = in_manifest(service, "deploy.migrations: once")
+    return f"Migrate once for each deploy, in a job or release step before new instances start{statement}."

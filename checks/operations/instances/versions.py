@@ -7,7 +7,7 @@ import datetime
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.operations.support import Support, later_versions, support_of, support_of_runtime, withdrawal_of
 from archlint.analysis.settings.configuration import named_setting
-from archlint.analysis.technology import known_technology, release_of, running, slug_of, technology_of
+from archlint.analysis.technology import known_technology, release_of, running, runs, slug_of, technology_of
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     INFO,
@@ -27,8 +27,15 @@ GRACE = datetime.timedelta(days=90)
 """About the time between two releases with fixes. For this long after the end of support, no fix is missed."""
 WORTH_AN_UPGRADE = datetime.timedelta(days=365)
 """The support that a version should have left to be advised."""
+ENDS_SOON = datetime.timedelta(days=180)
+"""A version with less support left than this is not advised, even if no later one is known."""
+
+_UPGRADED_IN_STEPS = ("cassandra", "elasticsearch", "mongodb", "mysql", "rabbitmq")
+"""Stores that cannot skip a release series."""
+
 _FIRST_STEP = {
-    "store": "Try it on a copy first: it may need the versions between.",
+    "store": "Try the upgrade on a copy first.",
+    "store in steps": "Try the upgrade on a copy first, and skip no release series on the way.",
     "platform": "Go one minor version at a time.",
     "runtime": "Run your tests with it first.",
 }
@@ -126,7 +133,9 @@ def version_out_of_support(component: Service | Datastore | Cache | Broker, anal
                 f"{_end_of_support_effect(support, kind, today)}"
             )
             summary = fitting(f"{version} of {component.label} is out of support", f"{version} is out of support")
-            remedy = f"Upgrade to {_upgrade_target_text(support, today)}. {_FIRST_STEP[kind]}"
+            is_in_steps = kind == "store" and runs(component, *_UPGRADED_IN_STEPS)
+            first_step = _FIRST_STEP["store in steps" if is_in_steps else kind]
+            remedy = f"Upgrade to {_upgrade_target_text(support, today)}. {first_step}"
         yield Finding(
             at=component,
             field=field,
@@ -160,13 +169,13 @@ def _upgrade_target_text(support: Support, today: datetime.date) -> str:
     """Return a phrase that names the version to upgrade to: if possible, the first with a year of support left."""
     ends = later_versions(support)
     lasting = [version for version, end in ends.items() if end >= today + WORTH_AN_UPGRADE]
-    supported = [version for version, end in ends.items() if end >= today]
+    supported = [version for version, end in ends.items() if end >= today + ENDS_SOON]
     if supported:
         version = lasting[0] if lasting else max(supported, key=ends.__getitem__)
-        return f"`{version}`, which is supported until {ends[version]}"
+        return f"`{version}` (supported until {ends[version]}) or later"
     # The newest versions often have no end date yet, and so no row in the table.
     last = next(reversed(ends), ".".join(map(str, support.release)))
-    return f"a version after `{last}`" if last else "a supported runtime"
+    return f"the newest release, which is later than `{last}`" if last else "a supported runtime"
 
 
 def _has_others_of_its_kind(component: Versioned) -> bool:

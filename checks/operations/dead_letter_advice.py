@@ -1,0 +1,50 @@
+"""Writes the advice to add a dead letter queue that fits the technology of its source."""
+
+from __future__ import annotations
+
+from archlint.analysis.technology import runs
+from archlint.plugin import Consume, Topic, stated
+
+DELIVERIES = 5
+_SQS_FIELDS = "alert: true, retention: 14d"
+"""The age of a message counts from when it was first sent, so dead letters need the longest retention of SQS."""
+_COPY_FIELDS = ("replication_factor", "min_insync_replicas")
+
+
+def for_consumer(consume: Consume, *, limits_deliveries: bool = True) -> str:
+    """Return the advice to move bad messages to a new queue. `limits_deliveries`: it has to set a limit too."""
+    limit = f"`max_deliveries: {DELIVERIES}`"
+    if consume.topic is None or consume.system.drafted:  # a deployment file has other words for the queue
+        if not limits_deliveries:
+            return "Set `dead_letter` to a queue or bucket, and add an alert on what arrives there."
+        return f"Add a dead letter queue with an alert, name it in `dead_letter`, and set {limit}."
+    reference, addition = _new_queue(consume.topic)
+    if not limits_deliveries:
+        return f"Keep what fails in a queue with an alert: set `dead_letter: {reference}`, and {addition}."
+    return (
+        f"Let {consume.consumer.label} put a bad message aside: set {limit} and `dead_letter: {reference}`. "
+        f"For that queue and its alert, {addition}."
+    )
+
+
+def for_topic(topic: Topic) -> str:
+    if topic.system.drafted:
+        return "Set `dead_letter` with a limit on deliveries, and add an alert on what arrives there."
+    reference, addition = _new_queue(topic)
+    return (
+        f"Put a bad message aside after a few deliveries: set `dead_letter: {reference}`. "
+        f"For that queue and its alert, {addition}."
+    )
+
+
+def _new_queue(source: Topic) -> tuple[str, str]:
+    """Return the reference to a new dead letter queue for the source, and the instruction that adds the queue."""
+    name = f"{source.name.rpartition('/')[2]}-dead"
+    if runs(source, "kinesis", "dynamodb", "sns"):  # they hold no dead letters themselves
+        broker = f"{name}: {{technology: sqs, topics: {{failed: {{{_SQS_FIELDS}}}}}}}"
+        return f"{name}/failed", f"add `{broker}` under `brokers`"
+    fields = _SQS_FIELDS if runs(source, "sqs") else "alert: true"
+    for field in _COPY_FIELDS:
+        if (value := stated(source.spec, field)) is not None:
+            fields += f", {field}: {value}"
+    return f"{source.broker.name}/{name}", f"add `{name}: {{{fields}}}` under `topics` of {source.broker.label}"
