@@ -11,3 +11,8 @@ def either(first: str, second: str = "") -> str:
     if not second:
         return f"{first}."
     return f"{first}. Or {second[0].lower()}{second[1:]}."
+
+
+def accept_risk(code: str) -> str:
+    """Return the instruction to accept a finding of this check, with no period."""
+    return f"Accept the risk with a comment on this line (`# archlint: ignore[{code}] REASON`)"

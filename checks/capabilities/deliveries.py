@@ -53,7 +53,7 @@ def at_least_once_delivery(requirement: Requirement, journey: Journey, analyses:
                 field="on_failure",
                 message=f"{publish.publisher.label} drops messages for {publish.name} while the broker is down",
                 summary=f"{publish.publisher.label} drops messages while the broker is down",
-                remedy="Keep them until the broker is back (`on_failure: buffer`). Or publish from an outbox.",
+                remedy=("Keep them until the broker is back (`on_failure: buffer`)."),
                 severity=ERROR,
             )
         elif stated(publish.spec, "buffer.durable") is False and publish.spec.via in (None, "direct"):
@@ -124,7 +124,7 @@ def _dropped_message_breach(consume: Consume) -> Breach | None:
             "and keeps it nowhere (`dead_letter: none`)"
         ),
         summary=f"{consume.consumer.label} drops messages that fail",
-        remedy="Send messages that fail to a topic of their own (`dead_letter`).",
+        remedy="Add a topic for messages that fail, with an alert on it, and name it in `dead_letter`.",
         severity=ERROR,
         evidence=(Evidence("deliveries", tries),),
     )

@@ -10,6 +10,7 @@ from archlint.analysis.capabilities.journeys import Journey
 from archlint.analysis.capabilities.places import unknown_at
 from archlint.analysis.capabilities.requirements import Requirement
 from archlint.analysis.capabilities.staleness import OldRead, fallback_age, old_reads
+from archlint.analysis.formulas.thresholds import round_up
 from archlint.analysis.replication.counts import replication_of
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open
 from archlint.checks.capabilities.read_hops import judge_store_read
@@ -112,12 +113,19 @@ def _judge_stale_read(stale: OldRead) -> Iterator[Hop]:
                 f"but the replicas are "
                 f"up to {lag} behind: after that a user who has just saved may not see it"
             ),
-            remedy=f"Set `primary_after_write` to {lag} or more. Or pass the commit position with the session.",
+            remedy=f"Set `primary_after_write` to {_time_on_primary(stale)}, well above that lag.",
         )
     else:
         yield Kept(
             stale.call, f"`primary_after_write: {show(time_on_primary, 's')}` covers the lag of {show(stale.age, 's')}"
         )
+
+
+def _time_on_primary(stale: OldRead) -> str:
+    """Return how long a session should read from the primary after a write: twice the lag, or else a usual time."""
+    if not stale.age or math.isinf(stale.age):
+        return "5s"
+    return round_up(2 * stale.age, "s").text
 
 
 def _missed_write_breach(stale: OldRead) -> Breach:
@@ -129,9 +137,7 @@ def _missed_write_breach(stale: OldRead) -> Breach:
     if stale.kind == "cache":
         kept_for = f"for {age}" if age else "until it is removed"
         message = f"{answerer} keeps an entry {kept_for} after {stale.source.label} has changed: {harm}"
-        remedy = (
-            f"Remove the entry when {stale.source.label} is written (`invalidation: explicit`), or bypass the cache."
-        )
+        remedy = f"Remove the entry when {stale.source.label} is written (`invalidation: explicit`)."
     elif stale.kind == "replicas":
         lag_text = f"are up to {age} behind" if age else "lag behind the primary"
         duration = "for that long" if age else "for a while"
@@ -139,8 +145,8 @@ def _missed_write_breach(stale: OldRead) -> Breach:
             f"{stale.call.label} reads replicas that {lag_text}: {duration} a user who has just saved does not see it"
         )
         remedy = (
-            f"Read from the primary {until} after a write of the same session (`primary_after_write` of the call). "
-            "Or pass the commit position with the session."
+            "Let a user who has just saved read from the primary, for longer than the lag: "
+            f"set `primary_after_write` of {stale.call.label} to {_time_on_primary(stale)}."
         )
     else:
         lag_text = f"is up to {age} behind" if age else "lags behind"
@@ -179,7 +185,7 @@ def monotonic_reads(requirement: Requirement, journey: Journey, analyses: Analys
                     "a second read can return an older state than the first"
                 ),
                 summary=f"{call.caller.label} may read backwards in time",
-                remedy="Read from the primary (`reads_from: primary`). Or pass the position that a session has seen.",
+                remedy="Read from the primary (`reads_from: primary`).",
                 evidence=() if stale.age is None else (Evidence("lag", stale.age, "s"),),
                 related=() if stale.at is call else (Related(call, "reads here"),),
             )

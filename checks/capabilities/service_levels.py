@@ -197,7 +197,7 @@ def graceful_degradation(requirement: Requirement, journey: Journey, analyses: A
                 field="fallback",
                 message=f"{call.caller.label} answers nothing while {call.called} fails ({reason})",
                 summary=f"{call.caller.label} answers nothing without {call.called}",
-                remedy="Answer with old or fewer data (`fallback`), or without this part (`required: false`).",
+                remedy="Answer without this part while it is down (`fallback: degrade`).",
             )
 
 
@@ -242,7 +242,7 @@ def elastic_capacity(requirement: Requirement, journey: Journey, analyses: Analy
                 field="autoscaling",
                 message=f"{component.label} has the same size at any load (`autoscaling: none`)",
                 summary=f"{component.label} has the same size at any load",
-                remedy="Let the number of instances follow the requests in flight (`autoscaling`).",
+                remedy="Let the number of instances follow the requests in flight (`autoscaling: concurrency`).",
             )
         elif (max_replicas := stated(component.spec, "replicas.max")) and max_replicas == stated(
             component.spec, "replicas.min"
@@ -270,7 +270,7 @@ def multi_tenancy(requirement: Requirement, journey: Journey, analyses: Analyses
                 field="tenancy.isolation",
                 message=f"one tenant of {component.label} can take the share of {others} (`isolation: none`)",
                 summary=f"one tenant can use up {component.label}",
-                remedy="Give each tenant a quota (`isolation: quota`), a pool or a cell.",
+                remedy="Give each tenant a quota (`isolation: quota`).",
                 severity=ERROR,
                 explains=(component,),
             )

@@ -88,8 +88,8 @@ def _judge_repeated_write(call: Call, analyses: Analyses) -> Iterator[Hop]:
         f"{lack}: {call.called} may do it twice",
         summary=f"{call.called} may do a write of {call.caller.label} twice",
         remedy=(
-            f"Send a key that stays the same for every try, and let {call.called} store it (`idempotency`). "
-            "Or do not retry."
+            f"Send a key that stays the same for every try, and let {call.called} skip a key that it has seen "
+            "(`idempotency: {key: request_id}`)."
         ),
         severity=ERROR,
         explains=(call,),
@@ -166,7 +166,9 @@ def _judge_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Ho
             "the work of a message can be done twice"
         ),
         summary=f"{consume.consumer.label} may process {consume.name} twice",
-        remedy="Save the ID of each message in the transaction of its work (`dedupe`). Or make the work idempotent.",
+        remedy=(
+            "Save the ID of each message in the transaction of its work, and skip known IDs (`dedupe: {by: event_id}`)."
+        ),
         severity=ERROR,
         explains=(consume,),
         unstated="" if consume.spec.dedupe else "dedupe",
@@ -194,7 +196,10 @@ def _judge_writes_outside_broker(consume: Consume) -> Iterator[Hop]:
                     f"{call.caller.label} crashes between that write and its acknowledgement, it writes again"
                 ),
                 summary=f"{call.called} may do a write of {call.caller.label} twice",
-                remedy=f"Send the ID of the message as a key (`idempotency`), and let {call.called} store it.",
+                remedy=(
+                    f"Send the ID of the message as a key (`idempotency: {{key: event_id}}`), "
+                    f"if {call.called} honours one."
+                ),
                 severity=ERROR,
                 related=(Related(topic, "covers only the broker", "delivery"),),
                 explains=(call, consume),

@@ -26,6 +26,11 @@ from archlint.plugin import (
 MANY_PARTICIPANTS = 100
 """Participants of one transaction at which Spanner's latency rises noticeably."""
 
+_ONE_REGION_OR_SAGA = (
+    "Keep data that changes together in one region (`zones`). "
+    "Or use a saga (`protocol: saga`), and name in `undo` of each step what reverses it."
+)
+
 
 def _is_two_phase(transaction: Transaction) -> bool:
     return transaction.spec.protocol == "2pc" and bool(transaction.spec.steps)
@@ -153,7 +158,7 @@ def _cross_region_findings(
         summary=fitted(f"{transaction.name} holds locks for {show(2 * trip, 's')}"),
         evidence=(Evidence("round trip", trip, "s"), Evidence("locks held", 2 * trip, "s")),
         formula="2 x round trip",
-        remedy="Keep data that changes together in one region. Or use a saga (`protocol: saga`).",
+        remedy=_ONE_REGION_OR_SAGA,
         related=(Related(participant, f"is in {first_region}"), Related(other, f"is in {second_region}")),
     )
 
@@ -184,7 +189,7 @@ def _cross_region_findings_without_rtt(
                 f"and {min(homes[other])}; if that link fails, the locks stay"
             ),
             summary=fitted(f"{transaction.name} holds locks across regions"),
-            remedy="Keep data that changes together in one region. Or use a saga (`protocol: saga`).",
+            remedy=_ONE_REGION_OR_SAGA,
         )
 
 

@@ -191,10 +191,7 @@ def write_through_not_atomic(cache: Cache, analyses: Analyses) -> Iterator[Findi
             f"value {duration_text}"
         ),
         summary=fitted(f"{cache.label} misses writes of {bypassing[0].caller.label}"),
-        remedy=(
-            f"Remove entries when {bypassing[0].called} changes (`invalidation: "
-            f"commit-log`), or write through the cache."
-        ),
+        remedy=(f"Remove entries when {bypassing[0].called} changes (`invalidation: commit-log`)."),
         evidence=(Evidence("ttl", ttl, "s"),) if isinstance(ttl, int | float) else (),
         related=(Related(bypassing[0], "bypasses the cache"),),
     )
@@ -231,7 +228,7 @@ def read_repair_without_versions(store: Datastore, analyses: Analyses) -> Iterat
     At 3 AM: some records have their old values again. Compare the clocks of the nodes first, before anything reads more
     of them.
 
-    How to fix: keep versions with the records (`conflict_resolution: version-vectors`), or use conditional writes.
+    How to fix: keep versions with the records (`conflict_resolution: version-vectors`).
 
     When it is wrong: each record has one writer, which never writes twice within the clock skew.
 
@@ -288,7 +285,7 @@ def read_repair_without_versions(store: Datastore, analyses: Analyses) -> Iterat
             f"{second.label} both write: a clock that is ahead wins over a newer write"
         ),
         summary=fitted(f"{store.label} may overwrite newer writes"),
-        remedy="Keep versions with the records (`conflict_resolution: version-vectors`), or use conditional writes.",
+        remedy="Keep versions with the records (`conflict_resolution: version-vectors`).",
         related=(Related(writers[first], "writes"), Related(writers[second], "writes too")),
     )
 

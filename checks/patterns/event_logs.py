@@ -398,7 +398,10 @@ def projection_not_rebuildable(system: System, analyses: Analyses) -> Iterator[F
                     "any data loss is permanent"
                 ),
                 summary=fitted(f"{target.label} cannot be recovered"),
-                remedy="Make a rebuild possible (`rebuildable: true`), or back up what cannot be rebuilt.",
+                remedy=(
+                    "Make a rebuild possible, and test it (`rebuildable: true`). "
+                    "Or take a `backup` of what cannot be rebuilt."
+                ),
                 related=(Related(target, reason, "" if isinstance(target, Cache) else "backup"),),
             )
 

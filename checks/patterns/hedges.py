@@ -89,7 +89,10 @@ def hedged_write(call: Call, analyses: Analyses) -> Iterator[Finding]:
             "duplicate: both are done"
         ),
         summary=fitted(f"{call.called} does slow writes of {call.caller.label} twice"),
-        remedy="Do not hedge this write (`hedge: none`). Or send a key that both requests share (`idempotency`).",
+        remedy=(
+            "Do not hedge this write (`hedge: none`). "
+            "Or send a key that both requests share (`idempotency: {key: request_id}`)."
+        ),
     )
 
 
@@ -140,7 +143,7 @@ def hedge_over_budget(call: Call, analyses: Analyses) -> Iterator[Finding]:
             field="hedge.after",
             message=f"{call.caller.label} hedges after {show(hedge_after, 's')}{reason}",
             summary=fitted(f"{target.label} gets most requests twice"),
-            remedy="Hedge after the 95th percentile, and limit the share (`budget`).",
+            remedy="Hedge after the 95th percentile, and limit the share of second requests (`hedge.budget: 5%`).",
         )
         return
     if median is None and hedge_after < (stated(target.spec, "latency.mean") or 0):
@@ -165,7 +168,9 @@ def hedge_over_budget(call: Call, analyses: Analyses) -> Iterator[Finding]:
         evidence=(Evidence("hedge after", hedge_after, "s"), Evidence("median latency", median, "s")),
         formula="hedge.after >= median latency",
         clears=(Clear("hedge.after", median, show(median, "s"), WARNING),),
-        remedy=f"Hedge after the 95th percentile{p95_hint}, and limit the share (`budget`).",
+        remedy=(
+            f"Hedge after the 95th percentile{p95_hint}, and limit the share of second requests (`hedge.budget: 5%`)."
+        ),
         related=(Related(target, "is slower than that", "latency.p50"),),
     )
 

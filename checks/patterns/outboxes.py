@@ -278,7 +278,7 @@ def pattern_declared_not_shown(component: Component, analyses: Analyses) -> Iter
                 field=f"patterns[{index}]",
                 message=f"{component.label} declares the pattern {name}, but `{field}` contradicts that",
                 summary=fitted(f"{component.label} declares {name}, and has none"),
-                remedy=f"Correct `{field}`, or remove {name} from `patterns`.",
+                remedy=f"Change `{field}` so that it follows the pattern. Or remove {name} from `patterns`.",
                 related=(Related(component, "contradicts it", field),),
                 key=name,
             )

@@ -139,8 +139,8 @@ def _lag_finding(
         evidence=(Evidence("lag", lag, "s"), Evidence("allowed", limit, "s")),
         formula="lag <= what is allowed",
         remedy=(
-            "Make the consumer that builds it faster (`lag_p99`). "
-            "Or read the write side where the answer must be fresh."
+            f"Give the consumer that builds {projection.name} more instances or smaller batches, and state its new "
+            "`lag_p99`. Or read the source where the answer must be fresh."
         ),
         related=(Related(limit_owner, "says how old data may be", field),),
         key="" if is_own_limit else limit_owner.name,
@@ -223,7 +223,9 @@ def no_fallback_to_the_write_side(system: System, analyses: Analyses) -> Iterato
                 exposure=downtime / budget if budget else None,
                 evidence=(Evidence("rebuild", rebuild_time, "s"), Evidence("downtime allowed", budget, "s")),
                 formula="time of a rebuild <= (1 - availability) x window",
-                remedy="Read the write side meanwhile (`fallback`), or build the new model next to the old one.",
+                remedy=(
+                    "Let another store, such as the source, answer during a rebuild, and name that store in `fallback`."
+                ),
                 related=(Related(flow, "promises", "slo.availability"),),
             )
             break

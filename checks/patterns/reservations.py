@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.formulas.thresholds import round_down
 from archlint.analysis.primitives.steps import can_be_undone, changed_by, ends_in_time, lifetime_of
 from archlint.checks.summaries import fitted
 from archlint.plugin import (
@@ -102,7 +103,7 @@ def escrow_lock_outlives_reservation(system: System, analyses: Analyses) -> Iter
             ),
             formula="time of the lock <= time of the reservation",
             clears=(Clear(field, ttl, show(ttl, "s"), ERROR, element),),
-            remedy="Let the lock end before the reservation (`lock_ttl`). Or check the reservation at the final write.",
+            remedy=f"Let the lock end well before the reservation, after {round_down(ttl / 2, 's').text} (`{field}`).",
             related=(Related(reservation, "expires earlier", "ttl"),),
         )
 
@@ -157,7 +158,7 @@ def reservation_without_ttl(system: System, analyses: Analyses) -> Iterator[Find
                 message=f"reservations of {reservation.name}{rate_text} never expire: "
                 f"abandoned ones block stock forever",
                 summary=fitted(f"unsold reservations of {reservation.name} never end"),
-                remedy="Let a reservation end automatically (`ttl: 10m`).",
+                remedy="Let a reservation end automatically, after the time that a buyer needs, as in `ttl: 10m`.",
             )
     if missing:
         raise Unknown(*missing)

@@ -130,7 +130,10 @@ def saga_step_without_compensation(transaction: Transaction, analyses: Analyses)
                 f"run that fails at `{later_step.do}` (step {later_index + 1}) leaves `{step.do}` done"
             ),
             summary=fitted(f"{transaction.name} can fail after `{step.do}`"),
-            remedy=(f"Add a compensation for `{step.do}` (`undo`). Or move it after the last step that can fail."),
+            remedy=(
+                f"Add a step that reverses `{step.do}`, and name it in `undo`. "
+                f"Or move `{step.do}` after the last step that can fail, if it cannot be reversed."
+            ),
             related=(Related(transaction, "can fail later", f"steps[{later_index}]"),),
             key=str(step.do),
         )
@@ -193,7 +196,7 @@ def saga_step_without_timeout(transaction: Transaction, analyses: Analyses) -> I
                     "and no alert reports it"
                 ),
                 summary=fitted(f"{transaction.name} may wait forever at `{step.do}`"),
-                remedy="Give the step a `timeout` that starts the compensations. Or alert on it (`monitored: true`).",
+                remedy="Let the step fail after a time, which starts the compensations, as in `timeout: 5m`.",
                 key=str(step.do),
             )
         if step.undo != "none" and changes(transaction, step) and not _reservation_expires(transaction, step):
@@ -273,7 +276,10 @@ def saga_step_not_idempotent(transaction: Transaction, analyses: Analyses) -> It
                     f"nothing detects the duplicate: {step.on or 'its target'} may do it twice"
                 ),
                 summary=fitted(f"{transaction.name} may do `{step.do}` twice"),
-                remedy=f"Send a key that stays the same for every try of `{step.do}` (`idempotency`).",
+                remedy=(
+                    f"Send the ID of the run with every try of `{step.do}`, and let {step.on or 'its target'} skip "
+                    "an ID that it has seen (`idempotency: {key: run_id}`)."
+                ),
                 concerns=(*calls_for(transaction, step), *messages) if step.idempotency is None else (),
                 key=str(step.do),
             )
@@ -383,7 +389,10 @@ def saga_without_durable_state(transaction: Transaction, analyses: Analyses) -> 
             "are neither finished nor compensated"
         ),
         summary=fitted(f"a restart forgets half-done runs of {transaction.name}"),
-        remedy="Write each step to a store of record before it is sent (`state`), and continue from there.",
+        remedy=(
+            "Save each step in a database before it is sent, and continue from there after a crash. "
+            "Name that database in `state`."
+        ),
         related=() if keeper is None else (Related(keeper, "keeps the state"),),
     )
 

@@ -6,7 +6,8 @@ import math
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.capabilities.staleness import fallback_age
-from archlint.analysis.formulas.thresholds import at_least
+from archlint.analysis.formulas.thresholds import at_least, round_up
+from archlint.analysis.limits.technology_limits import NEAR
 from archlint.analysis.primitives.cache_entries import memory_of, working_set_of
 from archlint.analysis.primitives.forwarding import readers_of, reads_for
 from archlint.checks.summaries import fitted
@@ -84,7 +85,7 @@ def cache_memory_below_working_set(cache: Cache, analyses: Analyses) -> Iterator
             Evidence("hit ratio", hit_ratio, "fraction"),
         ),
         formula="memory / working set >= hit ratio",
-        remedy=f"Raise `memory.size` to {at_least(used, 'B').text}, or size the store behind it for more misses.",
+        remedy=f"Raise `memory.size` to {round_up(used / NEAR, 'B').text}, so that all data in use fits.",
     )
 
 

@@ -83,6 +83,12 @@ def _voting_regions(store: Component, geography: Geography) -> set[str]:
     return {home for home in homes if home is not None}
 
 
+_EXPIRE_AND_FENCE = (
+    "Let the lock expire unless its holder renews it (`ttl: 1m`), "
+    "and let the store refuse the writes of a former holder (`fencing: true`)."
+)
+
+
 @check(
     "PRM051",
     "election-timeout-against-rtt",
@@ -204,7 +210,7 @@ def lock_without_timeout_or_fencing(lock: Lock, analyses: Analyses) -> Iterator[
             message=f"{lock.name} stays in {lock.spec.store} when its holder crashes (`ttl: none`): all others fail",
             summary=f"a crash blocks {lock.name} forever",
             severity=WARNING,
-            remedy="Let the lock expire (`ttl`), and refuse writes of former holders (`fencing`).",
+            remedy=_EXPIRE_AND_FENCE,
             related=(Related(lock, "does not notice a crash", "store"),),
         )
     elif ttl == "none" and timeout == "none" and not ends_with_session:
@@ -214,7 +220,7 @@ def lock_without_timeout_or_fencing(lock: Lock, analyses: Analyses) -> Iterator[
             message=f"{lock.name} is never free again when its holder crashes, and all others wait forever",
             summary=fitted(f"a crash blocks {lock.name} forever"),
             severity=WARNING,
-            remedy="Let the lock expire (`ttl`), or wait for a limited time (`timeout`).",
+            remedy=_EXPIRE_AND_FENCE,
             related=(Related(lock, "waits without a limit", "timeout"),),
         )
     elif isinstance(ttl, int | float) and fencing is False and not _writes_on_condition(lock):
@@ -227,7 +233,10 @@ def lock_without_timeout_or_fencing(lock: Lock, analyses: Analyses) -> Iterator[
             ),
             summary=fitted(f"{lock.name} can have two holders"),
             severity=WARNING if _only_saves_work(lock) else None,
-            remedy="Use fencing tokens: the store refuses a write with an older token (`fencing: true`).",
+            remedy=(
+                "Give each holder a higher number, and let the store refuse a write with an older one "
+                "(`fencing: true`)."
+            ),
             evidence=(Evidence("ttl", ttl, "s"),),
             related=(Related(lock, "ends the lock", "ttl"),),
         )
@@ -308,7 +317,7 @@ def order_claimed_not_provided(topic: Topic, analyses: Analyses) -> Iterator[Fin
 
 _KEEP_ORDER = {
     "partitions": "Give messages that must stay in order one key, and claim `ordering: per-key`",
-    "key": "Give messages that must stay in order one `key`",
+    "key": "Give messages that must stay in order the same key, such as the ID of their record (`key: record_id`)",
     "": "Use a topic that keeps the order, such as a FIFO queue",
 }
 """The remedy, by the field that breaks the order."""
@@ -321,6 +330,6 @@ def _broken_order_finding(topic: Topic, reason: str, field: str) -> Finding:
         field="ordering",
         message=f"{topic.label} claims an order (`ordering: {ordering}`), and {reason}",
         summary=fitted(f"{topic.label} does not keep the order it claims"),
-        remedy=f"{_KEEP_ORDER[field]}. Or claim less (`ordering: none`).",
+        remedy=f"{_KEEP_ORDER[field]}. Or promise no order, if no consumer needs one (`ordering: none`).",
         related=(Related(topic, "breaks the order", field),) if field else (),
     )

@@ -129,6 +129,7 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
         return
     service, store = call.caller.label, reached_by(call)[0].label
     other_stores = " and ".join(reached_by(other)[0].label for other in others)
+    source = reached_by(others[0])[0].label
     pattern = next((name for name in patterns_of(call.caller) if name in LOG_BASED or name == "saga"), None)
     problem = "nothing joins the writes" if pattern is None else f"no field shows that its {pattern} joins the writes"
     is_conditional = call.spec.idempotency == "compare-and-set"
@@ -144,8 +145,9 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
         summary=f"{other_stores} and {store} can differ after a crash",
         related=tuple(Related(other, "this is the other write", field="to") for other in others),
         remedy=(
-            f"Write only to {other_stores}, and update {store} from its log (change data capture). "
-            "Or compare the two regularly, and state that as `reconciliation`."
+            f"Remove this write from the request, and let a consumer update {store} from the change log of {source}. "
+            f"Or run a job that finds and repairs differences, and state it on {store} "
+            f"(`reconciliation: {{every: 1h}}`)."
         ),
         key="store",
         shares=(f"joint writes to {sorted(reached_by(write)[0].label for write in (call, *others))}",),
@@ -196,7 +198,7 @@ def _indirect_write_findings(publish: Publish) -> Iterator[Finding]:
         summary=f"{call.called} and {publish.name} can differ after a crash",
         unstated="" if publish.spec.via else "via",
         related=(Related(call, "this is the write", field="to"),),
-        remedy=f"Let {call.called} publish the message, from an outbox table or the log of its database.",
+        remedy=f"Move this publish to {call.called}, and send it from an outbox table there (`via: outbox`).",
     )
 
 
@@ -205,6 +207,15 @@ def _is_promised(publish: Publish) -> bool:
     flows = (flow for flow in publish.system.flows.values() if flow.spec.requires or flow.spec.transactional)
     publishing_flows = (flow for flow in flows if publish.taken_by(flow) is not False)
     return bool(publish.system.spec.requires) or publish.publisher in shared_graph().needed_by(publishing_flows)
+
+
+def _outbox_remedy(publish: Publish, store: str) -> str:
+    # A relay that does not wait for all copies would be the next finding (PAT010).
+    acks = ", `acks: all`" if publish.spec.acks in (NONE, "leader") else ""
+    return (
+        f"Save the message in an outbox table of {store}, in the same transaction as the write, and let a relay "
+        f"publish it (`via: outbox`{acks}). Or publish from the change log of {store} (`via: cdc`{acks})."
+    )
 
 
 def _write_and_publish_findings(publish: Publish) -> Iterator[Finding]:
@@ -250,10 +261,7 @@ def _write_and_publish_findings(publish: Publish) -> Iterator[Finding]:
         summary=f"{stores} and {topic} can differ after a crash",
         unstated="" if publish.spec.via else "via",
         related=tuple(Related(call, "this is the write", field="to") for call, _ in writes),
-        remedy=(
-            "Publish from an outbox table written in the same transaction (`via: outbox`). "
-            "Or publish from the database log (`via: cdc`)."
-        ),
+        remedy=_outbox_remedy(publish, reached_by(writes[0][0])[0].label),
         shares=tuple(f"outbox of {reached_by(call)[0].label} for {broker}" for call, _ in writes),
     )
 
@@ -314,6 +322,13 @@ def commit_before_work(consume: Consume, analyses: Analyses) -> Iterator[Finding
             severity=INFO if delivery is None and is_disposable(consume.topic, consume.consumer) else None,
             summary=f"a crash of {name} loses messages",
             message=f"{name} may commit a message of {consume.name} before its work is done: a crash then loses it",
-            remedy="Commit after the work (`commit: after-work`).",
+            remedy=_commit_later_remedy(consume),
             mistake=delivery is not None,
         )
+
+
+def _commit_later_remedy(consume: Consume) -> str:
+    remedy = "Commit after the work (`commit: after-work`)."
+    if consume.spec.dedupe in (None, NONE):
+        remedy += " A crash then repeats a message, so skip known IDs (`dedupe: {by: event_id}`)."
+    return remedy

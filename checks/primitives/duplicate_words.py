@@ -20,14 +20,18 @@ from archlint.analysis.duplicates.causes import (
     Timer,
 )
 from archlint.analysis.duplicates.detection import Duplicate, Protection, RepeatedCall, RepeatedMessage
-from archlint.analysis.duplicates.harm import Harm
+from archlint.analysis.duplicates.harm import Harm, harm_of_call
 from archlint.analysis.duplicates.key_windows import window_of_provider
 from archlint.analysis.duplicates.resending import default_of_retries, is_scheduled_function
 from archlint.analysis.primitives.protections import keys_downstream, only_reads, stays_in_a_store
+from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.technology import slug_of
 from archlint.checks.summaries import fitting
-from archlint.plugin import NONE, Call, External, Finding, Job, Related, show
+from archlint.phrases import listed
+from archlint.plugin import NONE, Call, Consume, External, Finding, Job, Related, show, stated
 from archlint.records import replace
+
+_SAME_FOR_EVERY_TRY = "an ID that is the same for every try"
 
 
 def describe(duplicate: Duplicate) -> Finding:
@@ -37,17 +41,21 @@ def describe(duplicate: Duplicate) -> Finding:
         if isinstance(duplicate, RepeatedMessage)
         else _repeated_call_finding(duplicate)
     )
-    return replace(finding, also_assumes=_assumptions(duplicate))
+    return replace(finding, also_assumes=(*finding.also_assumes, *_assumptions(duplicate)))
 
 
 def _assumptions(duplicate: Duplicate) -> tuple[str, ...]:
-    """Return why the duplicate may do little harm, where the manifest does not state that."""
+    """Return what is assumed of the harm of the duplicate, where the manifest does not state it."""
     if duplicate.protection is Protection.DOWNSTREAM and isinstance(duplicate, RepeatedCall):
         return (f"both copies have the same {' and '.join(keys_downstream(duplicate.at))}, so consumers skip one",)
     if duplicate.harm is Harm.DISPOSABLE_DATA:
         return ("a second copy of this data does little harm (else state `duplicates: harmful`)",)
     if duplicate.harm is Harm.NOTICE and not isinstance(duplicate.cause, Timer):
         return ("a second notice does little harm (else state `duplicates: harmful`)",)
+    writes = duplicate.needs_key if isinstance(duplicate, RepeatedMessage) else (duplicate.at,)
+    at_providers = [write for write in writes if _may_ignore_keys(write) and harm_of_call(write) is Harm.UNKNOWN]
+    if duplicate.harm is Harm.UNKNOWN and at_providers:
+        return (f"a second write to {_target_names(at_providers)} does harm (else state `duplicates: harmless`)",)
     return ()
 
 
@@ -87,28 +95,66 @@ def _missing_protection(call: Call) -> str:
     return "nothing detects the duplicate" if call.spec.idempotency else "the call states no `idempotency`"
 
 
+def _may_ignore_keys(call: Call) -> bool:
+    """Return whether the call goes to a provider that is not known to honour idempotency keys."""
+    return any(isinstance(target, External) for target in call.targets) and window_of_provider(call) is None
+
+
 def _use_a_key(call: Call, key: str, name: str) -> str:
     """Return the Fix for a write: `key` says in words what identifies it, `name` is an example for the manifest."""
     field = f"`idempotency: {{key: {name}}}`"
     if stays_in_a_store(call):
-        return f"Save {key} under a unique index of {call.called}, in the same transaction as the write ({field})."
-    return f"Send {call.called} {key} as an idempotency key ({field})."
+        return f"Save {key} as a unique key in {call.called}, in the same transaction as the write ({field})."
+    if _may_ignore_keys(call):
+        return f"If {call.called} honours idempotency keys, send {key} as the key ({field})."
+    if isinstance(call.target, External):
+        return f"Send {call.called} {key} as an idempotency key ({field})."
+    return f"Send {key} with the write, and let {call.called} skip an ID that it has seen ({field})."
+
+
+def _key_or_else(call: Call, key: str, name: str, other_way: str) -> str:
+    """Return the Fix that uses a key, followed by another way, which starts in lower case and has no period."""
+    conjunction = "If not," if _may_ignore_keys(call) else "Or"
+    return f"{_use_a_key(call, key, name)} {conjunction} {other_way}."
+
+
+def _look_up_first(target: str) -> str:
+    """Return the way to write only once to a provider that takes no key."""
+    return f"first ask {target} whether the write is already done (`idempotency: natural` on the call)"
+
+
+def _saved_id(consumes: Iterable[Consume]) -> str | None:
+    """Return the field by which one of the consumers skips repeated messages, or None."""
+    fields = (stated(consume.spec, "dedupe.by") for consume in consumes)
+    return next((field for field in fields if field not in (None, NONE)), None)
 
 
 def _resent_call_finding(call: Call, resend: Resend) -> Finding:
     caller = call.caller.label
     target = call.called
-    is_restart = isinstance(resend, Restart)
-    key = "an ID that is the same in every run" if is_restart else "an ID that is the same for every try"
+    message = f"{_resend_phrase(call, resend)}, and {_missing_protection(call)}: {target} may do it twice"
+    if _saved_id(consumes_causing(call)):
+        message += " (`dedupe` skips a repeated message, not a repeated call)"
     return Finding(
         at=call,
         field="idempotency",
-        message=f"{_resend_phrase(call, resend)}, and {_missing_protection(call)}: {target} may do it twice",
+        message=message,
         summary=f"{target} may do the same write of {caller} twice",
-        remedy=f"{_use_a_key(call, key, 'record_id' if is_restart else 'request_id')} {_stop_resending(call, resend)}",
+        remedy=_fix_of_resend(call, resend),
         assumes=resend.default if isinstance(resend, Restart) else "",
         caused_by=_shared_setting(call, resend),
     )
+
+
+def _fix_of_resend(call: Call, resend: Resend) -> str:
+    stop = _stop_resending(call, resend)
+    if _may_ignore_keys(call) and harm_of_call(call) in (Harm.NOTICE, Harm.CRITICAL_NOTICE):
+        return f"If a second notice is worse than a lost one, {stop}. Few providers of notices take an idempotency key."
+    if isinstance(resend, Restart):
+        return _key_or_else(call, "an ID that is the same in every run", "record_id", stop)
+    if saved_id := _saved_id(consumes_causing(call)):
+        return _key_or_else(call, f"the {saved_id} of the message", saved_id, stop)
+    return _key_or_else(call, _SAME_FOR_EVERY_TRY, "request_id", stop)
 
 
 def _resend_phrase(call: Call, resend: Resend) -> str:
@@ -127,16 +173,16 @@ def _resend_phrase(call: Call, resend: Resend) -> str:
 
 
 def _stop_resending(call: Call, resend: Resend) -> str:
-    """Return the sentence of the fix that says how to turn this kind of resend off."""
+    """Return the instruction to turn this kind of resend off, in lower case and with no period."""
     match resend:
         case Hedge():
-            return "Or set `hedge: none`."
+            return "send each write only once (`hedge: none`)"
         case Restart() if is_scheduled_function(call.caller):
-            return "Or let no failed run start again (`settings: {MaximumRetryAttempts: 0}`)."
+            return "let no failed run start again (`settings: {MaximumRetryAttempts: 0}`)"
         case Restart():
-            return "Or let no failed run start again (`restart: none`)."
+            return "let no failed run start again (`restart: none`)"
         case Retry():
-            return "Or retry only what never arrived (`retries: {on: [connect]}`)."
+            return "retry only what never arrived (`retries: {on: [connect]}`)"
 
 
 def _shared_setting(call: Call, resend: Resend) -> Related | None:
@@ -178,7 +224,7 @@ def _provider_switch_finding(call: Call, resend: Resend) -> Finding:
         summary=f"two providers may do one write of {call.caller.label}",
         remedy=(
             "Send all tries of a write to the same provider: state one call for each, with its `share`. "
-            f"{_stop_resending(call, resend)}"
+            f"Or {_stop_resending(call, resend)}."
         ),
     )
 
@@ -188,6 +234,7 @@ def _conflict_finding(call: Call, conflict: Conflict) -> Finding:
     target = call.called
     store = conflict.retried.called
     rerun = "the transaction runs again, and" if conflict.is_one_transaction else "if one transaction holds both,"
+    after_commit = f"write to {target} after the commit, and list it after {store} in `calls`"
     return Finding(
         at=call,
         field="idempotency",
@@ -196,10 +243,7 @@ def _conflict_finding(call: Call, conflict: Conflict) -> Finding:
             f"{rerun} {target} may do it twice"
         ),
         summary=f"a conflict in {store} may repeat a write to {target}",
-        remedy=(
-            f"{_use_a_key(call, 'an ID that is the same for every try', 'request_id')} "
-            f"Or write to {target} after the commit, and list it after {store} in `calls`."
-        ),
+        remedy=_key_or_else(call, _SAME_FOR_EVERY_TRY, "request_id", after_commit),
         related=(Related(conflict.retried, "is retried after a conflict", "retries"),),
         key="conflict",
     )
@@ -208,6 +252,11 @@ def _conflict_finding(call: Call, conflict: Conflict) -> Finding:
 def _resent_request_finding(call: Call, request: ResentRequest) -> Finding:
     flow = request.flow
     target = call.called
+    remedy = _use_a_key(call, "an ID that the sender repeats with the request", "request_id")
+    if _may_ignore_keys(call):
+        remedy += f" If not, {_look_up_first(target)}."
+    assumption = f"{flow.label} makes this write (else list the flows that do, under `in` of the call)"
+    is_flow_assumed = not call.made_for and len(call.system.flows) > 1
     return Finding(
         at=call,
         field="idempotency",
@@ -216,7 +265,8 @@ def _resent_request_finding(call: Call, request: ResentRequest) -> Finding:
             f"and {_missing_protection(call)}: {target} may do it twice"
         ),
         summary=fitting(f"a repeat of {flow.name} writes to {target} twice", f"{target} may write twice"),
-        remedy=_use_a_key(call, "the sender's ID of the event or the form", "event_id"),
+        remedy=remedy,
+        also_assumes=(assumption,) if is_flow_assumed else (),
         caused_by=Related(flow, "is sent again", "retries"),
     )
 
@@ -318,30 +368,37 @@ def _missing_dedupe(duplicate: RepeatedMessage) -> str:
 def _consequence(duplicate: RepeatedMessage) -> str:
     """Return the phrase that says which work a repeated message does twice."""
     if duplicate.writes:
-        return f"{_target_names_text(duplicate.writes)} may do the same write twice"
+        return f"{_target_names(duplicate.writes)} may do the same write twice"
     if only_reads(duplicate.at):
         return "its stated calls only read, but other work may be done twice"
     return "its work may be done twice"
 
 
 def _fix_of_message(duplicate: RepeatedMessage) -> str:
-    """Return the fix for a repeated message: a key for writes outside the store, saved IDs for the rest, or both."""
+    """Return the fix for a repeated message: saved IDs, a key for the writes that these do not protect, or both."""
     steps = []
-    if duplicate.needs_key:
-        steps.append(
-            f"Give each write to {_target_names_text(duplicate.needs_key)} an "
-            f"idempotency key that is made from the message "
-            "(`idempotency: {key: event_id}` on the call)."
-        )
     stored = [write for write in duplicate.writes if stays_in_a_store(write) and write not in duplicate.needs_key]
     if duplicate.needs_dedupe:
         moment = f"in the same transaction as the write to {stored[0].called}" if stored else "when its work is done"
         steps.append(f"Save the ID of each message {moment}, and skip known IDs (`dedupe: {{by: event_id}}`).")
-    if len(stored) == len(duplicate.writes):
+    if duplicate.needs_key:
+        steps.append(_keys_for_message(duplicate))
+    elif len(stored) == len(duplicate.writes):
         steps.append("Or make the work repeatable, as an upsert is (`dedupe: natural`).")
     return " ".join(steps)
 
 
-def _target_names_text(writes: Iterable[Call]) -> str:
-    *others, last = dict.fromkeys(write.called for write in writes)
-    return f"{', '.join(others)} and {last}" if others else last
+def _keys_for_message(duplicate: RepeatedMessage) -> str:
+    """Return the advice to pass the ID of a message on as a key, and what to do if a provider takes none."""
+    key = _saved_id([duplicate.at]) or "event_id"
+    advice = (
+        f"Send the ID of the message to {_target_names(duplicate.needs_key)} as an idempotency key "
+        f"(`idempotency: {{key: {key}}}` on the call)."
+    )
+    if doubtful := list(filter(_may_ignore_keys, duplicate.needs_key)):
+        advice += f" If {_target_names(doubtful, 'or')} honours no key, {_look_up_first('it')}."
+    return advice
+
+
+def _target_names(writes: Iterable[Call], conjunction: str = "and") -> str:
+    return listed(list(dict.fromkeys(write.called for write in writes)), conjunction)

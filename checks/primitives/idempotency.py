@@ -166,8 +166,8 @@ def duplicate_delivery_unhandled(consume: Consume, analyses: Analyses) -> Iterat
     the broker look healthy. Stop the consumer before anyone sends dead letters again, and search for duplicate IDs.
 
     How to fix: for a store, save the ID of each message in the transaction of the write, for longer than it can be
-    delivered again. For a provider or a service, send a key that is made from the message. Or make the work itself
-    idempotent, and state that.
+    delivered again. For a provider or a service, send a key that is made from the message. If a provider takes none,
+    ask it first whether the write is done. Or make the work itself idempotent, and state that.
 
     When it is wrong: the consumer only refreshes something, such as a cache. State `dedupe: natural`.
 

@@ -6,7 +6,7 @@ import math
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.key_windows import KeyWindow, RepeatWindow, key_window, repeat_window, ttl_field
-from archlint.analysis.formulas.thresholds import at_least
+from archlint.analysis.formulas.thresholds import at_least, round_up
 from archlint.analysis.primitives.deliveries import deliveries_of
 from archlint.analysis.primitives.messages import least_redelivery
 from archlint.analysis.requests.kinds import consumes_causing
@@ -112,7 +112,7 @@ def _expired_key_finding(edge: Call | Consume, window: KeyWindow, repeats: Repea
     else:
         enough = at_least(repeats.seconds, "s")
         clears = (Clear(field, enough.value, enough.text, WARNING),)
-        remedy = f"Set `{field}` to {enough.text} or more."
+        remedy = f"Set `{field}` to {round_up(2 * repeats.seconds, 's').text}, well beyond the last repeat."
     return Finding(
         at=edge,
         field=field,

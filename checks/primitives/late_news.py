@@ -6,7 +6,7 @@ import math
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.epidemics import rounds_to_all
-from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.formulas.thresholds import exceeds, round_down, round_up
 from archlint.analysis.load.callers import calls_to
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.load.scaling import in_cell
@@ -105,7 +105,10 @@ def gossip_convergence(service: Service, analyses: Analyses) -> Iterator[Finding
         ),
         formula="(log n / log(f + 1) + ln n / f) x time between rounds <= drain",
         clears=(Clear("deploy.drain", spread_time, show(spread_time, "s"), WARNING),),
-        remedy=f"Let an instance serve for {show(spread_time, 's')} after it has said that it leaves (`deploy.drain`).",
+        remedy=(
+            f"Let an instance serve for {round_up(2 * spread_time, 's').text} after it has said that it leaves "
+            f"(`deploy.drain`)."
+        ),
         related=(Related(service, "tells a few others in each round", "peers.gossip"),),
     )
 
@@ -195,7 +198,7 @@ def polling_for_changes(call: Call, analyses: Analyses) -> Iterator[Finding]:
         clears=(Clear("every", accepted, show(accepted, "s"), WARNING),) if accepted else (),
         remedy=(
             f"Let {call.called} publish its changes (change data capture). "
-            f"Or poll every {show(accepted, 's')} (`every`)."
+            f"Or poll every {round_down(accepted / 2, 's').text} (`every`)."
         ),
         related=(stated_at,),
         key=call.name,

@@ -7,7 +7,7 @@ import math
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.harm import Harm, harm_of_message
 from archlint.analysis.duplicates.redelivery import ACKS_LATE, acknowledges_late, runs_jobs
-from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_up
+from archlint.analysis.formulas.thresholds import at_least, exceeds, round_down, round_up
 from archlint.analysis.limits.measures.consumers import batch_of
 from archlint.analysis.limits.run_limits import run_limit
 from archlint.analysis.limits.technology_limits import NEAR
@@ -15,6 +15,7 @@ from archlint.analysis.load.consumers import stated_batch
 from archlint.analysis.settings.configuration import flag, named_setting, time
 from archlint.analysis.technology import behaves, does, runs, technology_of
 from archlint.analysis.timing.retry_policy import try_limit
+from archlint.checks.alternatives import either
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
@@ -46,10 +47,14 @@ from archlint.system.elements import Caller
 from archlint.system.schedules import period_of
 
 BATCH, MESSAGE, EXECUTION = "batch_processing_time", "message_processing_time", "execution_time"
+LEASE = "lease_time"
 """Measures that a broker or a platform of functions may limit."""
 
 MARGIN = 6
 """The multiple of a function's timeout that AWS advises as the visibility timeout of its queue."""
+
+TAIL_MARGIN = 3
+"""The multiple of a mean or a percentile that is advised as a lease. The slowest messages take longer than either."""
 
 _TAILS = (("p99", "1%"), ("p95", "5%"), ("p90", "10%"), ("p50", "half"))
 _VISIBILITY = ("visibility_timeout", "broker_transport_options.visibility_timeout")
@@ -74,10 +79,18 @@ class _Lease(NamedTuple):
     source: Citation | None = None
 
 
+class _AdvisedLease(NamedTuple):
+    """A lease that is long enough, and the words that explain it, such as ", at least 3 times the p99"."""
+
+    seconds: float
+    reason: str = ""
+
+
 class _Work(NamedTuple):
     """How long a consumer may hold messages. `certain` is False for a longest time that may never be reached.
 
     `per_message` is the mean time of one message, where the work is a batch.
+    `statistic` is the mean or percentile that the time is, such as "p99"; it is "" for a longest time.
     """
 
     time: float
@@ -86,6 +99,7 @@ class _Work(NamedTuple):
     terms: tuple[Evidence, ...] = ()
     formula: str = ""
     per_message: float = 0.0
+    statistic: str = ""
 
 
 @check(
@@ -121,7 +135,7 @@ def work_outlives_its_lease(claim: Consume | Job | Lock | Service, analyses: Ana
     At 3 AM: a dependency is slow, and the queue grows although all consumers are busy. Raise the visibility timeout
     first: that helps at once and needs no deploy.
 
-    How to fix: set the lease well above the slowest work, or take fewer messages at once. AWS advises six times the
+    How to fix: set the lease to three times the p99, or take fewer messages at once. AWS advises six times the
     timeout of the function. For work without a known end, renew the lease while it runs.
 
     When it is wrong: the worker renews its lease. State the time until which it does as `lease`.
@@ -172,9 +186,8 @@ def _consumer_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding
     work = list(_work_times(consume, lease, analyses))
     too_long = [candidate for candidate in work if exceeds(candidate.time, lease.time)]
     if too_long:
-        yield _redelivery_finding(
-            consume, lease, max(too_long, key=lambda candidate: (candidate.certain, candidate.time))
-        )
+        worst = max(too_long, key=lambda candidate: (candidate.certain, candidate.time))
+        yield _redelivery_finding(consume, lease, worst, analyses)
     elif _has_no_margin(consume, lease, analyses):
         yield _no_margin_finding(consume, lease, WARNING if analyses.promises.concern(consume.consumer) else INFO)
     elif stated(consume.spec, "processing.mean") is None and (
@@ -291,8 +304,9 @@ def _worker_findings(worker: Service) -> Iterator[Finding]:
 def _remedy_of_worker(time_limit: float | str, lease: float) -> str:
     """Return the advice to limit the time of a task if it has no limit, or else to raise the visibility timeout."""
     if isinstance(time_limit, str):
-        return f"Set `timeout` (the time limit of a task) to {at_most(lease * NEAR, 's').text}."
-    return f"Set `visibility_timeout` to {math.ceil(time_limit / NEAR)} seconds in `broker_transport_options`."
+        return f"Set `timeout` (the time limit of a task) to {round_down(lease * NEAR, 's').text}."
+    seconds = math.ceil(round_up(time_limit / NEAR, "s").value)
+    return f"Set `visibility_timeout` to {seconds} seconds in `broker_transport_options`."
 
 
 def _documented_leases(consume: Consume, topic: Topic, analyses: Analyses) -> Iterator[_Lease]:
@@ -326,13 +340,14 @@ def _work_times(consume: Consume, lease: _Lease, analyses: Analyses) -> Iterator
     if consume.spec.processing is None and _only_consumes(consume, analyses):
         times = stated(consume.consumer.spec, "latency")
         mean = stated(consume.consumer.spec, "capacity.service_time") or stated(consume.consumer.spec, "latency.mean")
-    tails = ((stated(times, name), share) for name, share in _TAILS)
-    slow, share = next(((time, share) for time, share in tails if time is not None), (None, ""))
+    statistic, share = next((tail for tail in _TAILS if stated(times, tail[0]) is not None), ("mean", ""))
+    slow = stated(times, statistic) if share else None
     one_message = max((float(time) for time in (mean, slow) if time is not None), default=None)
     if one_message is not None:
         words = "needs {} for a message" if slow is None else f"needs {{}} for {share} of the messages"
         is_certain = consume.spec.processing is not None or _is_only_source(consume)
-        yield _Work(one_message, words, certain=is_certain, terms=(Evidence("time of one message", one_message, "s"),))
+        evidence = Evidence("time of one message", one_message, "s")
+        yield _Work(one_message, words, is_certain, (evidence,), statistic=statistic if one_message == slow else "mean")
     elif _only_consumes(consume, analyses):
         yield from filter(None, map(_slow_answer, consume.consumer.calls))
     size = _batch_size(consume, analyses)
@@ -399,15 +414,33 @@ def _stated_function_timeout(consumer: Component, analyses: Analyses) -> float |
     return limit.seconds if limit is not None and limit.is_stated else None
 
 
-def _redelivery_finding(consume: Consume, lease: _Lease, work: _Work) -> Finding:
+def _is_known_by_timeout(consume: Consume) -> bool:
+    """Return whether the consumer is a Lambda function of which only the timeout says how long it works."""
+    return runs(consume.consumer, "lambda") and consume.spec.processing is None
+
+
+def _longest_lease(consume: Consume, analyses: Analyses) -> float:
+    """Return the longest lease that the broker allows, in seconds."""
+    bounds = () if consume.topic is None else analyses.measures.limits_on(consume.topic, LEASE, consume.owner, consume)
+    return min((bound.amount for bound in bounds), default=math.inf)
+
+
+def _renewal_key(consume: Consume, analyses: Analyses) -> str | None:
+    """Return the setting for how long clients renew a lease, if the broker allows only short ones."""
+    if consume.topic is None or math.isinf(_longest_lease(consume, analyses)):
+        return None
+    bounds = analyses.measures.limits_on(consume.topic, MESSAGE, consume.owner, consume)
+    return next((bound.limit.key for bound in bounds if bound.limit.key), None)
+
+
+def _redelivery_finding(consume: Consume, lease: _Lease, work: _Work, analyses: Analyses) -> Finding:
     """Return the finding for work that outlasts the lease of its message."""
     needed = at_least(work.time, "s")
     # LIM003 reports a batch that nearly uses a documented limit.
     ample = at_least(work.time / NEAR, "s") if lease.limit and work.formula else needed
     consumer, limit = consume.consumer.label, show(lease.time, "s")
     default = " by default" if lease.by_default else ""
-    needs_margin = runs(consume.consumer, "lambda") and consume.spec.processing is None
-    advised = work.time * MARGIN if needs_margin else work.time / NEAR
+    needs_margin = _is_known_by_timeout(consume)
     return Finding(
         at=consume,
         field="lease" if lease.settable else "batch" if lease.of_batch else "processing",
@@ -423,26 +456,61 @@ def _redelivery_finding(consume: Consume, lease: _Lease, work: _Work) -> Finding
         evidence=(*work.terms, Evidence("lease", lease.time, "s")),
         formula=work.formula,
         clears=(Clear("lease", ample.value, ample.text, WARNING),) if lease.settable and not needs_margin else (),
-        remedy=_remedy(consume, lease, work, advised),
+        remedy=_remedy(consume, lease, work, analyses),
         explains=(lease.limit,) if lease.limit else (),
         assumes="the default lease of the broker" if lease.by_default else "",
     )
 
 
-def _remedy(consume: Consume, lease: _Lease, work: _Work, advised: float) -> str:
-    """Return the Fix for work that outlasts its lease; `advised` is a lease that is long enough, in seconds."""
+def _advised_lease(work: _Work, longest_lease: float, *, is_function: bool) -> _AdvisedLease | None:
+    """Return a lease with a margin, or None if the broker allows no such lease."""
+    if is_function:
+        return _AdvisedLease(work.time * MARGIN, f", {MARGIN} times the timeout of the function")
+    reason = f", since the slowest messages take far more than the {work.statistic}"
+    candidates = [_AdvisedLease(work.time * TAIL_MARGIN, reason)] if work.statistic else []
+    candidates.append(_AdvisedLease(work.time / NEAR))
+    return next((lease for lease in candidates if round_up(lease.seconds, "s").value < longest_lease * NEAR), None)
+
+
+def _remedy(consume: Consume, lease: _Lease, work: _Work, analyses: Analyses) -> str:
+    """Return the Fix for work that outlasts its lease."""
+    if key := _renewal_key(consume, analyses):
+        return _renewal_remedy(consume, key, work)
+    advised = _advised_lease(work, _longest_lease(consume, analyses), is_function=_is_known_by_timeout(consume))
     fitting_batch = math.floor(NEAR * lease.time / work.per_message) if work.per_message else 0
     batch_field = "batch" if isinstance(consume.spec.batch, int) else "batch.size"
-    smaller_batch = f"`{batch_field}` to {fitting_batch}"
-    if lease.settable:
-        other_way = f"set {smaller_batch}" if fitting_batch else "renew the lease while the work runs"
-        return f"{_set_lease(consume, advised)}. Or {other_way}."
-    if fitting_batch:
-        return f"Set {smaller_batch}."
-    if lease.key is None:
-        return f"Split the work, so that one message takes less than {show(lease.time, 's')} (`processing`)."
-    value = math.ceil(advised * 1000) if lease.key_unit == "ms" else at_least(advised, "s").text
-    return f"Set `{lease.key}` to {value} in `settings`. Or split the work into smaller messages."
+    smaller_batch = f"Set `{batch_field}` to {fitting_batch}" if fitting_batch else ""
+    if lease.settable and advised is not None:
+        return either(_longer_lease(consume, lease, advised), smaller_batch)
+    if smaller_batch:
+        return f"{smaller_batch}, so that a batch ends well within the lease."
+    if lease.key is None or advised is None:
+        fitting_time = round_down(lease.time / TAIL_MARGIN, "s").text
+        return f"Split the work into smaller messages, and state their time (`processing: {{p99: {fitting_time}}}`)."
+    duration = round_up(advised.seconds, "s")
+    value = str(round(duration.value * 1000)) if lease.key_unit == "ms" else duration.text
+    unit_note = f" ({duration.text} in milliseconds)" if lease.key_unit == "ms" else ""
+    broker = consume.name if consume.topic is None else consume.topic.broker.label
+    return f"Write `settings: {{{lease.key}: {value}}}` on {broker}{unit_note}{advised.reason}."
+
+
+def _renewal_remedy(consume: Consume, key: str, work: _Work) -> str:
+    consumer = consume.consumer.label
+    duration = round_up(work.time * TAIL_MARGIN, "s").text
+    remove_lease = "" if consume.spec.lease is None else ", and remove `lease`"
+    return (
+        f"Let {consumer} renew the lease while it works, long enough for the slowest messages: "
+        f"write `settings: {{{key}: {duration}}}` on {consumer}{remove_lease}."
+    )
+
+
+def _longer_lease(consume: Consume, lease: _Lease, advised: _AdvisedLease) -> str:
+    """Return the instruction to hold a message for longer, with no final period."""
+    set_lease = _set_lease(consume, advised.seconds) + advised.reason
+    if lease.limit or runs(consume.consumer, "celery", "lambda"):
+        return set_lease
+    # A broker that is not known may allow only a short lease, but let a client renew it.
+    return f"{set_lease}. If the broker allows less, let {consume.consumer.label} renew the lease for that long"
 
 
 def _set_lease(consume: Consume, seconds: float) -> str:
@@ -495,6 +563,9 @@ def _job_findings(job: Job) -> Iterator[Finding]:
         raise Unknown(*(name for name, value in (("every", every), ("duration_max", longest)) if value is None))
     if not exceeds(longest, every) or job.spec.overlap is False or _cannot_overlap(job, longest):
         return
+    less_often = ""
+    if job.spec.every is not None:
+        less_often = f"Start {job.label} less often (`every: {round_up(longest / NEAR, 's').text}`)"
     yield Finding(
         at=job,
         field="overlap",
@@ -508,7 +579,7 @@ def _job_findings(job: Job) -> Iterator[Finding]:
         exposure=longest / every if every else None,
         evidence=(Evidence("every", every, "s"), Evidence("longest run", longest, "s")),
         formula="duration_max > every",
-        remedy="Forbid a second run (`overlap: false`). Or start the job less often (`every`).",
+        remedy=either("Let the scheduler skip a start while the last run still works (`overlap: false`)", less_often),
         unstated="" if job.spec.overlap or named_setting(job, "concurrencyPolicy") else "overlap",
         needs_objective=not any(call.writes for call in job.calls),
     )
@@ -551,8 +622,10 @@ def _lock_findings(lock: Lock) -> Iterator[Finding]:
         evidence=(Evidence("held for", hold_time, "s"), Evidence("free after", spec.ttl, "s")),
         formula="hold > ttl",
         clears=(Clear("ttl", needed.value, needed.text, WARNING),),
-        remedy=f"Set `ttl` to {at_least(2 * hold_time, 's').text} or more, or renew the lock. "
-        "Let the store refuse former holders (`fencing`).",
+        remedy=(
+            f"Set `ttl` to {round_up(TAIL_MARGIN * hold_time, 's').text}, so that a slow holder keeps the lock. "
+            "Also let the store refuse the writes of a former holder (`fencing: true`)."
+        ),
         unstated="" if spec.fencing is False else "fencing",
     )
 

@@ -133,7 +133,7 @@ def _rpo_finding(store: Datastore, kind: str, rpo: float, lost: float, *, certai
     copies_text = "all copies of its data in one zone" if kind == "zone" else "one copy of its data"
     copies = "" if damaged else f"{store.label} has {copies_text}: "
     field = "backup.point_in_time" if damaged else "replication"
-    save_log = f"Save the log continuously (`backup.point_in_time: {show(rpo, 's')}`)."
+    save_log = f"Archive the log of all writes continuously (`backup.point_in_time: {show(rpo, 's')}`)."
     add_copy = "Run more `nodes`, in other `zones`, and let each write wait for a copy: set `replication.mode` to sync."
     return Finding(
         at=store,

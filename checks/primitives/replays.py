@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import at_least, exceeds
+from archlint.analysis.formulas.thresholds import at_least, exceeds, round_up
 from archlint.analysis.limits.growth import MONTH
 from archlint.analysis.limits.kept_data import grows_by
 from archlint.analysis.limits.partitioned_logs import SettingValue
@@ -237,7 +237,10 @@ def infinite_retention(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
         ),
         formula="disk x nodes / (mean bytes in x copies) > 6 months",
         clears=(Clear("disk.size", enough.value, enough.text, WARNING, at=topic.broker),),
-        remedy="Save `snapshots`, and set a `retention`. Or move old messages to object storage.",
+        remedy=(
+            "Copy old messages to object storage or save `snapshots`, "
+            "and then set a `retention` that fits on the disks."
+        ),
         related=(Related(topic.broker, "has these disks", "disk.size"),),
     )
 
@@ -314,7 +317,7 @@ def messages_expire_before_they_may_be_late(consume: Consume, analyses: Analyses
         evidence=(Evidence("lag allowed", lag, "s"), Evidence("messages kept", retention, "s")),
         formula="max_lag <= retention",
         clears=(Clear(field, lag, show(lag, "s"), ERROR),),
-        remedy=f"Raise `{field}` to {show(lag, 's')} or more.",
+        remedy=f"Raise `{field}` to {round_up(2 * lag, 's').text}, so that a consumer at its limit can still catch up.",
         related=(Related(consume, "may be this late", "max_lag"),),
         key=f"{consume.consumer.name}",
     )
@@ -338,7 +341,9 @@ def _peak_lag_finding(consume: Consume, topic: Topic, lag: float, expiry: Settin
         evidence=(Evidence("lag", lag, "s"), Evidence("messages kept", retention, "s")),
         formula="peak_lag <= retention / 2",
         clears=(Clear(field, enough.value, enough.text, WARNING),),
-        remedy=f"Keep messages for more than twice that lag (`{field}`). Find out why {name} fell behind.",
+        remedy=(
+            f"Raise `{field}` to {round_up(3 * lag, 's').text}, well above that lag. Find out why {name} fell behind."
+        ),
         related=(Related(consume, "was this late", "peak_lag"),),
         key=f"{consume.consumer.name} measured",
     )

@@ -5,6 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.capabilities.guaranteed import missing
 from archlint.analysis.failures.lost_writes import rpo_of
+from archlint.analysis.formulas.thresholds import round_down
 from archlint.analysis.primitives.joint_writes import keeps_objects
 from archlint.analysis.replication.writes import (
     agrees_on_each_write,
@@ -245,7 +246,7 @@ def no_anti_entropy(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
                 "(`anti_entropy: none`)"
             ),
             summary=fitted(f"copies of {store.label} can differ forever"),
-            remedy="Run a repair regularly, before tombstones expire (`anti_entropy`).",
+            remedy="Run a repair of all copies on a timer, more often than tombstones expire (`anti_entropy: 7d`).",
             related=(Related(store, "lets copies miss writes", field),),
         )
 
@@ -273,7 +274,10 @@ def _resurrection_findings(store: Datastore) -> Iterator[Finding]:
         clears=(Clear("anti_entropy.every", tombstone_time, show(tombstone_time, "s"), WARNING),)
         if tombstone_time
         else (),
-        remedy=f"Compare all copies at least every {show(tombstone_time, 's')} (`anti_entropy.every`).",
+        remedy=(
+            f"Repair all copies every {round_down(tombstone_time / 2, 's').text} (`anti_entropy.every`), "
+            "so that each repair ends before deletions are forgotten."
+        ),
         related=(Related(store, "keeps tombstones for this time", "delete.retention"),),
     )
 
@@ -333,7 +337,7 @@ def conflict_resolution_undeclared(store: Datastore, analyses: Analyses) -> Iter
                 "record (`conflict_resolution: none`): one of them is lost"
             ),
             summary=fitted(f"{store.label} can lose one of two changes"),
-            remedy="Merge both changes (`conflict_resolution: merge`), or let one place write.",
+            remedy="Merge both changes of a record (`conflict_resolution: merge`).",
             related=(
                 Related(store, "accepts writes in several places", field),
                 *(Related(writer, "writes here") for writer in writers[:1]),
@@ -419,7 +423,7 @@ def acknowledged_write_not_durable(store: Datastore, analyses: Analyses) -> Iter
             Evidence("rpo", allowed, "s"),
         ),
         formula="time between syncs <= rpo",
-        remedy="Acknowledge a write when it is on disk (`acknowledged_after: fsync`) or on a second copy.",
+        remedy="Acknowledge a write when it is on disk (`durability: {acknowledged_after: fsync}`).",
         related=(Related(store, "allows less", "rpo"),),
     )
 

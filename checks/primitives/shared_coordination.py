@@ -87,7 +87,7 @@ def global_lock(lock: Lock, analyses: Analyses) -> Iterator[Finding]:
                 f"one cell stops the others{duration_text}"
             ),
             summary=fitted(f"one cell can stop all cells of {holder.label}"),
-            remedy="Give each cell a lock of its own. Or let cells work without it, and compare afterwards.",
+            remedy="Give each cell a lock of its own, such as one for each tenant (`scope: tenant`).",
             related=(Related(holder, "has cells", "cells" if cells else "tenancy.isolation"),),
             key=name,
         )

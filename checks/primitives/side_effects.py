@@ -116,7 +116,10 @@ def side_effect_before_durable_write(call: Call, analyses: Analyses) -> Iterator
             "and the next try does it again"
         ),
         summary=f"{service} may repeat what it did at {other}",
-        remedy=f"Store what {service} will do first, with an ID, and send that ID with the call (`idempotency`).",
+        remedy=(
+            f"First save in {store} what {service} is about to do, with an ID. Then send that ID to {other} as an "
+            f"idempotency key (`idempotency: {{key: request_id}}`), if {other} honours one."
+        ),
         related=(Related(record, "records it too late", "to"),),
     )
 

@@ -150,7 +150,7 @@ def test_the_fix_fits_the_targets_and_ends_the_finding(targets, keyed, saves_ids
         return consumer(", ".join(calls), consume)
 
     (finding,) = findings(system([], ""), "PRM072")
-    assert (f"write to {' and '.join(keyed)} an idempotency key" in finding.remedy) == bool(keyed)
+    assert (f"to {' and '.join(keyed)} as an idempotency key" in finding.remedy) == bool(keyed)
     assert (SAVED_IDS in finding.remedy) == saves_ids
     assert severities(system(keyed, SAVED_IDS if saves_ids else ""), "PRM072") == []
 
@@ -158,7 +158,7 @@ def test_the_fix_fits_the_targets_and_ends_the_finding(targets, keyed, saves_ids
 @pytest.mark.parametrize(
     ("risky", "advice", "repaired"),
     [
-        ("to: db, retries: 2", "unique index of db", "to: db, retries: 2, idempotency: {key: request_id}"),
+        ("to: db, retries: 2", "unique key in db", "to: db, retries: 2, idempotency: {key: request_id}"),
         ("to: bank, retries: 2", "`retries: {on: [connect]}`", "to: bank, retries: {on: [connect]}"),
         ("to: bank, hedge: {after: 1s}", "`hedge: none`", "to: bank, hedge: none"),
         (
@@ -265,7 +265,7 @@ def test_celery_has_a_lease_only_while_it_has_not_acknowledged(service, consume,
 
 
 def test_the_fix_of_a_lease_names_the_visibility_timeout_and_is_tried():
-    consume = "commit: after-work, lease: 5m, processing: {mean: 1m, p99: 24m}"  # 24m is 80% of 30m
+    consume = "commit: after-work, lease: 5m, processing: {mean: 1m, p99: 24m}"  # 3 x 24m is 72m
     (finding,) = findings(consumer("", consume, broker="technology: redis", service="technology: celery"), "PRM074")
-    assert finding.remedy.startswith("Set `lease` (the visibility timeout) to 30m.")
-    assert [(advised.path, advised.value) for advised in finding.advised] == [(finding.path, "30m")]
+    assert finding.remedy.startswith("Set `lease` (the visibility timeout) to 90m,")
+    assert [(advised.path, advised.value) for advised in finding.advised] == [(finding.path, "90m")]

@@ -74,7 +74,7 @@ def test_the_fix_of_a_single_broker_replicates_its_queues(technology):
     broker = {"technology": technology, "nodes": 1}
     (finding,) = report_of(with_broker(broker, {})).findings
     fields = fields_in(finding.remedy)
-    topic = {"replication_factor": 3} if "`replication_factor`" in finding.remedy else {}
+    topic = {name: fields.pop(name) for name in ("replication_factor", "min_insync_replicas") if name in fields}
     report = report_of(with_broker(broker | fields, topic))
     assert report.findings == ()
     assert [group.needs for group in report.not_evaluated if technology != "redis"] == []
@@ -109,9 +109,9 @@ datastores:
 def test_the_fix_of_a_zone_changes_all_that_it_takes_down_in_one_round():
     (finding,) = report_of(FLOW + ZONE % {"two": "[a]", "three": "[a]", "scope": ""}, "LAW121").findings
     assert finding.remedy == (
-        "Spread api, s1, s2, s3, s4 and db over 2 or more zones. "
+        "Spread api, s1, s2, s3, s4 and db over 2 or more zones (`zones: [a, b]`). "
         "Let db fail over to another zone (`failover.scope: zone`). "
-        "Spread locks over 3 zones, so that none holds half of the members."
+        "Spread locks evenly over 3 zones (`zones: [a, b, c]`), so that none holds half of the members."
     )
     followed = ZONE % {"two": "[a, b]", "three": "[a, b, c]", "scope": ", scope: zone"}
     report = report_of(FLOW + followed, "LAW120", "LAW121", "LAW152")

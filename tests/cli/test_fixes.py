@@ -251,7 +251,7 @@ WITH_BUDGET = LIVE.replace("}", ", budget: 200USD/month}")
 SCALED = "services:\n  web:\n    image: shop/web:1\n    scale: 2\n"
 FIXES = [
     ("PRM032", plain(LATE % "max_lag: 20d"), "^Lower the need.* the limit is 14d"),
-    ("PRM074", plain(LATE % "lease: 1h, processing: {mean: 13h}"), "^Renew the lease(?!.*`lease`)"),
+    ("PRM074", plain(LATE % "lease: 1h, processing: {mean: 13h}"), "^Split the work(?!.*`lease`)"),
     (
         "LAW120",
         {"main.tf": DATABASE, "archlint.yaml": WITH_BUDGET},
@@ -278,7 +278,11 @@ FIXES = [
     ("OPS096", {"web.yaml": SLEEPS}, r"`terminationGracePeriodSeconds` to \d+ or more"),
     ("LIM180", function("400s"), r"raise `timeout` \(main.tf:3\) to 600 or more"),
     ("LIM180", function("900s"), r"behind a queue\.$"),
-    ("LAW102", plain(IN_S3 + "flows: {buy: {entry: web, slo: 99.99%}}"), "^Measure how available(?!.*provider)"),
+    (
+        "LAW102",
+        plain(IN_S3 + "flows: {buy: {entry: web, slo: 99.99%}}"),
+        "^Look up in your monitoring how available(?!.*provider)",
+    ),
 ]
 
 

@@ -69,7 +69,7 @@ FIXES = [
     ),
     (
         "PRM074",
-        "`visibility_timeout_seconds` to 360.",
+        "`visibility_timeout_seconds` to 360,",
         terraform("aws_sqs_queue", "visibility_timeout_seconds = <30|360>") + FUNCTION + MAPPING,
     ),
     ("KUB003", "`terminationGracePeriodSeconds` to 90", kubernetes("Deployment", SLEEP)),
@@ -162,8 +162,11 @@ def test_the_key_and_value_of_a_fix_clear_it_in_the_file(code: str, words: str, 
 @pytest.mark.parametrize(
     ("files", "words"),
     [
-        (kubernetes("Deployment", pod("command: [celery, -A, shop, beat]")), "web must run once"),
-        ("--- # compose.yaml\nservices: {web: {image: 'shop:1', command: celery worker -B}}\n", "web must run once"),
+        (kubernetes("Deployment", pod("command: [celery, -A, shop, beat]")), "Only one web may work at a time"),
+        (
+            "--- # compose.yaml\nservices: {web: {image: 'shop:1', command: celery worker -B}}\n",
+            "Only one web may work at a time",
+        ),
         ("--- # compose.yaml\nservices: {web: {image: 'shop:1', ports: ['80:80']}}\n", "No key of Compose"),
     ],
     ids=["beat", "worker with beat", "one host"],

@@ -169,7 +169,7 @@ def even_quorum(component: Component, analyses: Analyses) -> Iterator[Finding]:
         ),
         formula="majority = floor(voters / 2) + 1; losses tolerated = voters - majority",
         clears=() if is_derived else (Clear(field, fewer, str(fewer), severity),),
-        remedy=f"Run {show(voters + 1, 'voters')}, in as many failure domains.{or_fewer}",
+        remedy=f"Run {show(voters + 1, 'voters')}, each in a zone or rack of its own.{or_fewer}",
     )
 
 
@@ -241,7 +241,7 @@ def replicas_cannot_form_quorum(store: Datastore, analyses: Analyses) -> Iterato
         clears=tuple(_quorum_clears(copies, write, read)),
         remedy=(
             f"Set `read_quorum` to {show(copies - write + 1)}, so that reads and writes overlap. "
-            "Or lower `consistency` to `eventual`."
+            "Or promise less, if readers can live with old data (`consistency: eventual`)."
         ),
     )
 

@@ -8,6 +8,7 @@ from archlint.analysis.replication.counts import copies_of, keeps_data, least_in
 from archlint.analysis.replication.failover import coordinates, failover_targets, spreads_itself
 from archlint.analysis.replication.partitions import STRONG, isolated_copies_reject, may_accept_conflicting_writes
 from archlint.analysis.technology import behaves, slug_of
+from archlint.checks.alternatives import either
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -132,14 +133,24 @@ def partition_behaviour_undeclared(component: Component, analyses: Analyses) -> 
         ),
         summary=f"{name} states no partition behaviour",
         evidence=(Evidence("copies", need(component, copies)), Evidence("failure domains", domains or 0)),
-        remedy=(
-            f"Let an isolated copy of {name} reject requests (`on_partition: reject`). "
-            "Or let it serve them, if conflicts can be merged (`on_partition: serve`)."
-        ),
+        remedy=_partition_remedy(component),
         unstated="on_partition",
         question=not may_conflict,
         cause="on_partition",
     )
+
+
+def _partition_remedy(store: Component) -> str:
+    if stated(store.spec, "failover.fencing") is False:
+        return (
+            f"Shut out the old leader of {store.label} before a new one takes writes (`failover.fencing: true`). "
+            "An isolated copy then rejects requests (`on_partition: reject`)."
+        )
+    reject = f"Let a copy of {store.label} reject writes while it cannot reach most others (`on_partition: reject`)"
+    if not isinstance(store, Datastore) or stated(store.spec, "consistency") in STRONG:
+        return either(reject)
+    merge = "Let all copies serve, if conflicts can be merged (`on_partition: serve`, `conflict_resolution: merge`)"
+    return either(reject, merge)
 
 
 @check("LAW011", "cap-contradiction", severity=ERROR, harm=5, when=1)
@@ -201,6 +212,9 @@ def cap_contradiction(store: Datastore, analyses: Analyses) -> Iterator[Finding]
             Clear("on_partition", "reject", "reject", WARNING),
             Clear("consistency", "eventual", "eventual", WARNING),
         ),
-        remedy="Set `on_partition: reject`. Or lower `consistency`, for example to `eventual`.",
+        remedy=either(
+            "Let a copy reject requests while it cannot reach most others (`on_partition: reject`)",
+            "Promise less, if readers can live with old data (`consistency: eventual`)",
+        ),
         related=(Related(store, f"promises to be {consistency}", "consistency"),),
     )

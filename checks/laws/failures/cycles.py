@@ -76,7 +76,7 @@ def _cycle_finding(cycle: Cycle, analyses: Analyses) -> Finding:
         summary=f"{cycle.members[-1].label} is in a cycle of {show(len(names), 'components')}",
         evidence=(Evidence("cycle", path), Evidence("members", len(names) + len(cycle.others))),
         remedy=(
-            "Break the cycle: make this call asynchronous (`async: true`). "
+            "Break the cycle: do not wait for the answer of this call (`async: true`). "
             "Or move what both need into another component."
         ),
         related=tuple(

@@ -9,8 +9,9 @@ from archlint.analysis.failures.losses import bridge_of
 from archlint.analysis.failures.service_levels import service_level
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.technology import catalogue_of
+from archlint.checks.alternatives import accept_risk, either
 from archlint.checks.laws.failures.providers import is_run_by_a_provider
-from archlint.checks.laws.failures.ways_around import work_without
+from archlint.checks.laws.failures.ways_around import lower_objective, measure_instead_of_sla, work_without
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -115,11 +116,8 @@ def promise_above_dependency(component: Component, analyses: Analyses) -> Iterat
     worst = exceeded_limits[0]
     name, flow, ceiling = component.label, worst.flow.name, show(worst.ceiling, "fraction")
     objective = show(worst.budget.availability, "fraction")
-    repair = (
-        _remedy_for_expiring_cache(component)
-        or _remedy_for_managed_service(worst)
-        or f"{work_without(component, flow)}."
-    )
+    # At this availability, the dependency would use no more than its share of the error budget.
+    with_room = 1 - (1 - worst.ceiling) / OWNED
     best_ceiling = worst.if_retried or worst.ceiling
     retry_note = (
         ""
@@ -136,7 +134,7 @@ def promise_above_dependency(component: Component, analyses: Analyses) -> Iterat
         message=f"{flow} promises {objective}, but {name} ({_describe_basis(worst)}) "
         f"limits it to {ceiling}{retry_note}",
         summary=f"{name} limits {flow} to {ceiling}, not {objective}",
-        remedy=f"{repair} Or promise less than {ceiling}.",
+        remedy=either(_repair(worst), lower_objective(flow, with_room)),
         explained_flows=tuple(limit.flow for limit in exceeded_limits if analyses.budget_owners.explains(limit.flow)),
     )
 
@@ -210,22 +208,21 @@ def error_budget_owned_by_one(component: Component, analyses: Analyses) -> Itera
             f"{show(worst.ceiling, 'fraction')}"
         ),
         summary=f"{name} {verb} {share} of the {flow} budget",
-        remedy=_remedy_for_expiring_cache(component)
-        or _remedy_for_managed_service(worst)
-        or f"{work_without(component, worst.flow.name)}.",
+        remedy=either(_repair(worst), accept_risk("LAW103")),
     )
 
 
-def _remedy_for_managed_service(limit: DependencyLimit) -> str:
-    """Return the advice to measure a managed service that has only an SLA, or "" for other dependencies."""
-    service = limit.dependency
-    if limit.basis in FACTUAL_BASES or isinstance(service, External) or not is_run_by_a_provider(service):
-        return ""
-    # Nobody buys a second S3. Its SLA only says what is refunded, so the first step is to state what it delivers.
-    return (
-        f"Measure how available {service.label} is, and state that (`measured: {{availability: ...}}`): it is "
-        "usually above its SLA."
-    )
+def _repair(limit: DependencyLimit) -> str:
+    """Return the advice that takes the dependency's limit off the flow, with no final period."""
+    dependency = limit.dependency
+    if _cached_edge(dependency) is not None:
+        return f"Raise `max_age` of the cached answer far above the repair time of {dependency.label}"
+    is_managed = is_run_by_a_provider(dependency) and not isinstance(dependency, External)
+    if (is_managed and limit.basis not in FACTUAL_BASES) or _published_sla(limit) is not None:
+        return measure_instead_of_sla(dependency.label)
+    if not dependency.incoming_calls:
+        return f"Remove the causes of the outages of {dependency.label}, and state its new `measured.availability`"
+    return work_without(dependency, limit.flow.name)
 
 
 def _belongs_to_another_team(limit: DependencyLimit, analyses: Analyses) -> bool:
@@ -331,10 +328,3 @@ def _cached_edge(dependency: Component) -> Dependency | None:
     if any(edge.fails_requests for edge in dependency.incoming):
         return None
     return next((edge for edge in dependency.incoming if bridge_of(edge) is not None), None)
-
-
-def _remedy_for_expiring_cache(dependency: Component) -> str | None:
-    """Return the advice to keep a cached answer for longer than an outage, or None if no such answer helps."""
-    if _cached_edge(dependency) is None:
-        return None
-    return f"Raise `max_age` of the cached answer far above the repair time of {dependency.label}."

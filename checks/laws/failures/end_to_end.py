@@ -17,7 +17,7 @@ from archlint.analysis.requests.depth import longest_chain
 from archlint.checks.alternatives import either
 from archlint.checks.laws.failures.providers import is_run_by_a_provider
 from archlint.checks.laws.failures.single_points.phrases import listed
-from archlint.checks.laws.failures.ways_around import work_without
+from archlint.checks.laws.failures.ways_around import lower_objective, measure_instead_of_sla, work_without
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -45,6 +45,9 @@ from archlint.records import dataclass, replace
 NAMED = 3
 """How many parts the evidence shows with their downtime."""
 
+
+SAFE_RELEASE = "{steps: [1%, 10%, 100%], bake: 1h, rollback: automatic}"
+"""The fields of a class of changes that is released in small steps."""
 
 SURELY_MISSED = 1.5
 """A multiple of the error budget. Below it, published SLAs alone do not show that a flow misses its objective.
@@ -243,7 +246,7 @@ def _below_slo_finding(
             "that a request needs; of alternatives, 1 - the product of their failures"
         ),
         clears=clears,
-        remedy=_availability_remedy(flow, largest_causes, clears),
+        remedy=_availability_remedy(flow, largest_causes, usual.low),
         related=tuple(_related_components(largest_causes)),
         caused_by=_root_cause(flow, largest_causes[0]) if largest_causes else None,
         shares=tuple(_shared_cause_key(flow, contribution) for contribution in largest_causes[:1]),
@@ -281,7 +284,7 @@ def _lower_for_published_slas(finding: Finding, availability: FlowAvailability, 
         ),
         summary=f"{name} promises {objective}, SLAs cover {covered}",
         clears=tuple(replace(clear, severity=INFO) for clear in finding.clears),
-        remedy="State the `measured.availability` of the managed services. Or promise no more than their SLAs cover.",
+        remedy=either(measure_instead_of_sla(worst), lower_objective(name, availability.at("usual").low)),
         unstated="measured.availability",
     )
 
@@ -323,7 +326,7 @@ def _above_promises_finding(flow: Flow, budget: Budget, limits: list[DependencyL
             Evidence("objective", budget.availability, "fraction"),
         ),
         formula="promised together = the product of the objectives of all that each request needs",
-        remedy=either(work_without(limits[0].dependency, flow.name), f"Lower the objective of {flow.name}"),
+        remedy=either(work_without(limits[0].dependency, flow.name), lower_objective(flow.name, combined_promise)),
         related=tuple(
             Related(limit.dependency, f"promises {show(limit.ceiling, 'fraction')}", "slo.availability")
             for limit in limits[:NAMED]
@@ -375,41 +378,41 @@ def _clears_of_objective(flow: Flow, availability: float) -> tuple[Clear, ...]:
     return (Clear("slo.availability", percent / 100, f"{percent:.{digits}f}%", WARNING),)
 
 
-def _availability_remedy(flow: Flow, largest_causes: list[Contribution], clears: tuple[Clear, ...]) -> str:
+def _availability_remedy(flow: Flow, largest_causes: list[Contribution], availability: float) -> str:
     """Return the advice to remove the largest cause of downtime, or to lower the objective."""
-    lower_objective = f"Lower the objective to {clears[0].text}" if clears else "Lower the objective (`slo`)"
+    promise_less = lower_objective(flow.name, availability)
     if not largest_causes:
-        return either(lower_objective)
+        return either(promise_less)
     part, label = largest_causes[0].part, largest_causes[0].label
     if isinstance(part, Change):
         return either(
-            f"Release {label} in small `steps`, and roll back bad ones (`rollback: automatic`)", lower_objective
+            f"Release {label} in small steps, and roll back bad ones (`{SAFE_RELEASE}`)",
+            promise_less,
         )
     if isinstance(part, Domain):
         return either(
             f"Let {flow.name} survive the loss of {label}; `archlint impact --of {flow.name}` shows what stops it",
-            lower_objective,
+            promise_less,
         )
     component = part.of if isinstance(part, Own) else None
     if component is not None and _has_only_provider_sla(component):
-        return _remedy_of_managed_service(component, flow, lower_objective)
+        return _remedy_of_managed_service(component, flow, promise_less)
     if isinstance(component, External | Service) and component.incoming_calls:
-        return either(work_without(component, flow.name), lower_objective)
+        return either(work_without(component, flow.name), promise_less)
     if isinstance(component, Service):
         return either(
-            f"Remove the causes of the outages of {label}, and state its new `measured.availability`", lower_objective
+            f"Remove the causes of the outages of {label}, and state its new `measured.availability`", promise_less
         )
-    return either(f"Make {label} redundant: run it in several `zones`, with an automatic `failover`", lower_objective)
+    return either(f"Make {label} redundant: run it in several `zones`, with an automatic `failover`", promise_less)
 
 
-def _remedy_of_managed_service(service: Component, flow: Flow, lower_objective: str) -> str:
-    """Return the advice for a managed service: measure it, make the call optional, or lower the objective."""
+def _remedy_of_managed_service(service: Component, flow: Flow, promise_less: str) -> str:
+    """Return the advice for a managed service: make the call optional, measure it, or lower the objective."""
     # No setting makes a managed queue or bucket redundant, and its SLA is only a floor.
-    measure = f"Measure how available {service.label} is, and state that (`measured: {{availability: ...}}`)"
     if not service.incoming_calls:
-        return either(f"{measure}: it is usually above its SLA", lower_objective)
+        return either(measure_instead_of_sla(service.label), promise_less)
     optional = f"Make the call to {service.label} optional (`required: false`), if {flow.name} can answer without it"
-    return either(optional, f"{measure}: it is usually above its SLA")
+    return either(optional, measure_instead_of_sla(service.label))
 
 
 def _related_components(largest_causes: list[Contribution]) -> Iterator[Related]:

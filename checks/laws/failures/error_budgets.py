@@ -13,7 +13,7 @@ from archlint.analysis.failures.downtime import YEAR
 from archlint.analysis.failures.parts import Leader, Own
 from archlint.analysis.formulas.thresholds import at_most, exceeds
 from archlint.analysis.replication.failover import fails_over_itself
-from archlint.checks.laws.failures.end_to_end import promises_something
+from archlint.checks.laws.failures.end_to_end import SAFE_RELEASE, promises_something
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -179,8 +179,8 @@ def _change_cost_finding(
         formula="expected downtime = the sum of changes a year x failure rate x restore x users affected",
         clears=_clears_of_change(worst, exposure) if len(changes) == 1 else (),
         remedy=(
-            "Release in small `steps`, and watch each one (`bake`) for longer than detection takes. "
-            "Roll back bad changes automatically (`rollback: automatic`)."
+            "Release in small steps, watch each for longer than detection takes, and roll back bad changes "
+            f"automatically (`{SAFE_RELEASE}`)."
         ),
         related=tuple(
             Related(other_flow, "has this budget", "slo.availability") for other_flow in flows_over_limit[:NAMED]

@@ -11,12 +11,13 @@ from archlint.analysis.failures.lost_writes import (
     rpo_of,
     standby_of,
 )
-from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.formulas.thresholds import exceeds, round_down, round_up
 from archlint.analysis.load.callers import calls_to
 from archlint.analysis.operations.derived_data import fills_again, has_a_source
 from archlint.analysis.primitives.message_loss import holds_only_disposable, must_be_kept
 from archlint.analysis.replication.failover import fails_over_itself, provider_fails_over
 from archlint.analysis.replication.members import replication_mode
+from archlint.analysis.technology import behaves
 from archlint.checks.alternatives import either
 from archlint.plugin import (
     ERROR,
@@ -167,12 +168,24 @@ def _lost_message_findings(queue: Broker | Cache) -> Iterator[Finding]:
 
 
 def _lost_messages_remedy(queue: Broker | Cache, contents: str) -> str:
+    if not behaves(queue, "replicates-asynchronously"):
+        wait = f"Let {queue.label} confirm {contents} only when a replica has them (`replication: {{mode: sync}}`)"
+        return either(wait, _accept_loss(queue))
     # An outbox does not help: it forgets a message as soon as the queue has accepted it.
-    safe_queue = (
-        f"Move the {contents} to a broker that copies them before it confirms, "
-        "such as SQS (`technology: sqs`, `replication: sync`)"
+    return (
+        f"Keep {contents} that must not be lost in a database until they are done, and send the missing ones again "
+        f"on a timer. Then state on {queue.label} that it may lose its last seconds (`rpo: {_tolerable_loss(queue)}`)."
     )
-    return either(safe_queue, f"State on {queue.label} how many seconds of them may be lost (`rpo: 5s`)")
+
+
+def _tolerable_loss(store: Store) -> str:
+    """Return an RPO that the store meets with a margin, as it is typed."""
+    lag = lag_of(store)
+    return round_up(2 * lag.value, "s").text if isinstance(lag, Known) and lag.value else "5s"
+
+
+def _accept_loss(store: Store) -> str:
+    return f"Accept that loss, and state it on {store.label} (`rpo: {_tolerable_loss(store)}`)"
 
 
 def _is_rpo_implied(store: Store, kind: str) -> bool:
@@ -240,18 +253,25 @@ def _lost_writes_finding(
         exposure=lost_seconds / rpo if lost_seconds is not None and rpo else None,
         evidence=tuple(evidence),
         formula="loss = lag, and while an isolated leader is not fenced, lag + failover time",
-        remedy=_lost_writes_remedy(rpo, is_unfenced=bool(unfenced)),
+        remedy=_lost_writes_remedy(store, rpo, is_unfenced=bool(unfenced)),
         related=(Related(store, "what the failover covers", "failover"),),
         caused_by=Related(Element(store.system, "rpo", ("datastores",), None), "state no RPO") if rpo is None else None,
     )
 
 
-def _lost_writes_remedy(rpo: float | None, *, is_unfenced: bool) -> str:
+def _lost_writes_remedy(store: Store, rpo: float | None, *, is_unfenced: bool) -> str:
     if is_unfenced:
-        return "Fence the old leader, and set `failover.fencing: true`."
-    wait = "Let each write wait for the replica that takes over (`replication: {mode: sync}`)."
-    if rpo == 0:
-        return wait
+        return "Shut out the old leader before the new one takes writes (`failover.fencing: true`)."
+    safe_writes = "Let each write wait for the replica that takes over (`replication: {mode: sync}`)"
+    if behaves(store, "replicates-asynchronously"):
+        safe_writes = (
+            f"Move data that must not be lost out of {store.label}, to a database whose writes can wait for a replica "
+            "(`technology: postgresql`, `replication: {mode: sync}`)"
+        )
     if rpo is None:
-        return f"{wait} Or state how much may be lost (`rpo`)."
-    return f"{wait} Or promote only a replica whose lag is within the RPO (`failover.max_lag`)."
+        return either(safe_writes, _accept_loss(store))
+    if rpo == 0:
+        return either(safe_writes)
+    max_lag = round_down(rpo, "s").text
+    promote = f"Promote only a replica that is within the RPO: set `failover.max_lag` of {store.label} to {max_lag}"
+    return either(safe_writes, promote)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.failures.cuts import SinglePoint
 from archlint.analysis.failures.domains import Domain, places_known
 from archlint.analysis.failures.downtime import Budget
 from archlint.analysis.failures.takeovers import (
@@ -16,17 +17,21 @@ from archlint.analysis.failures.takeovers import (
     lacks_failover,
     needs_failover,
 )
-from archlint.analysis.formulas.thresholds import at_most, exceeds
+from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
 from archlint.analysis.primitives.lag import allowed_lag
-from archlint.analysis.replication.failover import spreads_itself
+from archlint.analysis.replication.counts import keeps_data
+from archlint.analysis.replication.failover import provider_fails_over, spreads_itself
 from archlint.analysis.replication.recovery import failover_time
 from archlint.analysis.replication.redundancy import fewest_to_lose_one
 from archlint.analysis.timing.proxies import has_standby
+from archlint.checks.alternatives import accept_risk, either
 from archlint.checks.laws.failures.providers import is_run_by_a_provider
 from archlint.checks.laws.failures.second_regions import second_region
 from archlint.checks.laws.failures.single_points.causes import is_run_here
 from archlint.checks.laws.failures.single_points.messages import domain_finding
+from archlint.checks.laws.failures.single_points.remedies import MAX_NAMED_IN_REMEDY
 from archlint.checks.laws.failures.single_points.severities import exceeds_budget, severity_of
+from archlint.phrases import listed
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -43,6 +48,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Service,
+    Severity,
     Topic,
     Unknown,
     check,
@@ -52,6 +58,8 @@ from archlint.plugin import (
 )
 from archlint.records import replace
 from archlint.system.elements import External
+
+_AUTOMATIC = "failover: {automatic: true}"
 
 
 def _has_a_region(component: Component) -> bool:
@@ -130,18 +138,49 @@ def single_region_for_the_promise(component: Component, analyses: Analyses) -> I
     for point in points:
         if (severity := severity_of(point)) is not None and not (severity is INFO and second_region_findings):
             field = "region" if isinstance(point.place, External) else "zones"
-            first_to_move = analyses.single_failures.first_to_move(point)
-            verb = "Use" if isinstance(first_to_move, External) else "Run"
-            alternative = _OR_ACCEPT[ERROR if exceeds_budget(point) else severity]
-            remedy = f"{verb} {first_to_move.label} in a second region too (`{field}`). {alternative}".strip()
-            yield replace(domain_finding(point, severity, field, remedy), covers=True)  # it is in other zones too
+            finding = domain_finding(point, severity, field, _region_remedy(point, severity, analyses), analyses)
+            yield replace(finding, covers=True)  # it is in other zones too
 
 
-_OR_ACCEPT = {
-    ERROR: "Or set an objective that one region can meet.",
-    WARNING: "",
-    INFO: "Or plan the recovery, and state its time as `rto.region` of a store.",
-}
+def _region_remedy(point: SinglePoint, severity: Severity, analyses: Analyses) -> str:
+    """Return the advice for all that is lost with the region. Within the error budget, a recovery plan comes first."""
+    first_to_move = analyses.single_failures.first_to_move(point)
+    if isinstance(first_to_move, External):
+        run_twice = f"Use {first_to_move.label} in a second region too (`region`)"
+        stores = []
+    else:
+        lost = [component for component in _lost_with(point, analyses) if component is not first_to_move]
+        lost.insert(0, first_to_move)
+        stores = [component for component in lost if isinstance(component, Datastore)]
+        run_twice = _run_in_second_region(lost)
+    if exceeds_budget(point):
+        return either(run_twice, "Set an objective that one region can meet (`slo`)")
+    if severity is not INFO:
+        return either(run_twice)
+    if not stores:
+        return either(run_twice, accept_risk("LAW122"))
+    plan = (
+        f"Rehearse a rebuild in another region, from backups that are kept there, and state its time on "
+        f"{stores[0].label}, as in `rto: {{region: 4h}}`"
+    )
+    return either(plan, run_twice)
+
+
+def _lost_with(point: SinglePoint, analyses: Analyses) -> list[Component]:
+    """Return the system's own components that flows need, and that the loss of the domain stops."""
+    failures = analyses.single_failures
+    assert isinstance(point.element, Domain)
+    own = (component for component in point.place.system.components.values() if is_run_here(component))
+    needed = (component for component in own if not isinstance(component, Topic) and failures.hits(component))
+    return [component for component in needed if failures.losses.is_stopped(component, point.element)]
+
+
+def _run_in_second_region(components: list[Component]) -> str:
+    names = listed([component.label for component in components], most=MAX_NAMED_IN_REMEDY)
+    advice = f"Run {names} in a second region too (`zones`)"
+    if any(map(keeps_data, components)):
+        advice += ", and let the data fail over to it (`failover.scope: region`)"
+    return advice
 
 
 def _regions_of(component: Component, analyses: Analyses) -> list[Domain]:
@@ -337,7 +376,7 @@ def _no_failover_finding(component: Component) -> Finding:
         field="failover",
         message=f"{component.label} has no failover: it is down until its leader recovers, however many nodes it has",
         summary=f"{component.label} has no failover",
-        remedy=f"Run {nodes} or more nodes of {component.label}, and let another one take over (`failover`).",
+        remedy=f"Run {nodes} or more nodes of {component.label}, and let another one take over (`{_AUTOMATIC}`).",
     )
 
 
@@ -345,25 +384,44 @@ def _untested_failover_finding(component: Component, *, manual: bool) -> Finding
     name, time = component.label, stated(component.spec, "failover.time")
     time_note = "" if time is None or not manual else f"; it takes {show(float(time), 's')}"
     failed_on = stated(component.spec, "failover.failed")
-    proof = "no test shows that it works" if failed_on is None else f"that failover failed on {failed_on}"
+    proof = "no test of that failover is stated" if failed_on is None else f"that failover failed on {failed_on}"
     if is_rehearsed(component):
         proof = "the drills that cover it state no date"
     elif is_loss_rehearsed(component):
         proof = "the drill of its loss does not say that the failover worked"
-    prove = f"Fail over {name} in a test under load. Then set `failover.proven` to that date."
-    fence = "" if isinstance(component, Network | Service) else " and fence the old leader"
-    automate = (
-        f"Make the failover automatic{fence} (`failover.automatic`). Then test it under load and set `failover.proven`."
-    )
     return Finding(
         at=component,
         field="failover.automatic" if manual else "failover.proven",
         message=f"{name} needs a {'manual ' * manual}failover to recover{time_note}, and {proof}",
         summary=f"{name} recovers only by failover ({'manual, ' * manual}{'failed' if failed_on else 'untested'})",
         evidence=() if time is None else (Evidence("failover time", float(time), "s"),),
-        remedy=automate if manual else prove,
+        remedy=_automate_failover(component) if manual else _test_failover(component),
         unstated="" if manual or failed_on else "failover.proven",
     )
+
+
+def _test_failover(component: Component) -> str:
+    name = component.label
+    if not keeps_data(component):
+        action = f"stop the active instance of {name}"
+    elif provider_fails_over(component):
+        action = f"let the provider fail {name} over"
+    else:
+        action = f"stop the leader of {name}"
+    return (
+        f"Test the failover under load, in staging first: {action}, and see that requests succeed again. "
+        "Only then write the date of the test into `failover.proven` (YYYY-MM-DD)."
+    )
+
+
+def _automate_failover(component: Component) -> str:
+    change = f"Let a standby of {component.label} take over automatically (`{_AUTOMATIC}`)"
+    if keeps_data(component):
+        change = (
+            f"Let a standby of {component.label} take over automatically, after it has shut out the old leader "
+            "(`failover: {automatic: true, fencing: true}`)"
+        )
+    return f"{change}. Test that under load, and state the new `failover.time` and the date (`failover.proven`)."
 
 
 _FORMULA = (
@@ -385,9 +443,9 @@ def _slow_failover_finding(
     )
     limits = [takeover.allowed, *([takeover.objective] if manual and takeover.objective is not None else [])]
     longest = at_most(min(limits), "s") if math.isfinite(min(limits)) else None
-    detect_sooner = "Detect a lost leader sooner" + (
-        f", so that `failover.time` is {longest.text} or less" if longest else ""
-    )
+    faster = "Detect a lost leader sooner, with more frequent health checks"
+    if longest is not None:
+        faster += f", and bring `failover.time` to {round_down(longest.value / 2, 's').text}"
     return Finding(
         at=component,
         field="failover.automatic" if manual else "failover.time",
@@ -400,9 +458,7 @@ def _slow_failover_finding(
         clears=()
         if is_within_limits or longest is None
         else (Clear("failover.time", longest.value, longest.text, WARNING),),
-        remedy="Make the failover automatic and fence the old leader (`failover.automatic`). Then test it under load."
-        if manual
-        else f"{detect_sooner}. Or lower the objective.",
+        remedy=_automate_failover(component) if manual else either(faster, "Lower the objective (`slo`)"),
     )
 
 

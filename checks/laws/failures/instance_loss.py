@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least
+from archlint.analysis.limits.technology_limits import NEAR
 from archlint.analysis.load.instances import instances_field
 from archlint.analysis.outages.one_instance import has_several_in_one_place, without_one_instance
 from archlint.analysis.outages.supplies import Supply
@@ -89,7 +90,9 @@ def no_capacity_after_instance_loss(component: Component, analyses: Analyses) ->
 
 def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) -> Finding:
     name, utilisation, capacity_left = component.label, supply.used(without_a_zone=True), supply.left * supply.each
-    field, needed = instances_field(component), at_least(supply.demand / supply.each / (1 - supply.taken) + 1)
+    field = instances_field(component)
+    busy_instances = supply.demand / supply.each / (1 - supply.taken)
+    needed = at_least(busy_instances + 1)
     is_fixed = stated(component.spec, field) == supply.count
     amounts = f"{show(capacity_left, supply.unit)} of {show(supply.demand, supply.unit)}"
     capacity_text = (
@@ -98,7 +101,8 @@ def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) 
     loss_text, capacity_text = f"1 of {show(supply.count, 'instances')}", f"{capacity_text} at peak"
     if supply.resource == "consumers":
         loss_text, capacity_text = "one instance", f"handle {amounts} from {supply.element.name}: the backlog grows"
-    run_more = f"Run {needed.text} {field} of {name}" if is_fixed else f"Run more `{field}` at peak"
+    advised = at_least(busy_instances / NEAR + 1).text
+    run_more = f"Run {advised} {field} of {name}" if is_fixed else f"Run {advised} {field} of {name} at peak"
     return Finding(
         at=component,
         field=field,
@@ -113,7 +117,7 @@ def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) 
         ),
         formula="capacity left = (instances at peak - 1) x capacity of one",
         clears=(Clear(field, needed.value, needed.text, INFO),) if is_fixed and supply.resource == "rate" else (),
-        remedy=f"{run_more}, so that the peak fits without one. Or reject the excess (`load_shedding`).",
+        remedy=f"{run_more}, so that the others serve the peak with some room left when one fails.",
     )
 
 

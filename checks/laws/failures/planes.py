@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.failures.planes import Crossing, is_control, recovery_of
+from archlint.analysis.formulas.thresholds import round_up
 from archlint.analysis.replication.failover import coordinates
 from archlint.phrases import listed
 from archlint.plugin import (
@@ -204,7 +205,7 @@ def _expiring_answer_finding(component: Component, crossings: list[Crossing], re
         ),
         formula="exposure = recovery / time that the cached answer is valid",
         clears=(Clear(first.field, recovery, show(recovery, "s"), WARNING),) if first.promised and not others else (),
-        remedy=f"Keep the cached answer of {component.label} valid for {show(recovery, 's')} or longer.",
+        remedy=f"Keep the cached answer of {component.label} valid for {round_up(2 * recovery, 's').text} or longer.",
         related=(
             _related_control_plane(component),
             *(

@@ -9,6 +9,7 @@ from archlint.analysis.failures.survival import is_own
 from archlint.analysis.replication.counts import keeps_data
 from archlint.analysis.replication.members import is_quorum_queue
 from archlint.analysis.replication.redundancy import redundancy
+from archlint.checks.laws.failures.single_points.causes import with_own_hits
 from archlint.checks.laws.failures.single_points.messages import guess_in_words
 from archlint.checks.laws.failures.single_points.phrases import (
     evidence_of,
@@ -16,7 +17,9 @@ from archlint.checks.laws.failures.single_points.phrases import (
     what_it_stops,
     words_of_spending,
 )
+from archlint.checks.laws.failures.single_points.remedies import fifth_member_note, in_brackets
 from archlint.checks.laws.failures.single_points.severities import severity_of
+from archlint.checks.laws.failures.single_points.zone_lists import zones_to_state
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -120,19 +123,21 @@ def quorum_lost_with_a_domain(component: Component, analyses: Analyses) -> Itera
             is_alone = all(
                 other.scope != point.scope and other.scope not in ("zone", "region") for other in other_losses
             )
-            yield _quorum_finding(component, point, severity, alone=is_alone)
+            yield _quorum_finding(component, point, severity, analyses, alone=is_alone)
     if missing_fields:
         raise Unknown(*missing_fields)
 
 
-def _quorum_finding(component: Component, point: SinglePoint, severity: Severity, *, alone: bool) -> Finding:
+def _quorum_finding(
+    component: Component, point: SinglePoint, severity: Severity, analyses: Analyses, *, alone: bool
+) -> Finding:
     """Return the finding that the loss of a failure domain leaves too few members for a quorum."""
     domain = point.element
     assert isinstance(domain, Domain)
     size, name, place = need(component, redundancy(component)), component.label, domain.label
     host = component.host
     members = "members" if host is component else "in-sync replicas"
-    places = "`zones`" if domain.kind == "zone" else f"failure domains of the kind {domain.kind}"
+    shown = with_own_hits(point, analyses)
     return Finding(
         at=host,
         field=_placement_field(host, domain),
@@ -140,19 +145,29 @@ def _quorum_finding(component: Component, point: SinglePoint, severity: Severity
         key=f"{domain.kind} {domain.name}" + ("" if host is component else f" {name}"),
         message=(
             f"Losing {place} leaves {name} fewer than the {show(size.needed)} of {show(size.copies)} {members} "
-            f"that it needs, and stops {what_it_stops(point)}{words_of_spending(point)}"
+            f"that it needs, and stops {what_it_stops(shown)}{words_of_spending(shown)}"
         ),
         summary=f"{name} loses its quorum with {place}",
         exposure=point.exposure,
         evidence=(Evidence("members", size.copies), Evidence("needed", size.needed), *evidence_of(point)),
         formula="members left < members needed; expected downtime = failures a year x recovery",
-        remedy=f"Spread the members of {host.label} over 3 or more {places}, so that none holds half of them.",
+        remedy=_spread_remedy(host, domain),
         related=(
             *(Related(other, "loses its quorum too", "zones") for other in point.components if other is not component),
-            *stopped_flows(point),
+            *stopped_flows(shown),
         ),
         assumes=guess_in_words(point),
         concerns=() if alone else (component.system,),
+    )
+
+
+def _spread_remedy(cluster: Component, domain: Domain) -> str:
+    field = _placement_field(cluster, domain)
+    three_zones = zones_to_state(cluster, 3) if domain.kind == "zone" and field == "zones" else ()
+    fields = in_brackets(three_zones, cluster) or f". State the places in `{field}`"
+    return (
+        f"Spread the members of {cluster.label} evenly over 3 or more {domain.kind}s, "
+        f"so that no {domain.kind} holds half of them{fields}.{fifth_member_note(cluster)}"
     )
 
 

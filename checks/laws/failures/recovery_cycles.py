@@ -40,11 +40,15 @@ _STEPS = {
     "placed": "{a} is lost with {b}",
 }
 _REMEDIES = {
-    "startup": "Let {a} start without {b}, from its last copy (`fallback`).",
-    "scaling": "Let {a} add instances without {b}: put what it needs into the image.",
-    "recovery": "Keep a way to recover {a} that needs none of these components (`fallback`).",
+    "startup": "Let {a} start without {b}: keep a local copy of what it needs from {b} (`fallback: cached`).",
+    "scaling": (
+        "Let {a} add instances without {b}: put what it needs into the machine image, "
+        "and remove {b} from `autoscaling.needs`."
+    ),
+    "recovery": "Keep an offline copy of what the recovery of {a} needs from {b} (`fallback: cached`).",
     "control": (
-        "Keep a way to change {a} that needs none of these components. List what it needs in `operations.access`."
+        "Keep emergency access to {a} that needs none of these components, such as a console, and state that as "
+        "`access: {{break_glass: true, depends_on: []}}` under `operations`."
     ),
     "controller": "Let {b} work without {a}, with its own store and network.",
     "takeover": "Let {b} work without {a}, with its own store and network.",
@@ -255,5 +259,5 @@ def _cycle_remedy(cycle: RecoveryCycle) -> str:
     if cycle.place:
         return f"Run {b} outside {cycle.place} (`zones`). Or recover {a} from outside {cycle.place}."
     if len(cycle.members) == 1 and kind == "startup":
-        return f"Let {a} start from its last copy, without a running instance (`fallback`)."
+        return f"Let {a} start from a local copy of its last state, without a running instance (`fallback: cached`)."
     return _REMEDIES[kind].format(a=a, b=b)

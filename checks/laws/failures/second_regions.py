@@ -6,7 +6,9 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.failures.domains import Domain
+from archlint.checks.alternatives import either
 from archlint.checks.laws.failures.single_points.phrases import listed
+from archlint.checks.laws.failures.ways_around import work_without
 from archlint.plugin import INFO, WARNING, Call, Component, Evidence, Finding, Flow, Related, stated
 from archlint.system.elements import Dependency
 
@@ -33,7 +35,7 @@ def second_region(component: Component, analyses: Analyses) -> Iterator[Finding]
     names = listed([flow.name for flow, _ in flows])
     home_regions = listed(list(dict.fromkeys(home.name for _, home in flows)))
     calls = [edge.item for edge in edges_on_path if isinstance(edge.item, Call) and edge.source is caller]
-    fallback = "a queue" if any(call.writes for call in calls) else "a cached answer"
+    run_at_home = f"Run {component.label} in {home_regions} too (`zones`)"
     yield Finding(
         at=component,
         field="zones",
@@ -49,7 +51,7 @@ def second_region(component: Component, analyses: Analyses) -> Iterator[Finding]
             Evidence("their region", home_regions),
             Evidence("second region", region.name),
         ),
-        remedy=f"Run {component.label} in {home_regions} too. Or give the call a `fallback`, such as {fallback}.",
+        remedy=either(run_at_home, work_without(component, stopped_flows[0].name) if calls else ""),
         related=tuple(Related(call, "crosses regions") for call in calls[:1]),
         key=f"region {region.name}",
         mistake=True,

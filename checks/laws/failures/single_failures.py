@@ -163,7 +163,7 @@ def single_zone(component: Component, analyses: Analyses) -> Iterator[Finding]:
         raise Unknown(*points.fields)
     for point in points:
         loss = StopsFlows(point, missed_lag=missed_lag(point, analyses))
-        yield finding_of_domain(loss, grade_of(loss), remedy_for_zone(point))
+        yield finding_of_domain(loss, grade_of(loss), remedy_for_zone(point), analyses)
 
 
 @check("LAW124", "shared-failure-domain", severity=ERROR, harm=3, when=1)
@@ -217,7 +217,7 @@ def shared_failure_domain(component: Component, analyses: Analyses) -> Iterator[
         loss = StopsFlows(point, missed_lag=missed_lag(point, analyses))
         grade = grade_of(loss)
         if grade.severity > INFO or not _is_provider_of_reported_region(point, analyses):
-            yield finding_of_domain(loss, grade, remedy_for_domain(point))
+            yield finding_of_domain(loss, grade, remedy_for_domain(point, grade.severity), analyses)
 
 
 def _is_provider_of_reported_region(point: SinglePoint, analyses: Analyses) -> bool:

@@ -111,7 +111,10 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
         f"{component.label} (tier {tier}){through_note}",
         summary=f"critical {sources[0].label} needs {component.label} ({tier})",
         evidence=(Evidence("tier", tier), Evidence("critical components that need it", len(sources))),
-        remedy=f"{advice}. Or run {component.label} as a critical component, and raise its `tier`.",
+        remedy=(
+            f"{advice}. "
+            f"Or give {component.label} the redundancy and on-call of a critical component, then raise its `tier`."
+        ),
         related=(
             Related(component, f"its tier is {tier}", "tier"),
             *(Related(edge.item, "needs it too", _FIELD_THAT_MAKES_OPTIONAL.get(edge.kind, "")) for edge in others),

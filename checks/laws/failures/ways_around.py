@@ -2,17 +2,69 @@
 
 from __future__ import annotations
 
-from archlint.plugin import Component
+from archlint.analysis.duplicates.harm import Harm, harm_of_call
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.technology import keeps_objects, runs
+from archlint.plugin import Call, Component, External, stated
+
+_USUAL_OBJECTIVES = (99.999, 99.995, 99.99, 99.95, 99.9, 99.5, 99, 98, 95, 90)
+"""The percentages that people promise, the highest first."""
 
 
 def work_without(dependency: Component, flow: str) -> str:
-    """Return the advice to let the flow work without the dependency, with no final period."""
-    calls = dependency.incoming_calls
-    # A cached answer replaces a read, but only a queue keeps a write.
-    if any(call.writes for call in calls):
-        method = "queue the writes while it is down (`fallback: {use: queue, to: BROKER/TOPIC}`)"
-    elif calls and all(call.reads for call in calls):
-        method = "answer from a cache while it is down (`fallback: {use: cached}`)"
-    else:
-        method = "give the call a `fallback`, such as a default answer or a second provider"
-    return f"Let {flow} work without {dependency.label}: {method}"
+    """Return the advice to let the flow work without the dependency, with no final period.
+
+    Only the team knows whether an old or a late answer will do, so the advice starts with that condition.
+    """
+    name = dependency.label
+    calls = [call for call in dependency.incoming_calls if _is_made_for(call, flow)] or dependency.incoming_calls
+    writes = [call for call in calls if call.writes]
+    if isinstance(dependency, External) and any(harm_of_call(write) is Harm.HARMFUL for write in writes):
+        return (
+            f"If {flow} must work while {name} is down, add a second provider under `externals`, "
+            f"and replace `to` of the call by `any_of: [{name}, SECOND]`"
+        )
+    if writes and not keeps_objects(dependency):
+        return f"If {flow} can answer before {name} has the write, {_queue_the_write(writes[0])}"
+    if calls and all(call.reads for call in calls):
+        return (
+            f"If an old answer of {name} is safe for {flow}, use the last one while {name} is down "
+            "(`fallback: {use: cached}` on the call)"
+        )
+    return (
+        f"If {flow} can answer without {name}, leave that part out while it is down (`fallback: degrade` on the call)"
+    )
+
+
+def _is_made_for(call: Call, flow: str) -> bool:
+    return call.is_required and (not call.made_for or flow in call.made_for)
+
+
+def _queue_the_write(call: Call) -> str:
+    """Return the instruction to keep a write in a new queue, on a broker of the system that keeps it on disk."""
+    queue = f"{call.called.replace('/', '-')}-writes"
+    for broker in call.system.brokers.values():
+        is_volatile = stated(broker.spec, "durability.acknowledged_after") == "memory" or runs(
+            broker, "redis", "valkey"
+        )
+        if broker.spec.topics and not is_volatile and broker is not call.target:
+            fallback = f"fallback: {{use: queue, to: {broker.name}/{queue}}}"
+            return f"queue the write in a new topic of {broker.name} (`{fallback}` on the call)"
+    return f"queue the write in a new broker (`fallback: {{use: queue, to: {queue}}}` on the call)"
+
+
+def measure_instead_of_sla(service: str) -> str:
+    """Return the advice to state what a managed service delivers, with no final period."""
+    # Nobody buys a second S3. Its SLA only says what is refunded.
+    return (
+        f"Look up in your monitoring how available {service} really is (usually above its SLA), "
+        f"and state your figure on {service}, as in `measured: {{availability: 99.99%}}`"
+    )
+
+
+def lower_objective(flow: str, availability: float) -> str:
+    """Return the advice to promise the highest usual objective that this availability meets, with no final period."""
+    reachable = (percent for percent in _USUAL_OBJECTIVES if not exceeds(100 - 100 * availability, 100 - percent))
+    percent = next(reachable, None)
+    target = "" if percent is None else f" to {percent}%"
+    return f"Lower the objective of {flow}{target} (`slo`)"

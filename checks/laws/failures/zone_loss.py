@@ -8,6 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import of_control
 from archlint.analysis.failures.zone_capacity import ZoneLoss
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
+from archlint.analysis.limits.technology_limits import NEAR
 from archlint.analysis.load.instances import measured_rate, placement, possible_zones, scale
 from archlint.plugin import (
     INFO,
@@ -152,11 +153,21 @@ def _zone_loss_finding(loss: ZoneLoss, analyses: Analyses, *, known: bool) -> Fi
         ),
         formula="capacity left = (replicas at peak - replicas in the fullest zone) x rate of one replica",
         clears=tuple(replace(clear, severity=severity) for clear in _zone_loss_clears(loss)) if known else (),
-        remedy=(
-            f"Run {loss.needed or 'more'} replicas of {name}, so that the peak fits without one zone. "
-            "Or reject the least important requests first (`load_shedding`)."
-        ),
+        remedy=_zone_loss_remedy(loss),
     )
+
+
+def _zone_loss_remedy(loss: ZoneLoss) -> str:
+    name = loss.service.label
+    count = replace(loss, offered=loss.offered / NEAR).needed
+    if count is None:
+        return f"Spread {name} evenly over more `zones`, so that the peak fits without one of them."
+    maximum = stated(loss.service.spec, "replicas.max")
+    fields = ""
+    if maximum is not None:
+        # Autoscaling adds replicas too late for a lost zone.
+        fields = f" (`replicas: {{min: {count}, max: {max(count, maximum)}}}`)"
+    return f"Run {count} replicas of {name}{fields}, so that the other zones serve the peak with some room left."
 
 
 def _autoscaling_note(loss: ZoneLoss) -> str:

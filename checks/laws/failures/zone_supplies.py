@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least
+from archlint.analysis.limits.technology_limits import NEAR
 from archlint.analysis.load.consumers import sharing
 from archlint.analysis.load.instances import possible_zones
 from archlint.analysis.outages.supplies import Supply, supplies
@@ -24,6 +25,7 @@ from archlint.plugin import (
     check,
     show,
 )
+from archlint.records import replace
 
 
 def _may_span_zones(component: Component) -> bool:
@@ -122,7 +124,7 @@ def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) 
             Evidence("capacity left", capacity_left, supply.unit),
         ),
         formula="capacity left = (instances at peak - instances in the fullest zone) x capacity of one",
-        remedy=_shortage_remedy(component, supply),
+        remedy=_shortage_remedy(component, replace(supply, demand=supply.demand / NEAR)),
         key=supply.resource,
     )
 
@@ -142,13 +144,16 @@ def _describe_demand(supply: Supply) -> str:
 
 
 def _shortage_remedy(component: Component, supply: Supply) -> str:
+    """Return the advice that covers the demand of the supply without one zone."""
     more_instances = _advise_more_instances(component, supply)
     if supply.resource == "ports":
         return either("Reuse connections (`connections.reuse: true`)", more_instances)
     if supply.resource == "consumers":
-        return either(more_instances, "Do less work per message")
+        return either(more_instances)
     enough = supply.enough(without_a_zone=True) or "what the peak needs"
-    return either(f"Raise `{supply.field}` to {enough}", "Use more `zones`")
+    if supply.resource == "capacity":
+        return f"Give {component.label} larger or more nodes, measure it again, and raise `{supply.field}` to {enough}."
+    return f"Raise `{supply.field}` to {enough}."
 
 
 def _advise_more_instances(component: Component, supply: Supply) -> str:

@@ -134,7 +134,8 @@ def _unversioned_api_finding(service: Service, consumers: int, missing: list[str
         summary=f"{service.label} can break {show(consumers, 'API consumers')}",
         evidence=(Evidence("consumers", consumers),),
         remedy=(
-            "Set `api.version`, and keep an old version for a fixed time. State that time as `api.deprecation_window`."
+            "Give the API a version, and keep each old one for a fixed time "
+            "(`api: {version: v1, deprecation_window: 90d}`)."
         ),
         unstated=field if unstated else "",
         question=unstated,
@@ -371,8 +372,8 @@ def topic_schema_without_compatibility(topic: Topic, analyses: Analyses) -> Iter
         if field == "schema.compatibility" and compatibility is not None
         else (),
         remedy=(
-            "Reject incompatible schemas before they are published. "
-            "Set `schema.compatibility`, for example to `backward`."
+            "Let a schema registry reject incompatible schemas before they are published. "
+            "State that as `schema: {compatibility: backward}`."
         ),
         unstated=field if is_unstated else "",
         question=is_unstated,

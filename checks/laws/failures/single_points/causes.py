@@ -37,7 +37,7 @@ from archlint.plugin import (
     need,
     stated,
 )
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.analysis.failures.budget_owners import DependencyLimit
@@ -183,6 +183,21 @@ def _next_single_host(chain: list[Component]) -> Component | None:
     """Return a host with one instance that the last component of the chain runs on, if it is not in the chain."""
     hosts = (host for edge in chain[-1].outgoing if edge.kind == "runs_on" for host in edge.targets)
     return next((host for host in hosts if host not in chain and has_one_instance(host)), None)
+
+
+def with_own_hits(point: SinglePoint, analyses: Analyses) -> SinglePoint:
+    """Return the loss of a domain with only the flows that need its `components`.
+
+    The domain may stop further flows through a component that has a finding of its own.
+    """
+    if point.cause != "replicas":
+        return point
+    lost = (*point.components, *point.bystanders)
+    dependants = {hit.flow or hit.entry for component in lost for hit in analyses.single_failures.hits(component)}
+    hits = tuple(hit for hit in point.hits if (hit.flow or hit.entry) in dependants)
+    # A flow whose error budget is exceeded explains the severity, so it stays.
+    hides_reason = point.worst not in hits and (point.exposure or 0.0) >= 1
+    return point if not hits or hides_reason else replace(point, hits=hits)
 
 
 def missed_lag(point: SinglePoint, analyses: Analyses) -> AllowedLag | None:

@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
+from archlint.analysis.analyses import Analyses
 from archlint.analysis.failures.cuts import SinglePoint, is_wide
 from archlint.analysis.failures.domains import Domain
-from archlint.analysis.failures.downtime import share_of_one_node
+from archlint.analysis.failures.downtime import YEAR, share_of_one_node
 from archlint.analysis.failures.measurements import availability_bound
 from archlint.analysis.replication.counts import least_instances
 from archlint.analysis.replication.redundancy import redundancy
-from archlint.checks.alternatives import either
+from archlint.checks.alternatives import accept_risk, either
 from archlint.checks.grading import Grade
 from archlint.checks.laws.failures.single_points.causes import (
     BlocksStarts,
@@ -22,6 +23,7 @@ from archlint.checks.laws.failures.single_points.causes import (
     Weakness,
     single_host_of,
     weakness_of,
+    with_own_hits,
 )
 from archlint.checks.laws.failures.single_points.phrases import (
     FORMULA,
@@ -75,9 +77,9 @@ def finding_of(loss: Loss, grade: Grade[Loss]) -> Finding:
     return _with_objective_assumption(_finding_by_cause(loss, grade.severity), grade)
 
 
-def finding_of_domain(loss: StopsFlows, grade: Grade[Loss], remedy: Remedy) -> Finding:
+def finding_of_domain(loss: StopsFlows, grade: Grade[Loss], remedy: Remedy, analyses: Analyses) -> Finding:
     """Return the finding on a lost zone, host or other domain."""
-    finding = domain_finding(loss.point, grade.severity, remedy.field, remedy.text)
+    finding = domain_finding(loss.point, grade.severity, remedy.field, remedy.text, analyses)
     return _with_objective_assumption(_with_missed_lag(finding, loss), grade)
 
 
@@ -262,13 +264,11 @@ def _sole_provider_finding(loss: SoleProvider, severity: Severity) -> Finding:
         names = _join_labels(loss.services)
         effect = f"while it is down, no restart, deploy or new instance of {names} succeeds"
         summary = f"an outage of {name} blocks starts"
-        remedy = f"Let {names} start without {name}: keep a mirror or a copy (`fallback`)."
+        remedy = f"Let {names} start without {name}: keep a mirror of what the start needs (`fallback: cached`)."
     else:
-        effect = f"losing it stops {what_it_stops(loss.point)}, and {_cost_of_provider(loss)}"
+        effect = f"losing it stops {what_it_stops(loss.point)}{_cost_of_provider(loss)}"
         summary = summary_of(f"an outage of {name} stops", loss.point)
-        remedy = "Use a second provider (`domains.provider`, `failover`)."
-        if isinstance(loss.provider, External):
-            remedy = either(work_without(loss.provider, "requests"))
+        remedy = either(_replace_provider(loss.provider, loss.point), accept_risk("LAW120"))
     finding = Finding(
         at=loss.user or loss.provider,
         field="fallback" if loss.user else "",
@@ -288,39 +288,49 @@ def _sole_provider_finding(loss: SoleProvider, severity: Severity) -> Finding:
     return replace(finding, caused_by=Related(externals, "are needed"), harm=1, when=0)
 
 
+def _replace_provider(provider: Component, point: SinglePoint) -> str:
+    """Return the advice that lets requests work while the provider is down, with no final period."""
+    if isinstance(provider, External):
+        return work_without(provider, names_of_hits(replace(point, hits=(point.worst,))))
+    return (
+        f"If you must survive its outages, set {provider.label} up at a second provider too, and switch by DNS "
+        "(`domains: {provider: [FIRST, SECOND]}`, `failover: {automatic: true}`)"
+    )
+
+
 def _cost_of_provider(loss: SoleProvider) -> str:
-    """Return the clause that says how much of an error budget the provider's outages cost, or that this is unknown."""
+    """Return the end of the message: the downtime that the provider's availability allows, or "" if it is unknown."""
     limit = loss.limit
     if availability_bound(loss.provider) is not None and not (limit and limit.exposure):
-        return "it did not fail while it was measured"
-    if limit is not None:
-        used = show(round(limit.exposure, 3), "fraction")
-        return f"by its stated availability, that takes {used} of the error budget of {limit.flow.name}"
-    if stated(loss.provider.spec, "sla") or stated(loss.provider.spec, "measured.availability"):
-        return "no objective says whether its availability is enough"
-    return "nothing states how often that happens"
+        return ", though it did not fail while it was measured"
+    if limit is None:
+        return ""
+    downtime = show((1 - limit.ceiling) * YEAR, "s")
+    allowed = show(limit.budget.in_year, "s")
+    return f"; by its stated availability that is {downtime} a year, and {limit.flow.name} allows {allowed}"
 
 
-def domain_finding(point: SinglePoint, severity: Severity, field: str, remedy: str) -> Finding:
+def domain_finding(point: SinglePoint, severity: Severity, field: str, remedy: str, analyses: Analyses) -> Finding:
     """Return the finding that the loss of a zone, region or other failure domain stops flows."""
     domain = point.element
     assert isinstance(domain, Domain)
     others = (lost for lost in point.components if lost is not point.place)
+    shown = with_own_hits(point, analyses)
     return Finding(
         at=point.place,
         field=field,
         severity=severity,
-        message=_lost_domain_in_words(point),
-        summary=summary_of(f"losing {point.label} stops", point),
+        message=_lost_domain_in_words(shown),
+        summary=summary_of(f"losing {point.label} stops", shown),
         exposure=point.exposure,
         evidence=evidence_of(point),
         formula=FORMULA,
         remedy=remedy,
-        related=(*(Related(lost, f"is lost with {point.label}", field) for lost in others), *stopped_flows(point)),
+        related=(*(Related(lost, f"is lost with {point.label}", field) for lost in others), *stopped_flows(shown)),
         key=f"{domain.kind} {domain.name}",
         shares=() if is_wide(domain) else (f"places of {point.place.label}",),
         assumes=guess_in_words(point),
-        also_assumes=_default_recovery_assumption(point),
+        also_assumes=_default_recovery_assumption(shown),
     )
 
 

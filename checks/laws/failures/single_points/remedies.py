@@ -14,9 +14,11 @@ from archlint.analysis.replication.counts import keeps_data, least_instances, re
 from archlint.analysis.replication.failover import provider_fails_over
 from archlint.analysis.replication.redundancy import fewest_to_lose_one, redundancy
 from archlint.analysis.technology import behaves, mode_of, runs, runs_itself
+from archlint.checks.alternatives import accept_risk, either
 from archlint.checks.laws.failures.single_points.causes import Weakness, has_one_instance, weakness_of
 from archlint.checks.laws.failures.single_points.phrases import listed
-from archlint.plugin import NONE, Broker, Component, External, Known, Network, need, stated
+from archlint.checks.laws.failures.single_points.zone_lists import zones_to_state
+from archlint.plugin import INFO, NONE, Broker, Component, External, Known, Network, Severity, need, stated
 from archlint.records import dataclass
 
 GATEWAY_IN_EACH_ZONE = "Run one NAT gateway in each zone, and route the subnets of each zone to their own."
@@ -44,11 +46,12 @@ class Remedy:
 
 @dataclass(frozen=True, slots=True)
 class _Setup:
-    """How one kind of component gets instances that replace each other, and the `fields` that state it."""
+    """How one kind of component gets `count` instances that replace each other, and the `fields` that state it."""
 
     applies: Callable[[Component], bool]
     instruction: str
     fields: tuple[str, ...] = ()
+    count: int | None = 2
 
 
 def _is_plain_redis(store: Component) -> bool:
@@ -56,35 +59,55 @@ def _is_plain_redis(store: Component) -> bool:
     return runs(store, "redis", "valkey") and runs_itself(store) and mode_of(store) != "cluster"
 
 
+def _is_own_entrance(component: Component) -> bool:
+    """Return whether the component is a self-hosted proxy that requests of a flow reach first."""
+    if not isinstance(component, Network) or component.system.drafted or not runs_itself(component):
+        return False
+    entrances = ((*flow.through, flow.entry)[0] for flow in component.system.flows.values())
+    return component in entrances
+
+
 _SETUPS = (
     _Setup(
         lambda component: bool(stated(component.spec, "singleton")),
-        "Use a scheduler that takes a lock before you add a replica: {name} must run once. Or accept this.",
+        either(
+            "Only one {name} may work at a time: let it take a lock first, then add a replica that waits for the lock",
+            accept_risk("LAW120"),
+        ),
+        count=None,
     ),
     _Setup(
         lambda component: bool(stated(component.spec, "stateful")),
         "Move the state of {name} to a replicated store. Then run 2 or more {instances} {apart}.",
     ),
+    _Setup(
+        _is_own_entrance,
+        "Run 2 or more {instances} of {name} {apart}, behind one address that moves to a live one (a floating IP).",
+    ),
     _Setup(lambda component: not keeps_data(component), "Run 2 or more {instances} of {name} {apart}."),
-    _Setup(lambda store: runs(store, "memcached"), _WITHOUT_CACHE),
+    _Setup(lambda store: runs(store, "memcached"), _WITHOUT_CACHE, count=None),
     _Setup(
         lambda store: behaves(store, "is-embedded"),
         "Move {name} to a database server with a standby that takes over (`technology`): this one replicates nothing.",
+        count=None,
     ),
     _Setup(
         lambda store: behaves(store, "keeps-partitions"),
         "Run 3 or more nodes of {name} {apart}, as one cluster that keeps 3 copies of each topic "
-        "(`replication_factor`), of which a write waits for 2.",
+        "(on each topic: `replication_factor: 3`, `min_insync_replicas: 2`).",
+        count=3,
     ),
     _Setup(
         lambda store: runs(store, "rabbitmq"),
         "Run 3 or more nodes of {name} {apart}, as one cluster with quorum queues: a classic queue stays on one node.",
         ("settings: {x-queue-type: quorum}",),
+        count=3,
     ),
     _Setup(
         _is_plain_redis,
         "Run 3 or more nodes of {name} {apart}: a primary, and replicas of which Sentinel promotes one.",
         ("mode: sentinel", _AUTOMATIC_FAILOVER),
+        count=3,
     ),
     _Setup(
         lambda store: behaves(store, "promotes-a-replica"),
@@ -98,12 +121,14 @@ _SETUPS = (
     _Setup(
         lambda store: isinstance(store, Broker) and not behaves(store, "has-one-leader"),
         "Run 3 or more nodes of {name} {apart}, as one cluster that keeps 3 copies of each queue or stream "
-        "(`replication_factor`).",
+        "(on each topic: `replication_factor: 3`).",
+        count=3,
     ),
     _Setup(
         lambda store: fewest_to_lose_one(store) > 2 or behaves(store, "writes-on-every-node"),
         "Run 3 or more nodes of {name} {apart}, as one cluster in which each has a copy of the data.",
         ("replication: {mode: quorum, factor: 3}",),
+        count=3,
     ),
     _Setup(
         lambda store: behaves(store, "replicates-asynchronously"),
@@ -124,14 +149,17 @@ def count_field(component: Component) -> str:
     return "nodes" if isinstance(component, Network) else instances_field(component)
 
 
+def _least_count_field(component: Component) -> str:
+    field = count_field(component)
+    return field if stated(component.spec, f"{field}.min") is None else f"{field}.min"
+
+
 def remedy_for_instance(component: Component) -> Remedy:
     name = component.label
     match weakness_of(component):
         case Weakness.ONE_INSTANCE:
-            field = count_field(component)
-            if stated(component.spec, f"{field}.min") is not None:
-                field += ".min"
-            return Remedy(field, _advise_more_instances(component))
+            field = _least_count_field(component)
+            return Remedy(field, _advise_more_instances(component, field))
         case Weakness.UNREPLICATED_DATA:
             return Remedy(replication_of(component).copies_field, _advise_replication(component))
         case Weakness.NO_FAILOVER:
@@ -140,22 +168,27 @@ def remedy_for_instance(component: Component) -> Remedy:
         case Weakness.NO_SPARE_MEMBER:
             return Remedy(count_field(component), _advise_more_members(component))
         case Weakness.CLASSIC_QUEUE:
-            text = f"Make {name} a quorum queue (`x-queue-type: quorum`)."
+            text = f"Make {name} a quorum queue (`settings: {{x-queue-type: quorum}}`)."
             return Remedy("settings", text + _more_nodes_for_copies(component))
         case Weakness.UNREPLICATED_TOPIC:
-            text = f"Keep 3 copies of {name} (`replication_factor: 3`)."
-            return Remedy("replication_factor", text + _more_nodes_for_copies(component))
+            text = f"Keep 3 copies of {name} (`replication_factor: 3`)"
+            if behaves(component, "keeps-partitions"):
+                text += ", and let each write wait for 2 of them (`min_insync_replicas: 2`)"
+            return Remedy("replication_factor", f"{text}.{_more_nodes_for_copies(component)}")
         case Weakness.NO_SPARE_COPY:
             text = f"Let {name} keep a spare copy: set `min_insync_replicas` to 2, and `replication_factor` to 3."
             return Remedy("min_insync_replicas", text + _more_nodes_for_copies(component))
 
 
-def _advise_more_instances(component: Component) -> str:
+def _advise_more_instances(component: Component, field: str) -> str:
     setup = next(setup for setup in _SETUPS if setup.applies(component))
     # More instances in its only zone would be the next finding.
     apart = "in different zones" if len(zones(component)) == 1 else "on different hosts"
     instruction = setup.instruction.format(name=component.label, instances=count_field(component), apart=apart)
-    return _with_fields(instruction, setup.fields, component)
+    if setup.count is None:
+        return instruction
+    placement = zones_to_state(component, setup.count) if len(zones(component)) == 1 else ()
+    return _with_fields(instruction, (f"{field}: {setup.count}", *placement, *setup.fields), component)
 
 
 def _with_fields(instruction: str, fields: Sequence[str], component: Component) -> str:
@@ -165,6 +198,13 @@ def _with_fields(instruction: str, fields: Sequence[str], component: Component) 
         return instruction
     quoted = [f"`{field}`" for field in fields]
     return f"{instruction} State that as {listed(quoted)}."
+
+
+def in_brackets(fields: Sequence[str], component: Component) -> str:
+    """Return the fields of the manifest as " (`a: 1`, `b: 2`)", or "" if there are none or the system is drafted."""
+    if not fields or component.system.drafted:
+        return ""
+    return f" (`{'`, `'.join(fields)}`)"
 
 
 def _more_nodes_for_copies(topic: Component) -> str:
@@ -183,13 +223,14 @@ def _advise_replication(store: Component) -> str:
     copies = 3 if behaves(store, "writes-on-every-node") else fewest_to_lose_one(store)
     failover = ""
     if copies == 2 and not provider_fails_over(store) and stated(store.spec, "failover") in (None, NONE):
-        failover = ", and let a copy take over (`failover`)"
+        failover = f", and let a copy take over (`{_AUTOMATIC_FAILOVER}`)"
     if replication.copies_field == "nodes" and (shards := replication.shards):
         nodes = copies * shards
         remedy = f"Run {nodes} or more nodes of {name}, so that each of its {shards} shards is replicated{failover}."
         return f"{remedy} `nodes` counts those of all shards together."
     if replication.copies_field == "replication.mode":
-        return f"Replicate the data of {name} to other nodes (`replication.mode`){failover}."
+        mode = "async" if behaves(store, "replicates-asynchronously") else "semi-sync"
+        return f"Replicate the data of {name} to other nodes (`replication.mode: {mode}`){failover}."
     return f"Replicate the data of {name} (`replication.factor: {copies}`){failover}."
 
 
@@ -197,11 +238,14 @@ def _advise_more_members(store: Component) -> str:
     members = need(store, redundancy(store)).copies
     next_odd = max(3, members + 1) | 1
     if members >= need(store, least_instances(store)):
-        return f"Run {next_odd} members: an odd number, and at least 3."
+        text = f"Run {next_odd} {count_field(store)} of {store.label}, so that a majority is left when one fails."
+        # In two zones, one would hold the majority (LAW152).
+        placement = zones_to_state(store, 3)
+        return _with_fields(text, (f"{count_field(store)}: {next_odd}", *placement) if placement else (), store)
     # Only some nodes vote or hold a record, so more nodes change nothing.
     for field in ("voters", "replication.voters", "replication.factor"):
         if stated(store.spec, field) == members:
-            return f"Set `{field}` to {next_odd}."
+            return f"Set `{field}` to {next_odd}, so that a majority is left when one fails."
     return f"Give each quorum {next_odd} voting members."
 
 
@@ -212,13 +256,13 @@ def remedy_for_zone(point: SinglePoint) -> Remedy:
     """
     first = point.place
     if point.cause == "alternatives" and has_one_instance(first):
-        return Remedy("zones", f"Move {first.label} to another zone.")
+        return Remedy("zones", f"Move {first.label} to another zone (`zones`).")
     lost = (first,) if point.cause == "alternatives" else point.components
     by_change: dict[str, list[Component]] = {}
     for component in lost:
         for change in _changes_for_zone(component):
             by_change.setdefault(change, []).append(component)
-    sentences = (change.format(names=_join_labels(components)) for change, components in by_change.items())
+    sentences = (change.replace("{names}", _join_labels(components)) for change, components in by_change.items())
     return Remedy(_field_for_zone(first), " ".join(sentences))
 
 
@@ -236,18 +280,30 @@ def _needs_majority(component: Component) -> bool:
     return isinstance(size, Known) and size.value.needed > 1
 
 
+def fifth_member_note(cluster: Component) -> str:
+    """Return the sentence that a majority of four members needs a fifth to survive one of three places, or ""."""
+    size = redundancy(cluster)
+    if isinstance(size, Known) and (size.value.copies, size.value.needed) == (4, 3):
+        return f" Add a fifth member to {cluster.label}: one of three places would hold two of four."
+    return ""
+
+
 def _changes_for_zone(component: Component) -> list[str]:
     """Return the instructions that let the component survive the loss of a zone, with `{names}` to fill in."""
     if stated(component.spec, "kind") == "nat":
         return [GATEWAY_IN_EACH_ZONE]
     if has_one_instance(component) and keeps_data(component):
-        return ["Give {names} a standby in another zone, with `replication` and `failover`."]
+        return [remedy_for_instance(component).text]
     if has_one_instance(component):
-        return ["Run a second instance of {names} in another zone."]
+        second = (f"{_least_count_field(component)}: 2", *zones_to_state(component, 2))
+        return [f"Run a second instance of {{names}} in another zone{in_brackets(second, component)}."]
     is_spread = len(zones(component)) > 1
     if _needs_majority(component) or (is_spread and not _has_leader(component)):
-        return ["Spread {names} over 3 zones, so that none holds half of the members."]
-    changes = [] if is_spread else ["Spread {names} over 2 or more zones."]
+        placement = in_brackets(zones_to_state(component, 3), component)
+        spread = f"Spread {{names}} evenly over 3 zones{placement}, so that none holds half of the members."
+        return [spread + fifth_member_note(component)]
+    placement = in_brackets(zones_to_state(component, 2), component)
+    changes = [] if is_spread else [f"Spread {{names}} over 2 or more zones{placement}."]
     scope = stated(component.spec, "failover.scope")
     covers_zone = scope in ("zone", "region", "provider") or (scope is None and provider_fails_over(component))
     if _has_leader(component) and (is_spread or not covers_zone):
@@ -261,7 +317,7 @@ def _field_for_zone(component: Component) -> str:
     return "failover" if stated(component.spec, "failover") == NONE else "failover.scope"
 
 
-def remedy_for_domain(point: SinglePoint) -> Remedy:
+def remedy_for_domain(point: SinglePoint, severity: Severity) -> Remedy:
     component = point.place
     name = component.label
     domain = point.element
@@ -273,15 +329,21 @@ def remedy_for_domain(point: SinglePoint) -> Remedy:
         return Remedy(domain.kind, f"Use a fallback for {name} that does not depend on {domain.label}.")
     field = f"domains.{domain.kind}"
     if domain.kind == HOST and (len(point.components) > 1 or point.bystanders):
-        return Remedy(field, _run_in_second_place(point, "on another host"))
+        both_hosts = in_brackets([f"domains: {{{HOST}: [{domain.name}, OTHER]}}"], component)
+        return Remedy(field, _run_in_second_place(point, f"on another host{both_hosts}"))
     if stated(component.spec, field) is None:
         field = "zones"
-    return Remedy(field, _run_in_second_place(point, f"outside {domain.label}"))
+    if domain.kind == "provider" and severity is INFO:
+        elsewhere = f"Run {_join_labels(point.components)} at a second provider too, and add its zones to `zones`"
+        return Remedy(field, f"Few systems need a second provider. {either(accept_risk('LAW124'), elsewhere)}")
+    both_places = () if field == "zones" else (f"domains: {{{domain.kind}: [{domain.name}, OTHER]}}",)
+    return Remedy(field, _run_in_second_place(point, f"outside {domain.label}{in_brackets(both_places, component)}"))
 
 
 def _run_in_second_place(point: SinglePoint, place: str) -> str:
     """Return the advice to run each lost component in a second place too."""
-    text = f"Run a second instance of {_join_labels(point.components)} {place}."
+    instances = "a second instance" if any(map(has_one_instance, point.components)) else "half of the instances"
+    text = f"Run {instances} of {_join_labels(point.components)} {place}."
     if stores := [component for component in point.components if keeps_data(component)]:
         text += f" Replicate the data of {_join_labels(stores)} there, with a failover."
     return text

@@ -1,0 +1,55 @@
+"""Writes the `zones` that a Fix shows, with the names that the manifest has."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from archlint.analysis.failures.domains import Domain, Topologies
+from archlint.analysis.load.instances import zones
+from archlint.analysis.memo import once
+from archlint.plugin import Component, System, stated
+
+_ENDS_IN_LETTER = re.compile(r"(?<![a-z])[a-f]$")
+"""A zone that is named as clouds name theirs: `eu-west-1a`, `europe-west1-b`."""
+
+
+def zones_to_state(component: Component, count: int) -> tuple[str, ...]:
+    """Return the field that places the component in `count` zones of its region, such as `zones: [a, b]`.
+
+    Return nothing if the component states no zones or enough, places each member, or its region has too few.
+    """
+    own_zones = zones(component)
+    if not 0 < len(own_zones) < count or isinstance(stated(component.spec, "replication.members"), list):
+        return ()
+    groups = _zones_by_region(component.system).values()
+    neighbours = next((group for group in groups if own_zones[0] in group), [])
+    # A topology lists all zones that exist.
+    new_names = () if _zones_of_topology(component.system) else _new_names(own_zones[0], count)
+    names = list(dict.fromkeys((*own_zones, *neighbours, *new_names)))
+    return (f"zones: [{', '.join(names[:count])}]",) if len(names) >= count else ()
+
+
+def _zones_of_topology(system: System) -> list[str]:
+    regions = stated(system.manifest.topology, "regions") or {}
+    return [zone for region in regions.values() for zone in stated(region, "zones") or ()]
+
+
+def _new_names(zone: str, count: int) -> Iterator[str]:
+    """Yield names for further zones: with another last letter if the zone has one, or else names to replace."""
+    if _ENDS_IN_LETTER.search(zone):
+        yield from (zone[:-1] + letter for letter in "abc")
+    yield from (f"ZONE-{number}" for number in range(2, count + 1))
+
+
+@once
+def _zones_by_region(system: System) -> dict[Domain | None, list[str]]:
+    """Return the zones that the system uses or lists in its topology, by their region if that is known."""
+    names = [zone for component in system.components.values() for zone in zones(component)]
+    names += _zones_of_topology(system)
+    topologies = Topologies({system.name: system})
+    by_region: dict[Domain | None, list[str]] = {}
+    for name in dict.fromkeys(names):
+        region = next((domain for domain in topologies.around(system, name) if domain.kind == "region"), None)
+        by_region.setdefault(region, []).append(name)
+    return by_region
