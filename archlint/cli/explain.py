@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-import os
-import sys
 from typing import TYPE_CHECKING
 
 import click
 
 from archlint.cli.completion import topics
-from archlint.cli.output import to_stdout, use_color
+from archlint.cli.output import options_for_terminal, to_stdout
 from archlint.cli.parameters import color_option, format_option, output_option, rules_option
 from archlint.cli.reports import put
 
@@ -47,14 +45,17 @@ def command(topic: str, rules: tuple[str, ...], format: str, output: str | None,
 
     registry, code = known_checks(rules)
     explanation = explain_topic(topic, registry)
-    if output is None and format == "text" and use_color(color, sys.stdout, os.environ):
-        _print_styled(explanation)
-    else:
+    terminal = options_for_terminal(color)
+    if output is not None or format != "text":
         put(render_explanation(explanation, format), output, json=format == "json")
+    elif terminal.color:
+        _print_styled(explanation, terminal.columns)
+    else:
+        put(render_explanation(explanation, format, terminal.columns), None)
     return code
 
 
-def _print_styled(explanation: Explanation) -> None:
+def _print_styled(explanation: Explanation, width: int) -> None:
     """Print the explanation with rich if it is installed, else with bold headings."""
     from archlint.report.pages.explanation import render_explanation, styled_text
 
@@ -63,6 +64,6 @@ def _print_styled(explanation: Explanation) -> None:
         from rich.console import Console
         from rich.markdown import Markdown
     except ImportError:
-        to_stdout(styled_text(explanation, lambda heading: click.style(heading, bold=True)))
+        to_stdout(styled_text(explanation, lambda heading: click.style(heading, bold=True), width))
     else:
         Console(force_terminal=True).print(Markdown(render_explanation(explanation, "markdown")))

@@ -89,7 +89,7 @@ def notes(analyses: Analyses, course: Timeline) -> Iterator[str]:
 
 def overload_text(component: Component, load: float, capacity: float) -> str:
     """Return in words how much load a component gets, and how much it can serve."""
-    return f"{component.label} gets {show(load, '/s')}, can serve {show(capacity, '/s')}"
+    return f"{component.label} gets {show(load, '/s')} and can serve {show(capacity, '/s')}"
 
 
 def unjudged_components(analyses: Analyses, end: Cascade) -> dict[Component, Unjudged]:
@@ -298,4 +298,4 @@ def _missing_field_notes(analyses: Analyses, end: Cascade) -> Iterator[str]:
         fields.setdefault(_SLOTS, []).append(route_of(call, "timeout"))
     for doubt in unjudged_components(analyses, end).values():
         fields.setdefault(doubt.question, []).append(doubt.field)
-    return (f"To see {question}, state {', '.join(names[:2])}" for question, names in fields.items())
+    return (f"To see {question}, state {' and '.join(names[:2])}" for question, names in fields.items())

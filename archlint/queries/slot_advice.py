@@ -22,7 +22,7 @@ from archlint.manifest.formatting import rounded_down
 from archlint.plugin import show
 from archlint.queries.trials import Trials
 from archlint.records import NamedTuple, replace
-from archlint.system.elements import Call, Component, present, stated
+from archlint.system.elements import Call, Component, given, present, stated
 
 
 class Advice(NamedTuple):
@@ -45,10 +45,7 @@ def slot_advice(analyses: Analyses, shortage: OutOfSlots, loss: Loss, trials: Tr
     caller, healthy = call.caller.label, [analyses.latencies.as_promised.quantiles(target) for target in call.targets]
     healthy = [_latency_or_hold_time(quantiles, call) for quantiles in healthy]
     if not healthy or not all(latency.points or latency.mean for latency in healthy):
-        return (
-            f"give {caller} a timeout for {call.called} that is a little longer than healthy answers take; "
-            f"state the `latency` of {call.called} to get a number"
-        )
+        return _timeout_advice_without_number(call)
     calls = requests_making(call, rate.value) * rounds(call)
     first = (
         _acquire_timeout_advice(shortage, healthy)
@@ -63,6 +60,13 @@ def slot_advice(analyses: Analyses, shortage: OutOfSlots, loss: Loss, trials: Tr
         f"let {caller} fail its calls to {call.called} at once while they hang (`circuit_breaker`); "
         "no timeout or bulkhead is known to be safe"
     )
+
+
+def _timeout_advice_without_number(call: Call) -> str:
+    """Return advice to set or lower the timeout of a call whose healthy latency is not known."""
+    subject = f"the timeout of {call.caller.label} for {call.called}"
+    change = f"lower {subject} from {show(given(call.timeout), 's')}" if call.has_timeout else f"set {subject}"
+    return f"{change} to a little more than a healthy answer takes. For a number, state the `latency` of {call.called}"
 
 
 def _slots_for_waiting(shortage: OutOfSlots, share: float = FEW) -> float:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
+from archlint.phrases import listed
 from archlint.plugin import ERROR, INFO, WARNING
 from archlint.report.findings.changed_files import not_judged_lines, unused_lines
 from archlint.report.findings.not_checked import HEADING, missing_field_lines, not_checked_line
@@ -144,6 +145,4 @@ def uncompared_lines(report: Report) -> list[str]:
     # The ceilings of an unchanged system do not concern a change.
     if report.since is not None or not report.uncompared_ceilings:
         return []
-    from archlint.report.answers.words import listed
-
-    return [f"Not compared with the load: {listed(report.uncompared_ceilings, 5)}."]
+    return [f"Not compared with the load: {listed(report.uncompared_ceilings, most=6)}."]

@@ -64,7 +64,7 @@ def test_a_limit_on_connections(store):
     held = "At full scale the pools of all callers hold 30 connections to db (web 6 x 5); it accepts 27"
     assert findings(callers(6) + stores, *CONNECTIONS) == [("LAW022", "error", held)]
     assert findings(callers(4) + stores, *CONNECTIONS) == []
-    assert walls(callers(4) + stores) == [("db", "5 web replicas fit the 27 connections of db")]
+    assert walls(callers(4) + stores) == [("db", "The 27 connections of db are enough for 5 replicas of web")]
     unpooled = "At full scale the callers can open 30 connections to db (web 6 x 5); it accepts 27"
     assert findings(callers(6, "none") + stores, *CONNECTIONS) == [("LAW022", "warning", unpooled)]
 

@@ -130,8 +130,8 @@ THRESHOLDS = [
         "one key has over 10%",
         "Above 10%",
     ),  # (0.19 - 0.1) / 0.9
-    (_topic("kafka", "partitions: 5"), "a message takes packer over 1ms", "Below 1,000/s"),  # 5 / 5,000
-    (_topic("kafka", "partitions: 5", "batch: 100"), "handles under 1k/s", "Below 1,000/s"),
+    (_topic("kafka", "partitions: 5"), "packer needs over 1ms for a message", "Below 1,000/s"),  # 5 / 5,000
+    (_topic("kafka", "partitions: 5", "batch: 100"), "handles under 1,000/s", "Below 1,000/s"),
     (_topic("sqs", ""), "handles under 500/s", "Below 500/s"),
 ]
 

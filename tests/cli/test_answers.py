@@ -64,7 +64,7 @@ def test_a_refused_call_stops_one_flow_and_a_hanging_one_endangers_the_other(sho
     assert text.startswith("If cards is down, buy fails.\n")
     assert "buy is down: 100 requests a second fail. The error budget lasts 43m." in text
     assert "look is at risk: if they hang, calls to cards need 200 slots; web has 128" in text
-    assert "state the `latency` of cards to get a number." in " ".join(text.split())
+    assert "For a number, state the `latency` of cards." in " ".join(text.split())
     stated = ask("impact", "--down", "cards", shop, "--set", "externals.cards.latency.p99=300ms").stdout
     assert "First: lower the timeout of web for cards from 2s to 600ms (60 slots)." in stated
     slow = {flow["flow"]: flow["state"] for flow in document("impact", "--slow", "cards", shop)["flows"]}
@@ -198,7 +198,7 @@ def test_a_latency_of_whole_seconds_comes_back(shop: str, tmp_path: Path) -> Non
 def test_headroom_of_a_shop(shop: str) -> None:
     """400/s of web for 300/s, and 400/s of prices for the same: both give at 1.33x."""
     text = ask("headroom", shop).stdout
-    assert "1.3x  web capacity" in text
+    assert "1.3x     web capacity" in text
     assert "No load up to 1.2x of today" in ask("headroom", "--to", "1.2x", shop).stdout
     with pytest.raises(Exception, match="no multiple above 1"):
         ask("headroom", "--to", "0.5x", shop)

@@ -176,14 +176,14 @@ def test_each_limit_and_technology_can_be_explained(archlint, tmp_path, monkeypa
 def test_the_technology_of_an_organisation_is_explained(archlint: Run, own_technology: Path) -> None:
     assert archlint("explain", "acme").out == (
         "Acme DB (acmedb)\n\n"
-        "What archlint knows of Acme DB. `archlint explain acmedb/LIMIT` tells what breaks beyond a limit, with its\n"
-        "source.\n\n"
+        "What archlint knows of Acme DB. `archlint explain acmedb/LIMIT` tells what breaks beyond a limit,\n"
+        "with its source.\n\n"
         "kinds        datastore\n"
         "also called  acme\n\n"
         "Limits\n"
         "  - rows: at most 5 records per table (tested); Acme wiki, 2026; confidence low\n"
-        "  - size: at most 2 GiB per store (default of `size_limit`, a rule of thumb); Acme wiki, 2026; confidence "
-        "low\n\n"
+        "  - size: at most 2 GiB per store (default of `size_limit`, a rule of thumb); Acme wiki, 2026;\n"
+        "    confidence low\n\n"
         "Defaults\n"
         "  - wait of a store, the field `timeout`: 1.5 min; often raised; Acme wiki, 2026\n"
         "  - durable of a store: true; Acme wiki, 2026\n"

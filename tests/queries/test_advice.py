@@ -67,8 +67,8 @@ def test_a_number_leaves_healthy_calls_alone(ask, healthy, advice):
 @pytest.mark.parametrize("command", ["impact --slow psp", "impact --down psp", "report"])
 def test_without_the_healthy_latency_there_is_no_number(ask, command):
     said = " ".join(ask(command).split())
-    assert "to get a number" in said
-    assert not re.search(r"lower the timeout|a replica \(", said)
+    assert "lower the timeout of web for psp from 5s to a little more than a healthy answer takes" in said
+    assert not re.search(r"from 5s to \d|a replica \(", said)
 
 
 def test_the_page_for_reviews_has_the_same_advice(ask):
@@ -150,7 +150,7 @@ flows: {buy: {entry: web, through: [edge], slo: {availability: 99.9%, latency_p9
 )
 def test_what_slo_calls_enough_is_enough(ask, values):
     said = " ".join(ask("slo", *values, text=PARTS).split())
-    share = re.search(r"To meet the target, raise psp from 99% to (\S+%)\.", said)[1]
+    share = re.search(r"To meet the target, psp needs (\S+%); it has 99%\.", said)[1]
     time = re.search(r"To meet it, get answers from psp in (\S+s)\b", said)[1]
     applied = f"externals.psp.sla.availability={share}", f"externals.psp.latency.p99={time}"
     (flow,) = ask("slo --format json", *values, *applied, text=PARTS)["flows"]
@@ -160,5 +160,5 @@ def test_what_slo_calls_enough_is_enough(ask, values):
 def test_enough_is_no_promise_while_a_part_is_not_known(ask):
     open_edge = PARTS.replace("{own: {availability: 99.9999%}}", "{}")
     known, not_known = (" ".join(ask("slo", text=text).split()) for text in (PARTS, open_edge))
-    assert re.search(r"raise psp from 99% to \S+%\.", known)
-    assert re.search(r"raise psp from 99% to \S+% or more\.", not_known)
+    assert re.search(r"psp needs \S+%; it has 99%", known)
+    assert re.search(r"psp needs \S+% or more; it has 99%", not_known)

@@ -253,7 +253,7 @@ def test_a_load_that_is_not_known_is_a_question():
     """Half of the requests go to mid: those of `buy`, those of `look`, or some of each."""
     asked = Asked("web: {calls: [{to: mid, share: 50%}]}, mid: {calls: [{to: api, in: [buy]}]}", API, rest=TWO)
     assert asked.without_a_zone().notes == (
-        "To see what survives, state services.web.zones, services.mid.zones",
+        "To see what survives, state services.web.zones and services.mid.zones",
         "To see whether the rest can serve the load, state services.api.load.peak",
     )
 

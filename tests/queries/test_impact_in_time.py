@@ -387,7 +387,7 @@ SHAPES = {
     "a deep probe that fails open": (
         "--down x",
         web("{to: x, in: [buy], timeout: 100ms}", DEEP % "keep") + X + TWO,
-        "Untouched: look",
+        "Not affected: look",
     ),
     "a failover that failed its test": (
         "--down db:1",
@@ -403,7 +403,7 @@ SHAPES = {
         "--down x,web:2",
         "services: {web: {replicas: {min: 4, max: 20}, capacity: {per_replica: 20/s}, "
         "autoscaling: {target: 80%, needs: [x]}}}\n" + X + ONE,
-        "web gets 60/s, can serve 40/s",
+        "web gets 60/s and can serve 40/s",
     ),
     "a buffer": (
         "--down k",

@@ -127,8 +127,8 @@ def test_components_that_cannot_be_watched_are_named(run):
     text = run(manifest, "runbook", "-o", "pages")
     for part in (
         "the backlog of bus/jobs",
-        "no exporter is known for graph, bus:",
-        "the exporters of a, b are found only",
+        "no exporter is known for graph and bus:",
+        "the exporters of a and b are found only",
     ):
         assert part in text
 

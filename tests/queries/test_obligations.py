@@ -57,7 +57,7 @@ def test_each_claim_has_a_state_on_the_day():
         "web answers without db": State.FAILED,
         "db accepts writes again within 25s of losing its primary": State.NEVER,
         "buy survives the loss of an instance of web": State.NEVER,
-        "buy holds 200/s (peak 100/s x 2)": State.STALE,  # held 150/s: 100/s x 2 were needed
+        "buy handles 200/s (peak 100/s x 2)": State.STALE,  # held 150/s: 100/s x 2 were needed
         "web stays fast while db is slow": State.STALE,  # 309 days old, of 182
         "db can be restored from its backup within 2h": State.PROVEN,  # 87 days old, of 91
     }
@@ -78,7 +78,7 @@ def test_success_is_a_number_of_the_manifest():
         == "99.9% of the requests of buy succeed, p99 <= 800ms"
     )
     failover = found["db accepts writes again within 25s of losing its primary"].obligation
-    assert failover.passes == "the first write succeeds within 25s, and at most 5s of writes is lost"
+    assert failover.passes == "the first write succeeds within 25s, and at most 5s of writes are lost"
 
 
 def test_a_restore_that_took_too_long_proves_the_opposite():

@@ -1,6 +1,7 @@
 """`slo` and `obligations` say each thing once, and ask for nothing that the design cannot do."""
 
 import json
+import re
 
 import pytest
 
@@ -38,8 +39,8 @@ def obligation(text, experiment):
     [
         ("replication: {mode: sync}", "no acknowledged write is lost"),
         ("replication: {mode: async}", "only writes that had not reached the standby are lost"),
-        ("replication: {mode: async, lag_p99: 2s}", "at most 2s of writes is lost"),
-        ("replication: {mode: async}, rpo: 1m", "at most 1m of writes is lost"),
+        ("replication: {mode: async, lag_p99: 2s}", "at most 2s of writes are lost"),
+        ("replication: {mode: async}, rpo: 1m", "at most 1m of writes are lost"),
     ],
 )
 def test_a_failover_may_lose_what_its_replication_loses(answer, fields, loss):
@@ -55,7 +56,7 @@ def test_no_test_charges_real_cards(answer):
 
 
 def test_the_downtime_names_a_component_once(answer):
-    assert "downtime comes from db (100%)." in answer("slo", db="failover: none")
+    assert "All known downtime comes from db." in answer("slo", db="failover: none")
 
 
 def test_a_verdict_that_is_not_known_says_what_to_state_and_counts_no_months(answer):
@@ -63,3 +64,63 @@ def test_a_verdict_that_is_not_known_says_what_to_state_and_counts_no_months(ans
     assert "Not known yet" in text
     assert "To find out, state datastores.db.failover.scope, externals.cards" in text
     assert "of 100 months" not in text
+
+
+@pytest.fixture
+def screen(tmp_path, capsys, monkeypatch):
+    """Runs a command on a manifest in a terminal of 80 columns."""
+    monkeypatch.setenv("COLUMNS", "80")
+
+    def run(command, manifest):
+        file = tmp_path / "archlint.yaml"
+        file.write_text("archlint: 1\nsystem: {name: shop}\n" + manifest)
+        assert main([command, str(file)]) == 0
+        return capsys.readouterr().out
+
+    return run
+
+
+def web_at(peak, name="web"):
+    """Two replicas in two zones, which serve 200/s together."""
+    service = "{replicas: 2, zones: [a, b], capacity: {per_replica: 100/s}}"
+    return f"services: {{{name}: {service}}}\nflows: {{buy: {{entry: {name}, peak: {peak}/s, slo: 99%}}}}\n"
+
+
+@pytest.mark.parametrize(
+    ("peak", "verdict"),
+    [(400, "web is full at the stated peak."), (100, "web is full first, at 2x the stated peak.")],
+)
+def test_headroom_begins_with_its_verdict(screen, peak, verdict):
+    assert screen("headroom", web_at(peak)).splitlines()[0] == verdict
+
+
+def test_a_wide_table_of_headroom_keeps_its_fields_and_fits(screen):
+    lines = screen("headroom", web_at(100, "a-service-with-a-name-of-forty-one-letters")).splitlines()
+    assert max(map(len, lines)) <= 80
+    assert lines[-1].strip() == "to raise it: replicas"
+
+
+@pytest.mark.parametrize(("time", "is_open"), [("400ms", False), ("2s", True)])
+def test_headroom_does_not_doubt_a_pace_that_the_service_time_shows(screen, time, is_open):
+    # Each of 10 consumers must handle 1 of the 10 messages a second.
+    consumer = f"{{replicas: 10, capacity: {{service_time: {time}}}, consumes: [{{from: bus/jobs, batch: 10}}]}}"
+    brokers = "brokers: {bus: {topics: {jobs: {load: {peak: 10/s}}}}}"
+    text = screen("headroom", f"services: {{worker: {consumer}}}\n{brokers}")
+    assert ("a consumer of worker handles under 1/s" in text) == is_open
+
+
+@pytest.mark.parametrize(("peak", "is_in_doubt"), [(150, True), (50, False)])
+def test_a_figure_above_the_target_says_why_the_verdict_is_open(screen, peak, is_in_doubt):
+    text = " ".join(screen("slo", web_at(peak)).split())
+    assert ("Not known yet" in text, "without the risks below" in text) == (is_in_doubt, is_in_doubt)
+    assert "To find out" not in text
+
+
+def test_a_verdict_on_claims_gives_one_reason_once(screen):
+    assert re.fullmatch(r"(\d+) of \1 claims were never tested\.", screen("obligations", web_at(50)).splitlines()[0])
+
+
+@pytest.mark.parametrize(("automatic", "is_manual"), [("true", False), ("false", True)])
+def test_the_drill_of_a_manual_failover_has_the_manual_step(answer, automatic, is_manual):
+    text = answer("obligations", "--format", "json", db=f"failover: {{automatic: {automatic}}}")
+    assert obligation(text, "failover")["method"].endswith("then fail over manually") == is_manual

@@ -6,6 +6,7 @@ from typing import Any
 
 import click
 
+from archlint.cli.output import options_for_terminal
 from archlint.cli.parameters import format_option
 from archlint.cli.progress import progress
 from archlint.cli.queries import answer_exit_code, gate_options, open_workspace, query_options, request_of
@@ -85,8 +86,9 @@ def command(context: click.Context, /, to: float, after: str | None, format: str
         answer = replace(
             with_tried_values(walls, Trials(request, workspace.analyses)), assumptions=workspace.assumptions
         )
+    width = options_for_terminal("never").columns
     put(
-        as_json("headroom", answer) if format == "json" else headroom_text(answer, every=show_all),
+        as_json("headroom", answer) if format == "json" else headroom_text(answer, every=show_all, width=width),
         output,
         json=format == "json",
     )

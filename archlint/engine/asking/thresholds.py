@@ -27,21 +27,23 @@ def condition_of(ceiling: OpenCeiling) -> str:
     owner = (ceiling.at.component or ceiling.component).label
     key = "one index key" if ceiling.field.startswith("indexes") else "one key"
     if ceiling.missing == "key" and threshold < 1:
-        return f"{key} has over {show(threshold, 'fraction')} of {load}: a partition takes {limit}"
+        return f"{key} has over {show(threshold, 'fraction')} of {load} (a partition takes {limit})"
     if ceiling.missing in ("key", "key alone"):
         return f"{key} has over {limit} {ceiling.what}"
-    if ceiling.missing == "share" and threshold <= 1:
-        return f"over {show(threshold, 'fraction')} of requests publish: it takes {limit}"
+    if ceiling.missing == "share" and threshold < 1:
+        return f"over {show(threshold, 'fraction')} of requests publish (it takes {limit})"
     if ceiling.missing == "share":
-        return f"a request publishes over {show(threshold)} messages: it takes {limit}"
+        return f"a request publishes over {show(threshold, 'messages')} (it takes {limit})"
     if ceiling.missing == "time":
         work = ceiling.what.removesuffix("s")
         rate = show(ceiling.load, "/s")
-        return f"a {work} takes {owner} over {show(threshold, 's')}: {show(ceiling.limit)} at once for {rate}"
+        subject = "it" if owner == ceiling.component.label else owner
+        time = show(threshold, "s")
+        return f"{subject} needs over {time} for a {work} ({show(ceiling.limit)} at once, {rate} arrive)"
     if ceiling.missing == "rate":
-        return f"a consumer of {owner} handles under {show(threshold, '/s')}: {show(ceiling.limit)} share {load}"
+        return f"a consumer of {owner} handles under {show(threshold)}/s ({load}, shared by {show(ceiling.limit)})"
     if ceiling.what == "messages":
-        return f"a message has over {show(threshold, 'B')}: a partition gets {load}"
+        return f"a message has over {show(threshold, 'B')} (a partition gets {load})"
     return f"an item has over {show(threshold, 'B')}, at {load}"
 
 

@@ -8,6 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.requests.objectives import limits_of
 from archlint.analysis.technology import known_technology, runs, server_of
 from archlint.knowledge.metrics.mapping import MetricMapping
+from archlint.phrases import listed
 from archlint.queries.monitoring.series import Series
 from archlint.system.elements import Broker, Cache, Datastore, Flow, Network, Service, stated
 
@@ -87,8 +88,4 @@ def grouped_notes(notes: Iterable[tuple[str, str]]) -> list[str]:
     names: dict[str, dict[str, None]] = {}
     for text, name in notes:
         names.setdefault(text, {})[name] = None
-    return [text.replace("{}", _join_names(list(subjects))) for text, subjects in names.items()]
-
-
-def _join_names(names: list[str]) -> str:
-    return ", ".join(names[:_LISTED]) + (f" and {len(names) - _LISTED} more" if len(names) > _LISTED else "")
+    return [text.replace("{}", listed(list(subjects), most=_LISTED + 1)) for text, subjects in names.items()]

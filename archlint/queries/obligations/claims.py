@@ -91,7 +91,7 @@ def _load_claim(flow: Flow, analyses: Analyses) -> Obligation:
     surplus = f" (peak {show(given(flow.spec.peak), '/s')} x {surge:g})" if surge != 1 else ""
     stubs = _stub_advice(call for call in flow.system.calls if not isinstance(call.caller, Job))
     claim = Obligation(
-        claim=f"{flow.name} holds {show(needed, '/s')}{surplus}",
+        claim=f"{flow.name} handles {show(needed, '/s')}{surplus}",
         method=f"send {show(needed, '/s')} for {show(LOAD_SECONDS, 's')}, in the mix of recorded traffic{stubs}",
         passes=flow_condition(flow),
         trial=TRIALS["load"],
@@ -168,12 +168,13 @@ def _failover_claim(component: Component, analyses: Analyses) -> Obligation:
     within = "" if time is None else f" within {show(time, 's')}"
     keeps_no_writes = isinstance(component, Cache | Service)
     loss_text = "" if lost is None and keeps_no_writes else f", and {_allowed_loss(component, lost, analyses)}"
+    manual_step = ", then fail over manually" if stated(component.spec, "failover.automatic") is False else ""
     verb = "serves" if keeps_no_writes else "accepts writes"
     return Obligation(
         claim=f"{component.label} {verb} again{within} of losing its primary" if within else (
             f"{component.label} {verb} again after losing its primary"
         ),
-        method=f"kill the primary of {component.label} while clients write",
+        method=f"kill the primary of {component.label} while clients write{manual_step}",
         passes=f"the first write succeeds within {show(time or USUAL_FAILOVER, 's')}{loss_text}",
         limits=Limits(outage=float(time or USUAL_FAILOVER)),
         trial=TRIALS["failover"],
@@ -192,7 +193,7 @@ def _failover_claim(component: Component, analyses: Analyses) -> Obligation:
 def _allowed_loss(store: Component, seconds: float | None, analyses: Analyses) -> str:
     """Return in words what a failover may lose: the stated seconds of writes, or what replication allows."""
     if seconds:
-        return f"at most {show(seconds, 's')} of writes is lost"
+        return f"at most {show(seconds, 's')} of writes are lost"
     if seconds is not None or waits_for_a_copy(store, analyses):
         return "no acknowledged write is lost"
     return "only writes that had not reached the standby are lost"
@@ -250,7 +251,7 @@ def _dedupe_claim(service: Service, consume: Consume, analyses: Analyses) -> Obl
     return Obligation(
         claim=f"{service.label} does the work of each message of {topic.label} once",
         method=f"send 10,000 messages twice, and restart the consumers meanwhile{stubs}",
-        passes="10,000 results, no duplicate",
+        passes="there are 10,000 results, and no duplicate",
         trial=TRIALS["duplicate-messages"],
         target=topic.broker.name,
         at=consume,

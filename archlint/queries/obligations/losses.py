@@ -12,6 +12,7 @@ from archlint.analysis.operations.survived_zones import survived_zones
 from archlint.analysis.replication.counts import least_instances
 from archlint.analysis.technology import does
 from archlint.analysis.values import Known
+from archlint.phrases import listed
 from archlint.plugin import show
 from archlint.queries.obligations.criteria import flow_condition, recovery
 from archlint.queries.obligations.limits import Limits
@@ -67,7 +68,7 @@ def _instance_claims(flow: Flow, redundant: list[Component], analyses: Analyses)
             subject = names[0] if len(names) == 1 else "each, one at a time,"
             method = f"kill an instance of {subject} at peak"
             yield _survival_claim(
-                flow, "instance-loss", f"an instance of {_join_with_or(names)}", method, names, BLIP, part
+                flow, "instance-loss", f"an instance of {listed(names, 'or', NAMED)}", method, names, BLIP, part
             )
 
 
@@ -110,9 +111,9 @@ def _restart_claims(component: Component, analyses: Analyses) -> Iterator[Obliga
     why = f"the error budget of {budget.flow.name}" if promised is None else "its RTO"
     yield with_experiment_dates(
         Obligation(
-            claim=f"{component.label} has no standby, and recovers from a crash",
-            method=f"kill {component.label} in staging, and measure the time until it serves",
-            passes=f"it serves again within {show(time, 's')} ({why})",
+            claim=f"{component.label} recovers from a crash without a standby",
+            method=f"kill {component.label} in staging, and measure the time until it answers again",
+            passes=f"it answers again within {show(time, 's')} ({why})",
             trial=TRIALS["restart"],
             target=component.name,
             at=component,
@@ -131,8 +132,3 @@ def _is_redundant(component: Component) -> bool:
     count = least_instances(component)
     is_self_run = not isinstance(component, Topic) and not does(component, "spreads-over-zones")
     return is_self_run and isinstance(count, Known) and count.value > 1 and stated(component.spec, "failover") is None
-
-
-def _join_with_or(names: list[str]) -> str:
-    shown = names if len(names) <= NAMED else [*names[: NAMED - 1], f"{len(names) - NAMED + 1} more"]
-    return shown[0] if len(shown) == 1 else f"{', '.join(shown[:-1])} or {shown[-1]}"

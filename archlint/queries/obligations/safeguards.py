@@ -92,8 +92,8 @@ def _write_claims(system: System) -> Iterator[Obligation]:
             yield _claim(
                 "duplicate-requests", call, "idempotency.proven", target=system.name,
                 that=f"{call.called} recognises a repeated request of {call.caller.label}",
-                do=f"send 1,000 requests twice with one key, half of them in parallel{where}",
-                passes="1,000 results, and both answers of a pair are equal",
+                do=f"send 1,000 requests, each twice with the same key, half of the pairs in parallel{where}",
+                passes="there are 1,000 results, and both answers of a pair are equal",
             )  # fmt: skip
     for publish in system.publishes:
         if publish.is_relayed:

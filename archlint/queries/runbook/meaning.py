@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from archlint.phrases import listed
 from archlint.plugin import show
 from archlint.queries.runbook.model import Line
 from archlint.system.elements import Broker, Cache, Caller, Component, Datastore, Job
@@ -23,17 +24,17 @@ def meaning(component: Component) -> Iterator[Line]:
     yield from work
     flows = [flow.name for flow in component.system.flows.values() if component in (flow.entry, *flow.through)]
     if flows:
-        yield Line(f"Requests of {_join_with_and(flows)} enter here.")
+        yield Line(f"Requests of {listed(flows, most=SHOWN)} enter here.")
     users = [] if isinstance(component, Broker) else _dependents(component)
     if users:
-        yield Line(f"{_role_text(component)} {_join_with_and(users)}.")
+        yield Line(f"{_role_text(component)} {listed(users, most=SHOWN)}.")
     elif not flows and not work:
         yield Line(f"Nothing in the manifest uses {component.label}.")
     needs = list(
         dict.fromkeys(target.label for edge in component.outgoing if edge.fails_requests for target in edge.targets)
     )
     if needs:
-        yield Line(f"It needs {_join_with_and(needs)}. The cause may be there.")
+        yield Line(f"It needs {listed(needs, most=SHOWN)}. The cause may be there.")
 
 
 def _message_lines(component: Component) -> Iterator[Line]:
@@ -43,17 +44,16 @@ def _message_lines(component: Component) -> Iterator[Line]:
             senders = list(dict.fromkeys(publish.publisher.label for publish in topic.publishers))
             readers = list(dict.fromkeys(consume.consumer.label for consume in topic.consumers))
             if senders or readers:
-                of_senders = f" from {_join_with_and(senders)}" if senders else ""
-                yield Line(
-                    f"{topic.name} holds messages{of_senders}{f' for {_join_with_and(readers)}' if readers else ''}."
-                )
+                from_senders = f" from {listed(senders, most=SHOWN)}" if senders else ""
+                for_readers = f" for {listed(readers, most=SHOWN)}" if readers else ""
+                yield Line(f"{topic.name} holds messages{from_senders}{for_readers}.")
     topics = (
         [consume.topic.label for consume in component.consumes if consume.topic]
         if isinstance(component, Caller)
         else []
     )
     if topics:
-        yield Line(f"{component.label} handles the messages of {_join_with_and(list(dict.fromkeys(topics)))}.")
+        yield Line(f"{component.label} handles the messages of {listed(list(dict.fromkeys(topics)), most=SHOWN)}.")
 
 
 def _dependents(component: Component) -> list[str]:
@@ -66,8 +66,3 @@ def _role_text(component: Component) -> str:
     if isinstance(component, Datastore) or (isinstance(component, Cache) and component.backed_by is None):
         return f"{component.label} keeps data for"
     return f"{component.label} caches data for" if isinstance(component, Cache) else f"{component.label} serves"
-
-
-def _join_with_and(names: list[str]) -> str:
-    shown = names if len(names) <= SHOWN else [*names[: SHOWN - 1], f"{len(names) - SHOWN + 1} more"]
-    return shown[0] if len(shown) == 1 else f"{', '.join(shown[:-1])} and {shown[-1]}"

@@ -13,7 +13,7 @@ from archlint.engine.places import route_of
 from archlint.engine.uncompared_ceilings import uncompared_ceilings
 from archlint.plugin import show
 from archlint.records import dataclass
-from archlint.system.elements import Component
+from archlint.system.elements import Component, Consume, stated
 
 _ORDINARY = {"key": 0.5, "share": 1.0, "time": 0.1, "size": 2048.0, "rate": 10.0}
 """Usual values of the missing figures. They only order the rows."""
@@ -50,8 +50,16 @@ def open_limits(analyses: Analyses, to: float) -> list[OpenLimit]:
             bool(ceiling.load or analyses.load.at_least(ceiling.component)),
         )
         for ceiling in sorted(reached, key=_room)
-        if math.isfinite(ceiling.threshold)
+        if math.isfinite(ceiling.threshold) and not _is_fast_enough(ceiling)
     ]
+
+
+def _is_fast_enough(ceiling: OpenCeiling) -> bool:
+    """Return whether a consumer keeps up by its stated `service_time`, even with one message at a time."""
+    if ceiling.missing != "rate" or not isinstance(ceiling.at, Consume):
+        return False
+    seconds = stated(ceiling.at.consumer.spec, "capacity.service_time")
+    return isinstance(seconds, float | int) and seconds * ceiling.threshold <= 1
 
 
 def _room(ceiling: OpenCeiling) -> float:

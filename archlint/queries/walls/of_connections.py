@@ -64,7 +64,7 @@ def _pool_wall(store: Component, sweep: Sweep, maker: WallMaker) -> CapacityLimi
     pooler, is_stated = pooler_of(full.caller.call), stated(store.spec, "connections.max") is not None
     wall = maker.wall(store, "", "connections", multiple, "LAW022" if full.by_load or is_stated else "LIM002")
     fits = replace(today, caller=_caller_today(full, today)).size_that_fits if multiple.at < 1 and pooler is None else 0
-    note = f"{full.replicas} {caller.label} replicas fit the {full.most} connections of {store.label}"
+    note = f"The {full.most} connections of {store.label} are enough for {full.replicas} replicas of {caller.label}"
     return replace(
         wall,
         used=(today.opened if multiple.at < 1 else today.held) / full.most if full.most else None,

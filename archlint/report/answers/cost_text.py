@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from archlint.phrases import listed
 from archlint.queries.cost import (
     OTHERS,
     ComponentPrice,
@@ -15,7 +16,7 @@ from archlint.queries.cost import (
     SystemPrice,
     Usage,
 )
-from archlint.report.answers.words import columns, listed, wrapped
+from archlint.report.answers.words import columns, wrapped
 
 ROWS = 7
 FLOWS = 3
@@ -32,7 +33,7 @@ def cost_text(cost: Cost) -> str:
     if has_several_systems:
         lines.append("Name one manifest to see its components.")
     if cost.other_environments:
-        names = listed(cost.other_environments, ROWS)
+        names = listed(cost.other_environments, most=ROWS + 1)
         lines += wrapped(f"Environments that are left out: {names}. To price one: --env NAME")
     if cost.assumptions:
         lines += wrapped(f"Assumed: {', '.join(cost.assumptions)}")
@@ -100,7 +101,7 @@ def _detail_lines(system: SystemPrice) -> Iterator[str]:
             yield from wrapped(question, "  ", "    ")
         yield from _more_line(len(questions) - QUESTIONS)
         extras = [_unpriced_part_text(gap) for gap in system.unpriced if gap.part]
-        yield from wrapped(f"no price for {listed(extras, 4)}", "  ", "    ") if extras else ()
+        yield from wrapped(f"no price for {listed(extras, most=5)}", "  ", "    ") if extras else ()
     if system.components:
         yield from wrapped(
             f"List prices{_regions_text(system.regions)}, without internet traffic. Your own: --prices FILE"
@@ -118,8 +119,8 @@ def _regions_text(regions: tuple[PricedRegion, ...]) -> str:
     if not regions:
         return ""
     scaled = [f"x{region.factor:g} in {region.region}" for region in regions if region.factor != 1]
-    list_regions = listed(list(dict.fromkeys(region.listed for region in regions)), 3)
-    return f" of {list_regions}" + (f" (machines and disks {listed(scaled, 3)})" if scaled else "")
+    list_regions = listed(list(dict.fromkeys(region.listed for region in regions)), most=4)
+    return f" of {list_regions}" + (f" (machines and disks {listed(scaled, most=4)})" if scaled else "")
 
 
 def _price_questions(unpriced: tuple[OpenPrice, ...]) -> list[str]:
@@ -127,7 +128,7 @@ def _price_questions(unpriced: tuple[OpenPrice, ...]) -> list[str]:
     groups: dict[tuple[str, str], list[str]] = {}
     for gap in unpriced:
         groups.setdefault((gap.why, _field_in_component(gap.field)), []).append(gap.component)
-    return [f"{listed(names, 3)}: {why}; state `{field}`" for (why, field), names in groups.items()]
+    return [f"{listed(names, most=4)}: {why}; state `{field}`" for (why, field), names in groups.items()]
 
 
 def _more_line(count: int) -> Iterator[str]:
@@ -138,12 +139,12 @@ def _more_line(count: int) -> Iterator[str]:
 
 def _largest_parts_text(price: ComponentPrice) -> str:
     """Return the names of the three most expensive parts of a component."""
-    return listed([part.what for part in sorted(price.parts, key=lambda part: -part.most)], 3)
+    return listed([part.what for part in sorted(price.parts, key=lambda part: -part.most)], most=4)
 
 
 def _transfers_text(transfers: tuple[Part, ...]) -> str:
     """Return the description of the first transfer, and how many more there are."""
-    return listed([part.what for part in transfers], 1)
+    return listed([part.what for part in transfers], most=2)
 
 
 def _flow_row(price: FlowPrice) -> tuple[str, str, str]:

@@ -3,36 +3,93 @@
 from __future__ import annotations
 
 import datetime
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
+from archlint.phrases import listed
 from archlint.queries.headroom import Filling, Headroom
 from archlint.queries.walls import CapacityLimit
-from archlint.report.answers.words import columns, listed, wrapped
+from archlint.report.answers.words import WIDTH, columns, wrapped
+from archlint.report.style import visible
 
 ROWS = 12
 OPEN_ROWS = 3
+DISKS = 3
 SCREEN = 24
+RAISE = "to raise it"
 
 
-def headroom_text(headroom: Headroom, *, every: bool = False) -> str:
+def headroom_text(headroom: Headroom, *, every: bool = False, width: int = WIDTH) -> str:
     """Return the output of `archlint headroom`, cut to fit one screen. With `every`, list all limits."""
     if every:
-        return _table_with_notes(headroom, len(headroom.open), every=True)
-    texts = [_table_with_notes(headroom, open_rows, every=False) for open_rows in range(OPEN_ROWS, -1, -1)]
+        return _screen(headroom, headroom.walls, headroom.disks, len(headroom.open), width)
+    # Open ceilings give way first, then the last rows of the table.
+    sizes = [(ROWS, open_rows) for open_rows in range(OPEN_ROWS, 0, -1)]
+    sizes += [(rows, 0) for rows in range(ROWS, ROWS // 2 - 1, -1)]
+    disks = headroom.disks[:DISKS]
+    texts = [_screen(headroom, headroom.walls[:rows], disks, open_rows, width) for rows, open_rows in sizes]
     return next((text for text in texts if text.count("\n") <= SCREEN), texts[-1])
 
 
-def _table_with_notes(headroom: Headroom, open_rows: int, *, every: bool) -> str:
-    """Return the table of capacity limits and its notes, with at most `open_rows` open ceilings."""
-    shown = headroom.walls if every else headroom.walls[:ROWS]
-    rows = [_table_row(limit) for limit in merge_by_date(shown, headroom.disks if every else headroom.disks[:3])]
-    zone_note = ", each component without its fullest zone" if headroom.after else ""
-    heads = ("at", "resource", "used today", "when", "moved by")
-    lines = [f"Multiples of the stated peak load{zone_note}", *columns([heads, *rows], "")] if rows else []
-    if len(shown) < len(headroom.walls):
-        lines.append(f"and {len(headroom.walls) - len(shown)} more: --to {headroom.to:g}x lists all")
-    notes = (*_open_ceiling_notes(headroom, open_rows), *_notes(headroom))
-    return "\n".join([*lines, *(line for note in notes for line in wrapped(note))]) + "\n"
+def _screen(
+    headroom: Headroom, walls: Sequence[CapacityLimit], disks: Sequence[Filling], open_rows: int, width: int
+) -> str:
+    """Return the verdict, a table of these limits and disks, and the notes, with at most `open_rows` open ceilings."""
+    lines = [*_sentence_lines(_verdict(headroom)), *_table_lines(walls, disks, width)]
+    if len(walls) < len(headroom.walls):
+        lines.append(f"and {len(headroom.walls) - len(walls)} more: --to {headroom.to:g}x lists all")
+    lines += _sentence_lines((*_notes(headroom), *_doubts(headroom, open_rows)))
+    return "\n".join(lines) + "\n"
+
+
+def _sentence_lines(sentences: Iterable[str]) -> list[str]:
+    return [line for sentence in sentences for line in wrapped(f"{sentence}.", indent="  ")]
+
+
+def _verdict(headroom: Headroom) -> Iterator[str]:
+    """Yield what is over its limit, or what is full first, or why that is not known."""
+    if headroom.other_limits:
+        yield f"Over a limit, whatever the load: {listed(headroom.other_limits, most=3)}"
+    if headroom.walls:
+        yield _first_limit_text(headroom)
+    elif not headroom.loaded:
+        yield "No load is stated, so there is nothing to multiply: state `peak` of each flow"
+    elif not headroom.is_complete:
+        yield "The room to grow is not known"
+    elif not headroom.other_limits:
+        yield f"No load up to {headroom.to:g}x of today's fills a resource that the manifest states"
+
+
+def _first_limit_text(headroom: Headroom) -> str:
+    """Return which components are full at the stated peak, or else which are full first."""
+    first = headroom.walls[0]
+    multiple = full_at_text(first)
+    walls = (wall for wall in headroom.walls if wall.at <= 1 or full_at_text(wall) == multiple)
+    names = list(dict.fromkeys(wall.component for wall in walls))
+    subject = f"{listed(names, most=3)} {'is' if len(names) == 1 else 'are'}"
+    zone = ", if each component loses its fullest zone" if headroom.after else ""
+    if first.at <= 1:
+        return f"{subject} full at the stated peak{zone}"
+    scope = "" if headroom.is_complete else "Of the limits that are known, "
+    return f"{scope}{subject} full first, at {multiple.replace('<', 'under ')} the stated peak{zone}"
+
+
+def _table_lines(walls: Sequence[CapacityLimit], disks: Sequence[Filling], width: int) -> Iterator[str]:
+    """Yield the table of limits. If it is wider than `width`, the field of each row gets a line of its own."""
+    rows = [_table_row(limit) for limit in merge_by_date(walls, disks)]
+    if not rows:
+        return
+    table = [("full at", "resource", "used today", "when", RAISE), *rows]
+    if not disks and all(wall.month is None or wall.at <= 1 for wall in walls):
+        table = [(*row[:3], row[4]) for row in table]  # no month is known
+    lines = list(columns(table, ""))
+    if max(map(len, lines)) <= width:
+        yield from lines
+        return
+    head, *short_lines = columns([row[:-1] for row in table], "")
+    yield head
+    for line, row in zip(short_lines, rows, strict=True):
+        yield line
+        yield f"{' ' * head.index('resource')}  {RAISE}: {visible(row[-1])}"
 
 
 def merge_by_date(walls: Sequence[CapacityLimit], disks: Sequence[Filling]) -> Iterator[CapacityLimit | Filling]:
@@ -51,59 +108,50 @@ def _table_row(limit: CapacityLimit | Filling) -> tuple[str, ...]:
         return "", f"{limit.component} disk", _format_percent(limit.used), _format_month(limit.month), "disk.size"
     return (
         full_at_text(limit),
-        f"{limit.component} {limit.resource}",
+        f"{limit.component} {resource_text(limit)}",
         usage_text(limit),
         _when_full(limit),
         how_to_raise(limit),
     )
 
 
-def _open_ceiling_notes(headroom: Headroom, rows: int) -> Iterator[str]:
-    """Yield notes on ceilings whose load is not known or was not compared, and on assumed loads."""
+def _doubts(headroom: Headroom, open_rows: int) -> Iterator[str]:
+    """Yield what may be full earlier than the table shows, what is assumed, and what to state next."""
     loaded = [limit for limit in headroom.open if limit.loaded]
-    shown = loaded[:rows]
-    yield from (f"Open: {limit.component} is full if {limit.condition}" for limit in shown)
-    if len(shown) < len(loaded):
-        yield f"Open ceilings that are not shown: {len(loaded) - len(shown)}; --to {headroom.to:g}x lists all"
+    for limit in loaded[:open_rows]:
+        yield f"Not known yet: {limit.component} is full if {limit.condition}"
+    if hidden := loaded[open_rows:]:
+        yield f"Limits that are not known yet, and not shown: {len(hidden)} (--to {headroom.to:g}x lists all)"
     if idle := [limit for limit in headroom.open if not limit.loaded]:
-        components = dict.fromkeys(limit.component for limit in idle if limit.condition == idle[0].condition)
-        yield f"No load is known of {listed(components, 2)}: full if {idle[0].condition}"
-    if headroom.assumed_loads:
-        yield f"Assumes, as `check` does: {listed(headroom.assumed_loads, 2)}"
+        names = list(dict.fromkeys(limit.component for limit in idle if limit.condition == idle[0].condition))
+        subject = "It" if len(names) == 1 else "Each"
+        yield f"No load is known of {listed(names, most=3)}. {subject} is full if {idle[0].condition}"
     if headroom.not_compared:
-        yield f"Not compared, and may be full first: {listed(headroom.not_compared, 2)}"
+        yield f"Not compared, and may be full first: {listed(headroom.not_compared, most=3)}"
+    if headroom.partly_known:
+        yield f"May be full earlier, because the peak is not fully known: {listed(headroom.partly_known, most=4)}"
+    if headroom.assumed_loads:
+        yield f"Assumes: {listed(headroom.assumed_loads, most=3)}"
+    if headroom.assumptions:
+        yield f"Assumed: {', '.join(headroom.assumptions)}"
+    if headroom.unknown:
+        yield f"To see more, state the `capacity` of {listed(headroom.unknown, most=4)}"
+    elif headroom.missing and not headroom.walls:
+        yield f"To see more, state {listed([f'`{field}`' for field in headroom.missing[:3]])}"
 
 
 def _notes(headroom: Headroom) -> Iterator[str]:
-    """Yield the notes below the table: the first limit of each flow, missing facts and assumptions."""
-    if not headroom.walls and not headroom.loaded:
-        yield "No load is stated, so there is nothing to multiply: state `peak` of each flow."
-    elif not headroom.walls and not headroom.is_complete:
-        yield "The room to grow is not known."
-    elif not headroom.walls and not headroom.other_limits:
-        yield f"No load up to {headroom.to:g}x of today's fills a resource that the manifest states."
-    if headroom.other_limits:
-        yield f"Over a limit, whatever the load: {listed(headroom.other_limits, 2)}"
-    yield from [f"{wall.note}." for wall in headroom.walls[:ROWS] if wall.note][:1]
-    if headroom.partly_known:
-        yield f"May be full earlier, because the peak is not fully known: {listed(headroom.partly_known, 3)}"
-    first_limits: dict[str, str] = {}
+    """Yield what the table does not show: a note on the first limits, the limit of each flow, and lost zones."""
+    yield from [wall.note for wall in headroom.walls[:ROWS] if wall.note][:1]
+    first_limits: dict[str, CapacityLimit] = {}
     for wall in headroom.walls:
-        for flow in (flow for flow in wall.flows if flow not in first_limits):
-            first_limits[flow] = f"{flow} {full_at_text(wall) if wall.by_load else 'at any load'} ({wall.component})"
-    if len(first_limits) > 1:
-        yield (
-            f"First for each flow{'' if headroom.is_complete else ', of what was compared'}: "
-            f"{listed(first_limits.values())}"
-        )
+        for flow in wall.flows:
+            first_limits.setdefault(flow, wall)
+    if len({wall.component for wall in first_limits.values()}) > 1:
+        limits = [f"{wall.component} for {flow} ({full_at_text(wall)})" for flow, wall in first_limits.items()]
+        yield f"{'Full first' if headroom.is_complete else 'Full first, as far as known'}: {listed(limits, most=5)}"
     if headroom.stopped:
-        yield f"Lost with one zone, at any load: {listed(headroom.stopped)}"
-    if headroom.unknown:
-        yield f"State `capacity` to see more: {listed(headroom.unknown, 3)}"
-    elif headroom.missing and not headroom.walls:
-        yield f"Would tell more: {', '.join(headroom.missing[:3])}"
-    if headroom.assumptions:
-        yield f"Assumed: {', '.join(headroom.assumptions)}"
+        yield f"Lost with one zone, at any load: {listed(headroom.stopped, most=5)}"
 
 
 def full_at_text(wall: CapacityLimit) -> str:
@@ -112,6 +160,11 @@ def full_at_text(wall: CapacityLimit) -> str:
         return "any"
     # Replicas are added before the old ones are full, so a resource that they fill is full earlier.
     return ("<" if wall.by_replicas and wall.at > 1 else "") + _format_multiple(wall.at)
+
+
+def resource_text(wall: CapacityLimit) -> str:
+    """Return the resource of a limit in words: "dynamodb/table_rate quota" is "table rate quota"."""
+    return wall.resource.rpartition("/")[2].replace("_", " ")
 
 
 def usage_text(wall: CapacityLimit) -> str:
@@ -153,6 +206,7 @@ def how_to_raise(wall: CapacityLimit) -> str:
     if not field:
         return wall.field
     field = field if field.startswith("ceilings") else field.rpartition("].")[2]
+    field = field.removeprefix(f"topics.{wall.component.rpartition('/')[2]}.")
     if component != wall.component.rpartition("/")[2] and not wall.component.startswith(component):
         field = f"{component} {field}"
     return f"{field}: {wall.enough}" if wall.enough and not wall.quota else field

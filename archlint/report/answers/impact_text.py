@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from archlint.phrases import listed
 from archlint.plugin import show
 from archlint.queries.impact import Affected, Impact
 from archlint.queries.impact_flows import FAILING
 from archlint.queries.impact_timeline import Stage
 from archlint.queries.ranking import RankedSet, Ranking
-from archlint.report.answers.words import ROWS, columns, listed, rough_time, wrapped
+from archlint.report.answers.words import ROWS, columns, rough_time, wrapped
 
 FLOWS, FLOWS_OF_A_STAGE = 7, 3
 
@@ -32,14 +33,14 @@ def heading(impact: Impact) -> tuple[str, ...]:
         states.setdefault(flow.state, []).append(flow.flow)
     if set(states) <= {"untouched"}:
         return (f"{_condition(impact)}, {_effect_outside_flows(impact)}",)
-    return _condition(impact), "; ".join(f"{state}: {listed(flows)}" for state, flows in states.items())
+    return _condition(impact), "; ".join(f"{state}: {listed(flows, most=5)}" for state, flows in states.items())
 
 
 def _effect_outside_flows(impact: Impact) -> str:
     """Return which clients or jobs fail where no flow is affected, or "every flow works"."""
     if impact.clients:
-        return f"requests of {listed([client.client for client in impact.clients])} fail"
-    return f"runs of {listed(impact.jobs)} fail" if impact.jobs else "every flow works"
+        return f"requests of {listed([client.client for client in impact.clients], most=5)} fail"
+    return f"runs of {listed(impact.jobs, most=5)} fail" if impact.jobs else "every flow works"
 
 
 def _condition(impact: Impact) -> str:
@@ -84,9 +85,9 @@ def impact_text(impact: Impact) -> str:
         *_cascade_lines(impact, affected),
     ]
     if impact.jobs and (affected or impact.clients or not impact.flows):
-        sentences.append(f"Jobs that fail: {listed(impact.jobs)}.")
+        sentences.append(f"Jobs that fail: {listed(impact.jobs, most=5)}.")
     if impact.call and affected:
-        sentences.append(f"Call {listed(impact.call)}.")
+        sentences.append(f"Call {listed(impact.call, most=5)}.")
     sentences += (f"{word}: {step}." for word, step in zip(("First", "Then"), impact.first, strict=False))
     sentences += (f"Do not restart {cache}." for cache in (impact.leave[:2] if affected else ()))
     sentences += (*(f"{note}." for note in impact.notes[:2]), *_assumption_lines(impact.assumptions))
@@ -105,8 +106,8 @@ def _timeline_lines(impact: Impact) -> Iterator[str]:
 def stage_sentences(impact: Impact) -> Iterator[str]:
     """Yield a sentence for each stage of the timeline: its time and the states of its flows."""
     for stage in impact.timeline:
-        states = (f"{flow.flow} {_state_text(flow)}" for flow in stage.flows)
-        yield f"{_stage_title(stage)}: {listed(states)}"
+        states = [f"{flow.flow} {_state_text(flow)}" for flow in stage.flows]
+        yield f"{_stage_title(stage)}: {listed(states, most=5)}"
 
 
 def _stage_title(stage: Stage) -> str:
@@ -114,7 +115,7 @@ def _stage_title(stage: Stage) -> str:
     if stage.by == "now":
         return "Now"
     time = "Later" if stage.after is None else f"After {show(stage.after, 's')}"
-    return f"{time}{' or more' if stage.by == 'person' and stage.after else ''}, {listed(stage.events, 2)}"
+    return f"{time}{' or more' if stage.by == 'person' and stage.after else ''}, {listed(stage.events, most=3)}"
 
 
 def _flow_lines(flows: Sequence[Affected], most: int) -> Iterator[str]:
@@ -175,11 +176,11 @@ def _error_budget_text(flow: Affected) -> str:
 def _untouched_and_client_lines(impact: Impact, affected: list[Affected]) -> Iterator[str]:
     """Yield the flows that are not affected, and the clients that see errors."""
     if affected and (untouched := [flow.flow for flow in impact.flows if flow.state == "untouched"]):
-        yield f"Untouched: {listed(untouched)}"
+        yield f"Not affected: {listed(untouched, most=5)}"
     if impact.clients:
         yield (
             f"Clients that see errors: "
-            f"{listed(f'{client.client} ({_format_share(client.failing)})' for client in impact.clients)}"
+            f"{listed([f'{client.client} ({_format_share(client.failing)})' for client in impact.clients], most=5)}"
         )
 
 
@@ -189,9 +190,9 @@ def _cause_lines(impact: Impact) -> Iterator[str]:
     causes = [cause for cause in impact.causes if cause.back_after is not None or (cause.component,) != impact.lost]
     for cause in causes[:3]:
         time = "" if cause.back_after is None else f" for at least {show(cause.back_after, 's')} (`{cause.field}`)"
-        yield f"{cause.component} keeps {listed(cause.flows, 3)} from working{time}."
+        yield f"{cause.component} keeps {listed(cause.flows, most=4)} from working{time}."
     if len(causes) > 3:
-        yield f"So {'does' if len(causes) == 4 else 'do'} {listed(cause.component for cause in causes[3:])}."
+        yield f"So {'does' if len(causes) == 4 else 'do'} {listed([cause.component for cause in causes[3:]], most=5)}."
 
 
 def _cascade_lines(impact: Impact, affected: list[Affected]) -> Iterator[str]:
@@ -225,15 +226,15 @@ def ranking_text(ranking: Ranking) -> str:
     """Return the table of the losses that stop flows, the highest expected use of error budget first."""
     if not ranking.sets:
         return "No loss of one or two parts stops a flow.\n"
-    heads = ("lost", "stops", "down a year", "of budget", "")
+    heads = ("lost", "stops", "down a year", "error budget", "")
     rows = [(_lost_parts_cell(loss), _stopped_flows_cell(loss), *_downtime_cells(loss)) for loss in ranking.sets[:ROWS]]
     while len(table := list(columns([heads, *rows], fit=True))) > ROWS + 4:  # long names take two lines a row
         rows.pop()
-    ranked, lines = ranking.sets[: len(rows)], ["What stops flows, the most expected error budget first", *table]
+    ranked, lines = ranking.sets[: len(rows)], ["What stops flows, worst first", *table]
     if len(ranking.sets) > len(rows):
         lines.append(f"  and {len(ranking.sets) - len(rows)} more (--format json)")
-    if any(loss.down is not None and loss.down[0] < 0.9 * loss.down[1] for loss in ranked):
-        lines += wrapped("a..b: if 0% and if 10% of failures hit redundant parts together (`common_cause`)")
+    if any(" to " in downtime_text(loss) for loss in ranked):
+        lines += wrapped("A range ends where 1 failure in 10 hits all copies (`common_cause`).")
     lines += [line for note in (*ranking.notes[:2], *_assumption_lines(ranking.assumptions)) for line in wrapped(note)]
     first = next((loss for loss in ranking.sets if len(loss.lost) == 1), ranking.sets[0])
     lines += wrapped(f"More: archlint impact --down {','.join(name.split()[-1] for name in first.lost)}")
@@ -254,21 +255,25 @@ def _lost_parts_cell(loss: RankedSet) -> str:
 
 
 def _downtime_cells(loss: RankedSet) -> tuple[str, str, str]:
-    """Return the cells of a loss: downtime a year, share of the error budget, and remarks.
-
-    The downtime is a range if common causes are not stated.
-    """
+    """Return the cells of a loss: downtime a year, share of the error budget, and remarks."""
     overloaded = next((flow.by_load_on for flow in loss.flows if flow.by_load_on is not None), None)
     failing_share = max(flow.failing for flow in loss.flows)
     remarks = [f"overloads {overloaded}"] if overloaded is not None else []
     if failing_share < 1 or all(flow.at_least is not None for flow in loss.flows if flow.failing >= 1):
         remarks.append(f"up to {_format_share(failing_share)} fail")
+    return downtime_text(loss), budget_text(loss), ", ".join(remarks)
+
+
+def downtime_text(loss: RankedSet) -> str:
+    """Return the expected downtime a year of a loss. It is a range if common causes are not stated."""
     if loss.down is None:
-        return "not stated", "", ", ".join(remarks)
-    ends = list(dict.fromkeys(rough_time(seconds) for seconds in loss.down))
-    budget_shares = list(dict.fromkeys(_format_share(share) for share in loss.budget or ()))
-    return (
-        "..".join(ends),
-        f"{'<' if len(ends) > 1 else ''}{budget_shares[-1]}" if budget_shares else "",
-        ", ".join(remarks),
-    )
+        return "not known"
+    return " to ".join(dict.fromkeys(map(rough_time, loss.down)))
+
+
+def budget_text(loss: RankedSet) -> str:
+    """Return the share of the error budget that a loss is expected to use, or "" if it is not known."""
+    if loss.down is None or not loss.budget:
+        return ""
+    share = _format_share(loss.budget[-1])
+    return f"up to {share}" if " to " in downtime_text(loss) else share

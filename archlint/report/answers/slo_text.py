@@ -5,16 +5,16 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator, Sequence
 
+from archlint.phrases import listed
 from archlint.plugin import show
 from archlint.queries.latency import Latency
 from archlint.queries.slo import Objectives, Promised
 from archlint.queries.spenders import Spender
-from archlint.report.answers.words import listed, rough_time, wrapped
+from archlint.report.answers.words import rough_time, wrapped
 
 LINES = 19
 """The most lines for flows that are shown in full. The remaining flows take up to four more."""
 SPENDERS = 3
-SPENT = "spent by"
 MONTH = 30 * 86400.0
 VERDICTS = {True: "Met", False: "Missed", None: "Not known yet"}
 _SHORT_VERDICTS = {
@@ -26,14 +26,11 @@ _SHORT_VERDICTS = {
 UNCERTAIN = 1e-6
 """If an interval is narrower than this, the missing figures would change nothing."""
 
-Fact = tuple[str, str]
-"""A label for tables, and sentences that make sense without the label."""
-
 
 def slo_text(objectives: Objectives) -> str:
     """Return the output of `archlint slo`: flows in full while they fit the screen, the rest in short."""
     if not objectives.flows:
-        return "No flow. State one, such as: flows: {buy: {entry: NAME, slo: 99.9%}}\n"
+        return "No flow is stated. Add one, such as `flows: {buy: {entry: NAME, slo: 99.9%}}`.\n"
     lines: list[str] = []
     for index, flow in enumerate(objectives.flows):
         flow_lines = list(_flow_lines(flow))
@@ -50,7 +47,7 @@ def _short_verdict_lines(flows: Sequence[Promised]) -> Iterator[str]:
     """Yield a line for each verdict, with the names of the flows that have it."""
     for verdict, (singular, plural) in _SHORT_VERDICTS.items():
         if names := [flow.flow for flow in flows if _worst_verdict(flow) == verdict]:
-            yield from wrapped(f"{listed(names, 3)} {plural if names[1:] else singular}. Details: --of {names[0]}")
+            yield from wrapped(f"{listed(names, most=4)} {plural if names[1:] else singular}. Details: --of {names[0]}")
 
 
 def _worst_verdict(flow: Promised) -> bool | str | None:
@@ -64,19 +61,29 @@ def _worst_verdict(flow: Promised) -> bool | str | None:
 
 def _flow_lines(flow: Promised) -> Iterator[str]:
     """Yield the verdict of a flow, then its facts."""
-    misses, figure = list(_other_misses(flow)), _format_interval(flow.expected, flow.availability)
-    if flow.availability is None:
-        verdict = f"no availability target. Expect {figure}."
-    else:
-        verdict = (
-            f"{'availability ' * bool(misses)}target {nines(flow.availability)}. "
-            f"{_verdict_with_figure(flow.met, figure)}"
-        )
-    # Readers stop at the first verdict, so other missed objectives come before the availability.
-    head = f"{', '.join(misses)}. {verdict[0].upper()}{verdict[1:]}" if misses else verdict
-    yield from wrapped(f"{flow.flow}: {head}", indent="  ")
-    for _, text in facts(flow):
+    yield from wrapped(f"{flow.flow}: {_verdict(flow)}", indent="  ")
+    for text in facts(flow):
         yield from wrapped(text, "  ", "    ")
+
+
+def _verdict(flow: Promised) -> str:
+    """Return the availability target of a flow, whether it is met, and the expected figure."""
+    figure = expected_text(flow)
+    misses = ", ".join(_other_misses(flow))
+    # Readers stop at the first verdict, so other missed objectives come before the availability.
+    if flow.availability is None:
+        start = f"{misses}. No" if misses else "no"
+        return f"{start} availability target. Expect {figure}."
+    start = f"{misses}. Availability target" if misses else "target"
+    if _is_in_doubt_despite_figures(flow):
+        figure += " without the risks below"
+    return f"{start} {nines(flow.availability)}. {_verdict_with_figure(flow.met, figure)}"
+
+
+def _is_in_doubt_despite_figures(flow: Promised) -> bool:
+    """Return whether the figures meet the target, and only a risk that they leave out keeps the verdict open."""
+    has_risk = any((flow.saturated, flow.hanging, flow.timing_out, flow.overloading))
+    return has_risk and flow.met is None and flow.availability is not None and flow.expected[0] >= flow.availability
 
 
 def _verdict_with_figure(met: bool | None, figure: str) -> str:
@@ -105,9 +112,9 @@ def _format_interval(ends: tuple[float, float], target: float | None) -> str:
     low, high = (_format_near_target(end, target) for end in ends)
     if not ends[0]:
         return f"at most {nines(ends[1]) if high.startswith('over') else high}"
-    if low == high:
+    if low == high or low.startswith("over"):
         return low
-    return f"at least {low}" if high.startswith("over") else f"between {low} and {high}"
+    return f"at least {low}" if high.startswith(("over", "100%")) else f"between {low} and {high}"
 
 
 def _format_near_target(value: float, target: float | None) -> str:
@@ -148,36 +155,33 @@ def windows_met_text(flow: Promised) -> str:
     return _format_range(map(_format_chance, flow.kept)) if flow.expected[0] else f"at most {100 * flow.kept[1]:.0f}%"
 
 
-def facts(flow: Promised) -> Iterator[Fact]:
-    """Yield labelled sentences about a flow, the most urgent first."""
+def facts(flow: Promised, *, with_shares: bool = True) -> Iterator[str]:
+    """Yield sentences about a flow, the most urgent first. `with_shares` adds where the downtime comes from."""
     for overload in flow.saturated[:1]:
-        load, capacity = show(overload.load, "/s"), show(overload.capacity, "/s")
-        yield "overload", f"At peak {overload.component} gets {load}, and can serve {capacity}."
+        load = show(overload.load, "/s")
+        yield f"At peak {overload.component} gets {load}, and can serve {show(overload.capacity, '/s')}."
     yield from _not_counted_facts(flow)
     if flow.too_few_requests:
-        names = listed(flow.too_few_requests, 2)
-        yield "measured", f"This is an estimate: {names} had no failure, but too few requests to tell."
+        names = listed(flow.too_few_requests, most=3)
+        yield f"This is an estimate: {names} had no failure, but too few requests to tell."
     if _has_unknown_parts(flow):
-        purpose = "To find out" if flow.met is None and flow.availability is not None else "For an exact figure"
-        yield "state next", f"{purpose}, state {listed(flow.missing, 2)}."
+        decides = flow.met is None and flow.availability is not None and not _is_in_doubt_despite_figures(flow)
+        yield f"{'To find out' if decides else 'For an exact figure'}, state {listed(flow.missing, most=3)}."
     yield from _window_facts(flow)
     yield from _outage_facts(flow)
-    yield from _downtime_facts(flow)
+    if with_shares:
+        yield from _share_facts(flow)
+    yield from _improvement_facts(flow)
+    yield from _common_cause_facts(flow)
     yield from _accuracy_facts(flow)
     if flow.full_answers is not None and flow.full is not None:
         figure = _format_interval(flow.full, flow.full_answers)
-        yield (
-            "full answers",
-            f"Full answers: target {nines(flow.full_answers)}. {_verdict_with_figure(flow.full_met, figure)}",
-        )
+        yield f"Full answers: target {nines(flow.full_answers)}. {_verdict_with_figure(flow.full_met, figure)}"
     for latency in flow.latencies:
-        yield (
-            latency.quantile,
-            f"{latency.quantile}: target {show(latency.promised, 's')}. {_latency_text(latency, flow)}",
-        )
+        yield f"{latency.quantile}: target {show(latency.promised, 's')}. {_latency_text(latency, flow)}"
 
 
-def _window_facts(flow: Promised) -> Iterator[Fact]:
+def _window_facts(flow: Promised) -> Iterator[str]:
     """Yield in how many of 100 windows the flow meets its target."""
     if flow.window is None or flow.kept is None:
         return
@@ -188,10 +192,10 @@ def _window_facts(flow: Promised) -> Iterator[Fact]:
     count = f"at most {round(100 * flow.kept[1])}" if has_only_upper_end else _format_range(map(str, (low, high)))
     windows = "months" if abs(flow.window / MONTH - 1) < 0.05 else f"windows of {rough_time(flow.window)}"
     start = "Apart from that, the" if any(_not_counted_facts(flow)) else "The"
-    yield "kept in", f"{start} target is met in {'over 99' if flow.kept[0] > 0.995 else count} of 100 {windows}."
+    yield f"{start} target is met in {'over 99' if flow.kept[0] > 0.995 else count} of 100 {windows}."
 
 
-def _outage_facts(flow: Promised) -> Iterator[Fact]:
+def _outage_facts(flow: Promised) -> Iterator[str]:
     """Yield how many outages to expect, and how much error budget each uses.
 
     If no repair time is stated, yield both cases: few long outages, and many short ones.
@@ -202,11 +206,11 @@ def _outage_facts(flow: Promised) -> Iterator[Fact]:
         map(_format_outage_rate, flow.breaks), map(_format_budget_share, reversed(flow.spends)), strict=True
     )
     if many == few:
-        yield "outages", f"Expect {few[0]}. Each uses {few[1]}."
+        yield f"Expect {few[0]}. Each uses {few[1]}."
         return
-    yield "outages", f"With slow repairs, expect {few[0]}. Each uses {few[1]}."
-    yield "or, if short", f"With quick repairs, expect {many[0]}. Each uses {many[1]}."
-    yield "state next", "To know which, state how long a repair takes: `own.repair` of each component."
+    yield f"With slow repairs: {few[0]}, each {few[1]}."
+    yield f"With quick repairs: {many[0]}, each {many[1]}."
+    yield "To know which, state how long a repair takes: `own.repair` of each component."
 
 
 def _largest_shares(spenders: Iterable[Spender]) -> list[tuple[str, float]]:
@@ -219,45 +223,57 @@ def _largest_shares(spenders: Iterable[Spender]) -> list[tuple[str, float]]:
     return [(name, share) for name, share in largest if share >= 0.005]
 
 
-def _downtime_facts(flow: Promised) -> Iterator[Fact]:
-    """Yield where the downtime comes from, which change meets the target, and the effect of common causes."""
-    shares = [f"{name} ({100 * share:.0f}%)" for name, share in _largest_shares(flow.spenders)]
-    if shares:
-        start = "Of the parts that are known, the" if _has_unknown_parts(flow) else "The"
-        yield SPENT, f"{start} downtime comes from {', '.join(shares)}."
+def _share_facts(flow: Promised) -> Iterator[str]:
+    """Yield where the downtime comes from."""
+    shares = _largest_shares(flow.spenders)
+    downtime = "known downtime" if _has_unknown_parts(flow) else "downtime"
+    if len(shares) == 1 and shares[0][1] >= 0.995:
+        yield f"All {downtime} comes from {shares[0][0]}."
+    elif shares:
+        yield f"The {downtime} comes from {listed([f'{name} ({share:.0%})' for name, share in shares])}."
+
+
+def _improvement_facts(flow: Promised) -> Iterator[str]:
+    """Yield which single part would be enough to meet the target, or that none is."""
     enough = next((spender for spender in flow.spenders if spender.needs is not None), None)
     if enough is not None and enough.needs is not None and enough.works is not None:
-        change = f"raise {enough.name} from {nines(enough.works)} to {nines(_round_up_availability(enough.needs))}"
-        yield "enough", f"To meet the target, {change}{' or more' if flow.missing else ''}."
+        # It is a need, not an instruction: nobody can raise the availability of a provider.
+        needs = nines(_round_up_availability(enough.needs)) + (" or more" if flow.missing else "")
+        yield f"To meet the target, {enough.name} needs {needs}; it has {nines(enough.works)}."
     elif flow.met is False:
-        yield "enough", "No single change meets the target. Improve several parts, or promise less."
-    with_common_causes = _format_near_target(flow.with_common_causes, flow.availability)
-    if with_common_causes != _format_near_target(flow.expected[1], flow.availability):
-        misses = ", which misses the target" if flow.met and flow.with_common_causes < (flow.availability or 0) else ""
-        bound = "at most " if _has_unknown_parts(flow) else ""
-        yield "common cause", f"If 1 failure in 10 hits all copies: {bound}{with_common_causes}{misses}."
+        yield "No single change meets the target. Improve several parts, or promise less."
 
 
-def _accuracy_facts(flow: Promised) -> Iterator[Fact]:
+def _common_cause_facts(flow: Promised) -> Iterator[str]:
+    """Yield the availability if some failures hit all copies at once, where that changes the figure."""
+    figure = _format_near_target(flow.with_common_causes, flow.availability)
+    if figure == _format_near_target(flow.expected[1], flow.availability) or figure.startswith("over"):
+        return
+    misses = ", which misses the target" if flow.met and flow.with_common_causes < (flow.availability or 0) else ""
+    bound = "at most " if _has_unknown_parts(flow) else ""
+    yield f"If 1 failure in 10 hits all copies: {bound}{figure}{misses}."
+
+
+def _accuracy_facts(flow: Promised) -> Iterator[str]:
     """Yield why the figures are not exact: overlapping calls, or a system too large to compute in full."""
     if flow.overlapping and nines(flow.expected[0]) != nines(flow.expected[1]):
-        yield "overlap", f"Several calls with a `share` need {flow.overlapping[0]}. State their flows with `in`."
+        yield f"Several calls with a `share` need {flow.overlapping[0]}. State their flows with `in`."
     if flow.cut:
-        yield "too large", f"Only the nearest components were followed: --of {flow.flow} has exact figures."
+        yield f"Only the nearest components were followed: --of {flow.flow} has exact figures."
     if flow.untried_losses and flow.met:
-        yield "too large", "Not every loss was tried for overload: `archlint impact --down NAME` tries one."
+        yield "Not every loss was tried for overload: `archlint impact --down NAME` tries one."
 
 
-def _not_counted_facts(flow: Promised) -> Iterator[Fact]:
+def _not_counted_facts(flow: Promised) -> Iterator[str]:
     """Yield the reasons why a flow may miss its target although its figures meet it."""
     if flow.hanging:
-        yield "not counted", f"Not counted: a hung instance of {listed(flow.hanging, 2)} stays in rotation."
+        yield f"Not counted: a hung instance of {listed(flow.hanging, most=3)} stays in rotation."
     if flow.timing_out:
-        yield "not counted", f"Not counted: the timeouts of {listed(flow.timing_out, 2)}."
+        yield f"Not counted: the timeouts of {listed(flow.timing_out, most=3)}."
     if flow.overloading:
         first, more = flow.overloading[0], len(flow.overloading) - 1
-        others = f", and {more} more such {'loss' if more == 1 else 'losses'}" if more else ""
-        yield "not counted", f"Not counted: losing {first.lost} overloads {first.component}{others}."
+        others = f". So {'does 1 other loss' if more == 1 else f'do {more} other losses'}" if more else ""
+        yield f"Not counted: losing {first.lost} overloads {first.component}{others}."
 
 
 def _format_outage_rate(count: float) -> str:
@@ -280,6 +296,8 @@ def _latency_text(latency: Latency, flow: Promised) -> str:
     if flow.saturated:
         return f"No figure while {flow.saturated[0].component} is full."
     if latency.most is None and not latency.least:
+        if latency.mean is None and latency.met is None:
+            return f"{VERDICTS[None]}: state the `latency` of its components."
         known = "no latency is stated" if latency.mean is None else f"the mean is {show(latency.mean, 's')} or more"
         advice = " State the `latency` of its components." if latency.met is None else ""
         return f"{VERDICTS[latency.met]}: {known}.{advice}"
@@ -287,11 +305,11 @@ def _latency_text(latency: Latency, flow: Promised) -> str:
     figure = f"at least {least}" if not most else least if least == most else f"between {least} and {most}"
     parts = [_verdict_with_figure(latency.met, figure)]
     if latency.spenders:
-        times = (
-            f"{spender.name} {f'{spender.calls} x ' if spender.calls > 1 else ''}{show(spender.seconds, 's')}"
-            for spender in latency.spenders[:3]
-        )
-        parts.append(f"It waits for {', '.join(times)}.")
+        times = [
+            f"{spender.name} ({f'{spender.calls} x ' if spender.calls > 1 else ''}{show(spender.seconds, 's')})"
+            for spender in latency.spenders[:SPENDERS]
+        ]
+        parts.append(f"It waits for {listed(times)}.")
     if enough := [
         f"{spender.name} in {show(spender.needs, 's')}" for spender in latency.spenders if spender.needs is not None
     ]:

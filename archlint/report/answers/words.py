@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 
 from archlint.report import style
 from archlint.report.style import visible
@@ -45,13 +45,6 @@ def columns(rows: Sequence[Sequence[str]], indent: str = "  ", *, fit: bool = Fa
             yield from wrapped(last, head[:-1], " " * len(head))
         else:
             yield from (head.rstrip(), last.rjust(WIDTH))
-
-
-def listed(names: Iterable[str], most: int = 4) -> str:
-    """Join the first `most` names with commas, and add how many more there are."""
-    all_names = list(names)
-    more = len(all_names) - most
-    return ", ".join(all_names[:most]) + (f" and {more} more" if more > 0 else "")
 
 
 def wrapped(text: str, first: str = "", indent: str = "") -> Iterator[str]:

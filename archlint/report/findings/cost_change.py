@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from archlint.phrases import listed
 from archlint.queries.cost_change import Bill, CostChange, PriceGap
 from archlint.report.answers.cost_text import usd
-from archlint.report.answers.words import listed
 
 MAX_SYSTEMS = 10
 MAX_NAMES = 3
@@ -43,7 +43,7 @@ def _sentences(change: CostChange) -> Iterator[str]:
     if closed := [gap for gap in change.closed_gaps if gap.name not in named]:
         yield f"No price before: {_gaps_text(closed)}."
     if others := list(dict.fromkeys(gap.name for gap in change.after.gaps if gap.name not in named)):
-        yield f"Not fully priced: {listed(others, MAX_NAMES)}."
+        yield f"Not fully priced: {listed(others, most=MAX_NAMES + 1)}."
 
 
 def _format_bill(bill: Bill) -> str:
@@ -80,4 +80,4 @@ def _gaps_text(gaps: Iterable[PriceGap]) -> str:
     reasons: dict[str, str] = {}
     for gap in gaps:
         reasons.setdefault(gap.name, gap.reason)
-    return listed([f"{name} ({reason})" for name, reason in reasons.items()], MAX_NAMES)
+    return listed([f"{name} ({reason})" for name, reason in reasons.items()], most=MAX_NAMES + 1)

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from archlint.queries.review import Review
 from archlint.queries.slo import Promised
 from archlint.queries.spenders import Spender
-from archlint.report.answers.slo_text import SPENT, facts
+from archlint.report.answers.slo_text import facts
 from archlint.report.answers.words import rough_time
 from archlint.report.html.markup import Html, join_html, tag
 from archlint.report.html.words import MONTH, YEAR, section, with_code
@@ -33,8 +33,8 @@ def budgets(review: Review) -> Html | str:
 
 def _flow_block(flow: Promised, owners: Mapping[str, str]) -> Html:
     """Return a flow's name, its facts and its downtime chart."""
-    rows = ((tag("dt", name), tag("dd", with_code(text))) for name, text in facts(flow) if name != SPENT)
-    return tag("div", tag("h3", flow.flow), tag("dl", rows), _waterfall_chart(flow, owners))
+    rows = (tag("li", with_code(text)) for text in facts(flow, with_shares=False))
+    return tag("div", tag("h3", flow.flow), tag("ul", rows, class_="plain facts"), _waterfall_chart(flow, owners))
 
 
 def _waterfall_chart(flow: Promised, owners: Mapping[str, str]) -> Html:

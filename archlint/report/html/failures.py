@@ -5,14 +5,14 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator, Sequence
 
+from archlint.phrases import listed
 from archlint.queries.graph import USERS, Line, Part
 from archlint.queries.impact import Affected
 from archlint.queries.ranking import RankedSet
 from archlint.queries.review import Outage, Review
-from archlint.report.answers.impact_text import effect, stage_sentences
-from archlint.report.answers.words import rough_time
+from archlint.report.answers.impact_text import budget_text, downtime_text, effect, stage_sentences
 from archlint.report.html.markup import Html, tag
-from archlint.report.html.words import breakable, counts, join_names, section, table
+from archlint.report.html.words import breakable, counts, section, table
 from archlint.report.picture.svg import opened_groups, svg
 
 WORST = 7
@@ -67,7 +67,7 @@ def _worst_failures_table(review: Review) -> Html:
         return tag("div", tag("p", "No single failure stops a flow."), id="worst")
     rows = (_failure_cells(loss) for loss in single)
     note = tag("p", "Choose a component or a zone to see what stops with it.", class_="note scripted")
-    heads = ("Fails", _right_aligned_header("Down a month"))
+    heads = ("Fails", _right_aligned_header("Down a year"))
     return tag("div", tag("h3", "Worst single failures"), table(heads, rows, "plain"), note, id="worst")
 
 
@@ -76,16 +76,15 @@ def _right_aligned_header(text: str) -> Html:
 
 
 def _failure_cells(loss: RankedSet) -> Iterator[Html]:
-    """Yield the cells of a single failure: its name with the flows that it stops, and its downtime a month."""
+    """Yield the cells of a single failure: its name with the flows that it stops, and its downtime a year."""
     button = tag("button", breakable(loss.lost[0]), type="button", data_ask=loss.lost[0])
     yield tag("th", button, tag("small", "stops ", breakable(_stopped_flows(loss))), scope="row")
-    ends = () if loss.down is None else dict.fromkeys(rough_time(seconds / 12) for seconds in loss.down)
-    yield tag("td", " to ".join(ends) or "not stated", class_="n")
+    yield tag("td", downtime_text(loss), class_="n")
 
 
 def _stopped_flows(loss: RankedSet) -> str:
     """Return which flows a loss stops, with the failing share if not all requests fail."""
-    names = ", ".join(flow.flow for flow in loss.flows) if len(loss.flows) <= 2 else f"{len(loss.flows)} flows"
+    names = listed([flow.flow for flow in loss.flows]) if len(loss.flows) <= 2 else f"{len(loss.flows)} flows"
     most = max(flow.failing for flow in loss.flows)
     return names if most > 0.995 else f"{100 * most:.2g}% of {names}"
 
@@ -108,11 +107,10 @@ def _outage_article(outage: Outage, review: Review) -> Html:
     untouched = [flow.flow for flow in impact.flows if flow.state == "untouched"]
     rows: list[Html] = [row for flow in affected for row in _flow_terms(flow)]
     if untouched:
-        rows += [tag("dt", "Untouched"), tag("dd", join_names(untouched))]
+        rows += [tag("dt", "Not affected"), tag("dd", listed(untouched, most=3))]
     loss = next((other for other in review.ranking.sets if other.lost == (outage.name,)), None)
     if loss is not None and loss.budget is not None:
-        spent = " to ".join(dict.fromkeys("under 0.1%" if end < 1e-3 else f"{100 * end:.1f}%" for end in loss.budget))
-        rows += [tag("dt", "Expected to cost"), tag("dd", f"{spent} of the error budget")]
+        rows += [tag("dt", "Expected to cost"), tag("dd", f"{budget_text(loss)} of the error budget")]
     if impact.timeline:
         rows += [tag("dt", "In time"), *(tag("dd", stage) for stage in stage_sentences(impact))]
     if impact.notes:
@@ -120,7 +118,7 @@ def _outage_article(outage: Outage, review: Review) -> Html:
     if impact.failed:
         rows += [tag("dt", "Fails next"), *(tag("dd", failed.reason) for failed in impact.failed[:STEPS])]
     if affected and impact.call:
-        rows += [tag("dt", "Call"), tag("dd", join_names(impact.call))]
+        rows += [tag("dt", "Call"), tag("dd", listed(impact.call, most=3))]
     if affected and impact.first:
         rows += [tag("dt", "First"), *(tag("dd", step) for step in impact.first[:STEPS])]
     if affected and impact.leave:

@@ -10,7 +10,7 @@ from archlint.plugin import show
 from archlint.queries.headroom import Filling
 from archlint.queries.review import MAX_MULTIPLE, Review
 from archlint.queries.walls import CapacityLimit
-from archlint.report.answers.headroom_text import full_at_text, how_to_raise, merge_by_date, usage_text
+from archlint.report.answers.headroom_text import full_at_text, how_to_raise, merge_by_date, resource_text, usage_text
 from archlint.report.html.markup import Html, tag
 from archlint.report.html.summary import format_multiple
 from archlint.report.html.words import section, table
@@ -35,13 +35,13 @@ def limits(review: Review) -> Html | str:
         ),
         class_="bar",
     )
-    heads = (tag("td"), tag("td"), ticks, "Used today", "Field that moves it", "Reached")
+    heads = (tag("td"), tag("td"), ticks, "Used today", "To raise it", "When")
     rows = [
         tuple(_limit_cells(limit) if isinstance(limit, CapacityLimit) else _disk_cells(limit))
         for limit in merge_by_date(walls[:SHOWN], disks)
     ]
     more = tag("p", f"{len(walls) - SHOWN} more up to {MAX_MULTIPLE:g}x: archlint headroom", class_="note")
-    lead = "Multiples of the stated peak. A month stands where the system states its growth."
+    lead = "The multiple of the stated peak at which each resource is full. With a stated growth, also the month."
     return section(
         "headroom", "What breaks first as load grows", lead, table(heads, rows, "walls"),
         more if len(walls) > SHOWN else "",
@@ -60,7 +60,7 @@ def _limit_cells(wall: CapacityLimit) -> Iterator[Html]:
     past = "past" if wall.at < 1 else None
     bar = tag("b", class_=past, style=f"left:{ends[0]:.2f}%;width:{ends[1] - ends[0]:.2f}%")
     yield tag("td", full_at_text(wall), class_="n bad" if past else "n")
-    yield tag("th", wall.component, tag("span", f" {wall.resource}"), scope="row")
+    yield tag("th", wall.component, tag("span", f" {resource_text(wall)}"), scope="row")
     yield tag("td", bar, class_="bar", style=f"--one:{_position(1):.2f}%")
     yield tag("td", usage_text(wall), class_="why")
     yield tag("td", tag("code", how_to_raise(wall), title=wall.field), class_="why")

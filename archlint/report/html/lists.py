@@ -10,12 +10,12 @@ from archlint.queries.obligations.model import State
 from archlint.queries.review import Review
 from archlint.report.html.markup import Html, tag
 from archlint.report.html.words import format_date, section, sentence, table, with_code
+from archlint.report.pages.obligations import WORDS, other_claims_text, proof_verdict
 
 QUESTIONS = 8
 CHECKS = 3
 PROOFS = 8
 SOON = 366
-STATES = {State.FAILED: "failed", State.NEVER: "never proven", State.STALE: "out of date", State.PROVEN: "proven"}
 
 
 def questions_section(review: Review) -> Html | str:
@@ -46,8 +46,7 @@ def proofs_section(review: Review) -> Html | str:
     if not unproven:
         return ""
     rows = (_experiment_cells(group, review) for group in unproven[:PROOFS])
-    proven = sum(row.state is State.PROVEN for row in review.obligations)
-    lead = f"{proven} of {len(review.obligations)} claims are proven. A stated control is not a tested one."
+    lead = proof_verdict(review.obligations)
     more = tag("p", f"{len(unproven) - PROOFS} more: archlint obligations", class_="note")
     return section(
         "proofs", "What must be proven", lead, table(("Claim", "State", "How", "Work"), rows, "ask"),
@@ -58,9 +57,9 @@ def proofs_section(review: Review) -> Html | str:
 def _experiment_cells(group: list[Row], review: Review) -> Iterator[Html]:
     """Yield the cells of an experiment: its first claim, state, method and hours of work."""
     first = group[0].obligation
-    also = tag("p", f"and {len(group) - 1} more", class_="soft") if len(group) > 1 else ""
+    also = tag("p", other_claims_text(group), class_="soft") if len(group) > 1 else ""
     yield tag("th", sentence(first.claim, review.names), also, scope="row")
-    yield tag("td", STATES[group[0].state], class_="bad" if group[0].state is State.FAILED else None)
+    yield tag("td", WORDS[group[0].state], class_="bad" if group[0].state is State.FAILED else None)
     yield tag("td", sentence(first.method, review.names), tag("p", f"Passed if: {first.passes}", class_="soft"))
     yield tag("td", f"{first.trial.hours}h", class_="n")
 

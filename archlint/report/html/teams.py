@@ -6,11 +6,12 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator
 
 from archlint.engine.causes import distinct_findings
+from archlint.phrases import listed
 from archlint.plugin import ERROR, WARNING, Severity
 from archlint.queries.review import Review
 from archlint.report.answers.words import rough_time
 from archlint.report.html.markup import Html, tag
-from archlint.report.html.words import join_names, section, table
+from archlint.report.html.words import section, table
 
 NONE = "no team stated"
 TIERS = ("critical", "important", "best-effort")
@@ -80,5 +81,5 @@ def _cross_team_rows(review: Review) -> Iterator[tuple[Html, ...]]:
         others = [flow.flow for flow in loss.flows if review.flow_owners.get(flow.flow, owner) != owner]
         if others:
             down = "not stated" if loss.down is None else rough_time(loss.down[1] / 12)
-            cells = (tag("td", owner), tag("td", join_names(others)), tag("td", down, class_="n"))
+            cells = (tag("td", owner), tag("td", listed(others, most=3)), tag("td", down, class_="n"))
             yield tag("th", loss.lost[0], scope="row"), *cells

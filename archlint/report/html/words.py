@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime
 import re
-from collections.abc import Container, Iterable, Sequence
+from collections.abc import Container, Iterable
 
 from archlint.plugin import ERROR, WARNING, Severity
 from archlint.report.html.markup import Html, Inside, join_html, tag
@@ -65,14 +65,6 @@ def counts(errors: int, warnings: int) -> Html:
 
 def format_date(date: datetime.date) -> str:
     return f"{date.day} {date:%B %Y}"
-
-
-def join_names(names: Sequence[str], most: int = 2) -> str:
-    """Return `a`, `a and b`, or `a, b and 3 more`."""
-    shown = list(names[:most])
-    if len(names) > most:
-        return f"{', '.join(shown)} and {len(names) - most} more"
-    return " and ".join([", ".join(shown[:-1]), shown[-1]] if len(shown) > 1 else shown)
 
 
 def table(heads: Iterable[Inside], rows: Iterable[Iterable[Html]], class_: str) -> Html:

@@ -9,6 +9,8 @@ from typing import TYPE_CHECKING, Any
 
 from archlint.engine.documentation import Page, page_of
 from archlint.records import dataclass, replace
+from archlint.report.pages.prose import fitted_lines
+from archlint.report.style import wrapped
 
 if TYPE_CHECKING:
     from archlint.engine.registry import ManifestError
@@ -17,6 +19,7 @@ if TYPE_CHECKING:
     from archlint.plugin import Check
 
 FORMATS = ("text", "markdown", "json")
+_WIDTH = 100
 _FIRST_SECTIONS = ("Why it matters", "How to fix", "At 3 AM")
 """The sections that the reader of a finding needs first. The conditions and exceptions come after the examples."""
 _Part = Callable[[str, str], list[str]]
@@ -104,33 +107,35 @@ def _build_page(
     return Explanation("check", title, page.summary, shown, first, examples, item, details=details)
 
 
-def render_explanation(explanation: Explanation, format: str) -> str:
-    """Return the page in one of `FORMATS`, ending with a newline."""
+def render_explanation(explanation: Explanation, format: str, width: int = _WIDTH) -> str:
+    """Return the page in one of `FORMATS`, ending with a newline. Text is wrapped at `width`."""
     if format == "json":
         document = {"version": 1, "kind": explanation.kind, "item": explanation.item}
         return json.dumps(document, ensure_ascii=False, allow_nan=False, indent=1) + "\n"
-    return (
-        explanation.source
-        or "\n".join(_markdown_lines(explanation) if format == "markdown" else _text_lines(explanation)) + "\n"
-    )
+    if format == "markdown":
+        return explanation.source or "\n".join(_markdown_lines(explanation)) + "\n"
+    return styled_text(explanation, str, width)
 
 
-def styled_text(explanation: Explanation, style: Callable[[str], str]) -> str:
-    """Return the page as text, with `style` applied to the title and each heading."""
-    return explanation.source or "\n".join(_text_lines(explanation, style)) + "\n"
+def styled_text(explanation: Explanation, style: Callable[[str], str], width: int) -> str:
+    """Return the page as text of `width` columns, with `style` applied to the title and each heading."""
+    return explanation.source or "\n".join(_text_lines(explanation, style, width)) + "\n"
 
 
-def _text_lines(explanation: Explanation, style: Callable[[str], str] = str) -> Iterator[str]:
+def _text_lines(explanation: Explanation, style: Callable[[str], str], width: int) -> Iterator[str]:
     def section_lines(heading: str, text: str) -> list[str]:
-        return [style(heading), *_indent_lines(text, "  ")]
+        return [style(heading), *_indent_lines(fitted_lines(text, width - 2), "  ")]
 
     def example_lines(heading: str, manifest: str) -> list[str]:
-        return [style(heading), *_indent_lines(manifest, "    ")]
+        return [style(heading), *_indent_lines(manifest.splitlines(), "    ")]
 
     facts = list(_facts(explanation))
     widest = max((len(label) for label, _ in facts), default=0)
-    rows = [f"{label:<{widest}}  {text}" for label, text in facts]
-    return _page_lines(explanation, style(explanation.title), rows, section_lines, example_lines)
+    indent = " " * (widest + 2)
+    rows = [line for label, text in facts for line in wrapped(text, width, label.ljust(widest + 1), indent)]
+    summary = "\n".join(fitted_lines(explanation.summary, width))
+    fitted = replace(explanation, summary=summary)
+    return _page_lines(fitted, style(explanation.title), rows, section_lines, example_lines)
 
 
 def _markdown_lines(explanation: Explanation) -> Iterator[str]:
@@ -176,5 +181,5 @@ def _facts(explanation: Explanation) -> Iterator[tuple[str, str]]:
             yield label, str(value)
 
 
-def _indent_lines(text: str, margin: str) -> Iterator[str]:
-    yield from ((margin + line).rstrip() for line in text.splitlines())
+def _indent_lines(lines: Iterable[str], margin: str) -> Iterator[str]:
+    yield from ((margin + line).rstrip() for line in lines)

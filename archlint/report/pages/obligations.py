@@ -8,10 +8,12 @@ from collections.abc import Iterator, Sequence
 from textwrap import wrap
 from typing import Any
 
+from archlint.phrases import listed
 from archlint.queries.obligations.answer import Row, count_states, group_by_experiment
 from archlint.queries.obligations.guarantees import GuaranteeRow
 from archlint.queries.obligations.model import State
 from archlint.report.answers.words import wrapped
+from archlint.report.closing import counted
 from archlint.report.pages.guarantees import as_data, summary
 from archlint.report.style import paint, visible
 from archlint.version import VERSION
@@ -36,7 +38,7 @@ def as_text(
         return "Nothing to prove yet: state `flows`, each with its `peak` and `slo`.\n"
     experiments = group_by_experiment(row for row in rows if row.state is not State.PROVEN)
     required = wrap(f"{summary(guarantees)} Each hop: --guarantees", WIDTH) if guarantees else []
-    lines = [*wrap(_verdict(rows), WIDTH), *required, ""]
+    lines = [*wrap(proof_verdict(rows), WIDTH), *required, ""]
     end = _closing_lines(rows, experiments, today)
     blocks = [_experiment_lines(number, group, color) for number, group in enumerate(experiments[:SHOWN], 1)]
     for block in reversed(blocks):  # one more line says what is left
@@ -48,22 +50,30 @@ def as_text(
     return "\n".join([*lines, *end]) + "\n"
 
 
-def _verdict(rows: Sequence[Row]) -> str:
+def proof_verdict(rows: Sequence[Row]) -> str:
     """Return a sentence on how many claims are not proven, and why."""
     counts = {state: count for state, count in count_states(rows) if state is not State.PROVEN}
-    unproven, total = sum(counts.values()), len(rows)
-    if not unproven:
+    total = len(rows)
+    if not counts:
         return "The only claim is proven." if total == 1 else f"All {total} claims are proven."
-    reasons = ", ".join(f"{count} {STATE_PHRASES[state][count > 1]}" for state, count in counts.items())
-    claims = "claim" if total == 1 else "claims"
-    return f"{unproven} of {total} {claims} {'is' if unproven == 1 else 'are'} not proven: {reasons}."
+    if len(counts) > 1:
+        reasons = [f"{count} {STATE_PHRASES[state][count > 1]}" for state, count in counts.items()]
+        return f"{sum(counts.values())} of {total} claims are not proven: {listed(reasons)}."
+    ((state, count),) = counts.items()
+    subject = "The only claim" if total == 1 else f"{count} of {total} claims"
+    return f"{subject} {STATE_PHRASES[state][count > 1]}."
+
+
+def other_claims_text(group: Sequence[Row]) -> str:
+    """Return how many more claims the experiment of a group proves, besides the first."""
+    return f"and {counted(len(group) - 1, 'more claim')}"
 
 
 def _experiment_lines(number: int, group: list[Row], color: bool) -> list[list[str]]:
     """Return two groups of lines for an experiment: its claim, and its method, which a full screen may drop."""
     first = group[0]
     obligation, state = first.obligation, WORDS[first.state]
-    also = f" (and {len(group) - 1} more)" if len(group) > 1 else ""
+    also = f" ({other_claims_text(group)})" if len(group) > 1 else ""
     head = wrap(f"{number}. {state}: {visible(obligation.claim)}{also}.", WIDTH, subsequent_indent="   ")
     head[0] = head[0].replace(state, paint(state, COLORS[first.state], color), 1)
     last = f"Last test: {obligation.evidence.last}. " if obligation.evidence.last else ""

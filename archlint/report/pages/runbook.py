@@ -78,7 +78,7 @@ def _overview_blocks(pages: Sequence[RunbookPage]) -> list[str]:
 
 def _common_block(advice: CommonAdvice) -> str:
     """Return the steps and warnings of several pages, below the names of these pages."""
-    title = paragraph(f"For {escaped(listed(advice.names, 'and'))}:")
+    title = paragraph(f"For {escaped(listed(advice.names))}:")
     return "\n".join(filter(None, (title, *advice_blocks(advice.steps, advice.avoid))))
 
 
@@ -90,14 +90,8 @@ def _missing_field_blocks(pages: Sequence[RunbookPage]) -> list[str]:
             names_by_field.setdefault(field, []).append(page.name)
     if len(pages) == 1:
         return titled_list("For a fuller page, state:", names_by_field)
-    lines = (f"{field}: {escaped(_some_names(names))}" for field, names in names_by_field.items())
+    lines = (f"{field}: {escaped(listed(names, most=NAMED))}" for field, names in names_by_field.items())
     return titled_list("For fuller pages, state:", lines)
-
-
-def _some_names(names: list[str]) -> str:
-    if len(names) <= NAMED:
-        return ", ".join(names)
-    return f"{', '.join(names[: NAMED - 1])} and {len(names) - NAMED + 1} more"
 
 
 def _signature(today: datetime.date) -> str:

@@ -64,7 +64,7 @@ def explanation_of_symptom(text: str, catalogue: Catalogue, checks: Iterable[Che
     if not matches:
         return None
     sections = {
-        heading: "\n".join(f"{match.name}: {match.says}\n  {match.means}" for match in group)
+        heading: "\n".join(f"- {match.name}: {match.says}\n  - {match.means}" for match in group)
         for heading, group in (
             ("Usual causes", common),
             ("Problems that look like it", known_problems),
