@@ -12,14 +12,14 @@ from archlint.plugin import INFO
 from archlint.records import replace
 from archlint.report.findings.questions import first_questions
 
+TODAY = datetime.date(2026, 11, 20)
 FLOW = "flows: {buy: {entry: web, peak: 6000/s, slo: 99.9%}}\n"
 DB = "datastores: {db: {technology: postgresql@16, nodes: 2}}\n"
 
 
 def report(text, *overrides):
     manifest = f"archlint: 1\nsystem: {{name: shop}}\n{text}".encode()
-    today = datetime.date(2026, 11, 20)
-    return run(Request(today=today, paths=("-",), stdin=manifest, stdin_filename="a.yaml", overrides=overrides))
+    return run(Request(today=TODAY, paths=("-",), stdin=manifest, stdin_filename="a.yaml", overrides=overrides))
 
 
 def asked(text, field):
@@ -175,6 +175,7 @@ CANNOT_APPLY = [
         store("technology: dynamodb, partition_key: id", ", idempotency: {key: id}"),
     ),
     ("capacity.writes", store("nodes: 2"), store("technology: azure-blob-storage")),
+    ("capacity.writes", web(), web("{to: db, access: read}")),
     ("replication_factor", stream(broker="kafka"), stream(broker="azure-service-bus")),
 ]
 
@@ -183,6 +184,13 @@ CANNOT_APPLY = [
 def test_what_cannot_apply_is_not_asked(field, applies, does_not):
     assert asked(applies, field) is not None
     assert asked(does_not, field) is None
+
+
+def test_a_stated_field_is_not_asked_for_because_a_neighbour_lacks_it():
+    read = "{to: db, access: read, pool: {name: orm, size: 8, hold: 5ms}}"
+    text = web(read + ", {to: db, access: write, pool: {name: orm, size: 8}}")
+    assert asked(text.replace(", hold: 5ms", ""), "calls[db].pool.hold") is not None
+    assert asked(text, "calls[db].pool.hold") is None
 
 
 def test_a_service_that_only_consumes_is_asked_about_messages():

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from functools import partial
 
 from archlint.analysis.load.callers import calls_to
 from archlint.analysis.load.consumers import pace_of
 from archlint.analysis.load.dead_letters import dead_letter_topics
-from archlint.analysis.load.hot_keys import is_spread_by_key, partitions_of
+from archlint.analysis.load.hot_keys import is_cached, is_spread_by_key, partitions_of
 from archlint.analysis.load.instances import estimated_rate
 from archlint.analysis.operations.platforms import is_managed
 from archlint.analysis.replication.counts import is_sharded
@@ -148,6 +149,13 @@ def _has_unique_key(element: Element) -> bool:
     return key in ids
 
 
+def _is_only_accessed_by(access: str, store: Element) -> bool:
+    """Return whether a store states no load, and all its calls have this access."""
+    if not isinstance(store, Datastore) or _states_any(store, "load") or is_cached(store):
+        return False
+    return {call.access for call in calls_to(store)} == {access}
+
+
 def _has_known_size(topic: Element) -> bool:
     """Return whether the topic has publishers and all of them state the size of their messages."""
     if not isinstance(topic, Topic) or not topic.publishers:
@@ -165,6 +173,8 @@ _FOLLOWS_FROM_OTHERS: Mapping[str, Callable[[Element], bool]] = {
     "processing.mean": _states_its_speed,
     "capacity.per_replica": _has_known_rate,
     "capacity.service_time": _has_known_time,
+    "capacity.writes": partial(_is_only_accessed_by, "read"),
+    "capacity.reads": partial(_is_only_accessed_by, "write"),
     "nodes": _has_several_nodes,
     "replication_factor": _has_known_copies,
     "partition_key.hottest": _has_known_spread,

@@ -14,7 +14,7 @@ from archlint.analysis.technology import runs
 from archlint.engine.asking.answered import is_worth_asking
 from archlint.engine.asking.capacities import needed_capacity
 from archlint.engine.asking.specific import elements_pointing_to_risk
-from archlint.engine.asking.wording import UNUSED, question_at, route_pattern
+from archlint.engine.asking.wording import UNUSED, question_at, route_pattern, stated_at
 from archlint.engine.places import concrete_path
 from archlint.engine.priority import reach
 from archlint.engine.results import Question
@@ -171,7 +171,9 @@ class GapFinder:
             route = route_pattern(path)
             if route not in field_questions():
                 continue
-            candidates = [element for element in islice(same_kind, _MAX_CANDIDATES) if is_worth_asking(element, name)]
+            # A check that misses the field of a neighbour may name it at an element that states it.
+            unstated = (element for element in islice(same_kind, _MAX_CANDIDATES) if not _states(element, name))
+            candidates = [element for element in unstated if is_worth_asking(element, name)]
             if not candidates:
                 continue
             element = max(candidates, key=self._importance)
@@ -353,6 +355,14 @@ def _keeps_data(element: Element) -> bool:
     """Return whether the element is a store of record, or a call to one. Questions matter most there."""
     stores = element.targets if isinstance(element, Call) else (element,)
     return any(isinstance(store, Datastore) and not fills_again(store) for store in stores)
+
+
+def _states(element: Element, name: str) -> bool:
+    """Return whether the manifest has a value for a field that a check missed."""
+    value = stated_at(element.system.document, _path_of_field(element, name))
+    if name == "technology":
+        return "@" in str(value)  # the check may miss only the version
+    return value is not None
 
 
 def _path_of_field(element: Element, name: str) -> Path:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from archlint.engine.asking.examples import Stake, unit_of
-from archlint.engine.asking.wording import in_terms_of_its_work, name_at, target_at
+from archlint.engine.asking.wording import in_terms_of_its_work, label_at, name_at, target_at
 from archlint.phrases import listed
 from archlint.plugin import quantity, show
 from archlint.system.elements import Call, Element, Path
@@ -23,7 +23,7 @@ _MAX_NAMED_FLOWS = 3
 def stake_of(answer: OrdinaryAnswer, finding: Finding, path: Path, analyses: Analyses) -> Stake:
     """Return the answer's sentence with names and figures; the sentence is "" if one of these is not known."""
     system = finding.at.system
-    name = name_at(system, path)
+    name = label_at(system, path)
     target = target_at(system, path)
     words = {
         "name": name,

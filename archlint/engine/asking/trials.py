@@ -15,7 +15,7 @@ from archlint.engine.asking.attribution import answers_behind
 from archlint.engine.asking.capacities import needed_capacity
 from archlint.engine.asking.examples import Stake, answer_line
 from archlint.engine.asking.stakes import ONE_KEY, stake_of, threshold_of
-from archlint.engine.asking.wording import key_name_at, name_at, question_at, route_pattern, stated_at
+from archlint.engine.asking.wording import key_name_at, label_at, question_at, route_pattern, stated_at
 from archlint.engine.judging import SystemChecker
 from archlint.engine.places import route_of
 from archlint.engine.results import Question, ReportedFinding
@@ -150,7 +150,7 @@ class Trials:
                 continue
             if stake := self._thresholds(opening.file).get(path, ONE_KEY):
                 question = self._question(opening, system, path, opening.reach, stake)
-                place = Place(question.path, name_at(system, path), path[:-2], question.answer_lines[0])
+                place = Place(question.path, label_at(system, path), path[:-2], question.answer_lines[0])
                 return Confirmed(question, opening, WARNING, is_specific=True, places=(place,), leaves=False)
         return None
 
@@ -259,7 +259,7 @@ def _places(causes: Iterable[tuple[Raised, Path]]) -> tuple[Place, ...]:
     for raised, path in causes:
         system = raised.finding.at.system
         line = answer_line(system, path, field_questions()[route_pattern(path)])
-        places.setdefault(path, Place(_route(system, path), name_at(system, path), raised.finding.at.path, line))
+        places.setdefault(path, Place(_route(system, path), label_at(system, path), raised.finding.at.path, line))
     return tuple(places.values())
 
 

@@ -50,7 +50,7 @@ def question_at(
         line=document.spans.nearest(path)[1].line,
         system=system.name,
         path=format_route(path, document.data, system.ordinals),
-        question=asked.about(name_at(system, path), target_at(system, path), key_name_at(system, path) or _ANY_KEY),
+        question=asked.about(label_at(system, path), target_at(system, path), key_name_at(system, path) or _ANY_KEY),
         example=example_at(system, path, words.example),
         codes=tuple(sorted(codes)),
         count=count,
@@ -82,6 +82,12 @@ def name_at(system: System, path: Path) -> str:
     if path[0] not in _NAMED_SECTIONS or len(path) == 1:
         return system.name
     return str(path[3] if len(path) > 3 and path[2] == "topics" else path[1])
+
+
+def label_at(system: System, path: Path) -> str:
+    """Return the name that findings have for what the path leads into: a topic is named with its broker."""
+    name = name_at(system, path)
+    return f"{path[1]}/{name}" if len(path) > 3 and path[2] == "topics" else name
 
 
 def target_at(system: System, path: Path) -> str:
