@@ -16,6 +16,7 @@ from archlint.analysis.settings.configuration import flag, named_setting, time
 from archlint.analysis.technology import behaves, does, runs, technology_of
 from archlint.analysis.timing.retry_policy import try_limit
 from archlint.checks.alternatives import either
+from archlint.checks.setting_advice import set_settings
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
@@ -39,6 +40,7 @@ from archlint.plugin import (
     Topic,
     Unknown,
     check,
+    given,
     show,
     stated,
 )
@@ -490,8 +492,8 @@ def _remedy(consume: Consume, lease: _Lease, work: _Work, analyses: Analyses) ->
     duration = round_up(advised.seconds, "s")
     value = str(round(duration.value * 1000)) if lease.key_unit == "ms" else duration.text
     unit_note = f" ({duration.text} in milliseconds)" if lease.key_unit == "ms" else ""
-    broker = consume.name if consume.topic is None else consume.topic.broker.label
-    return f"Write `settings: {{{lease.key}: {value}}}` on {broker}{unit_note}{advised.reason}."
+    change = set_settings(given(consume.topic).broker, {lease.key: value})
+    return f"Let the broker wait longer{advised.reason}: {change}{unit_note}."
 
 
 def _renewal_remedy(consume: Consume, key: str, work: _Work) -> str:
@@ -500,7 +502,7 @@ def _renewal_remedy(consume: Consume, key: str, work: _Work) -> str:
     remove_lease = "" if consume.spec.lease is None else ", and remove `lease`"
     return (
         f"Let {consumer} renew the lease while it works, long enough for the slowest messages: "
-        f"write `settings: {{{key}: {duration}}}` on {consumer}{remove_lease}."
+        f"{set_settings(consume.consumer, {key: duration})}{remove_lease}."
     )
 
 

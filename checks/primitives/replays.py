@@ -8,6 +8,7 @@ from archlint.analysis.limits.growth import MONTH
 from archlint.analysis.limits.kept_data import grows_by
 from archlint.analysis.limits.partitioned_logs import SettingValue
 from archlint.analysis.limits.retention import retention_of
+from archlint.analysis.limits.technology_limits import NEAR
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.primitives.messages import expiry_of, keeps_expired
 from archlint.analysis.settings.configuration import named_setting
@@ -317,7 +318,7 @@ def messages_expire_before_they_may_be_late(consume: Consume, analyses: Analyses
         evidence=(Evidence("lag allowed", lag, "s"), Evidence("messages kept", retention, "s")),
         formula="max_lag <= retention",
         clears=(Clear(field, lag, show(lag, "s"), ERROR),),
-        remedy=f"Raise `{field}` to {round_up(2 * lag, 's').text}, so that a consumer at its limit can still catch up.",
+        remedy=f"Raise `{field}` to {round_up(lag / NEAR, 's').text}, above the longest lag.",
         related=(Related(consume, "may be this late", "max_lag"),),
         key=f"{consume.consumer.name}",
     )
@@ -342,7 +343,8 @@ def _peak_lag_finding(consume: Consume, topic: Topic, lag: float, expiry: Settin
         formula="peak_lag <= retention / 2",
         clears=(Clear(field, enough.value, enough.text, WARNING),),
         remedy=(
-            f"Raise `{field}` to {round_up(3 * lag, 's').text}, well above that lag. Find out why {name} fell behind."
+            f"Raise `{field}` to {round_up(2 * lag / NEAR, 's').text}, well above that lag. "
+            f"Find out why {name} fell behind."
         ),
         related=(Related(consume, "was this late", "peak_lag"),),
         key=f"{consume.consumer.name} measured",

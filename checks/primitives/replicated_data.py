@@ -18,6 +18,7 @@ from archlint.analysis.replication.writes import (
 )
 from archlint.analysis.settings.configuration import flag, named_setting, time
 from archlint.analysis.technology import behind_pooler, reached_by, runs
+from archlint.checks.setting_advice import set_settings
 from archlint.checks.summaries import fitted
 from archlint.plugin import (
     ERROR,
@@ -466,6 +467,6 @@ def _early_ack_setting_findings(store: Datastore, allowed: float, analyses: Anal
         summary=fitted(f"a crash of {store.label} loses acknowledged writes"),
         evidence=(Evidence("rpo", allowed, "s"),),
         formula="time between syncs <= rpo",
-        remedy=f"Set `{gap.key}` to `{gap.fix}`.",
+        remedy=f"Let {store.label} confirm only writes that it keeps: {set_settings(store, {str(gap.key): gap.fix})}.",
         related=(Related(store, "allows less" if allowed else "allows no loss", "rpo"),),
     )

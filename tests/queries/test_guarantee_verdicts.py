@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
+import yaml
 from click.testing import CliRunner
 
 from archlint.cli.answers.obligations import command
@@ -195,8 +196,10 @@ def test_each_remedy_that_sets_a_value_gives_the_guarantee(judge: Judge) -> None
         remedies = " ".join(hop.remedy for hop in judge(with_settings(slug, guarantee, settings)).hops)
         if "has no setting" in remedies:
             continue
-        settings |= dict.fromkeys(re.findall(r"`([\w.-]+)`(?: to a value|\.(?: |$))", remedies), "first")
+        settings |= dict.fromkeys(re.findall(r"`([\w.-]+)`\.(?: |$)", remedies), "first")
         settings |= dict(re.findall(r"`([\w.-]+)` to `([^`]+)`", remedies))
+        for mapping in re.findall(r"`settings: (\{[^`]+\})`", remedies):
+            settings |= yaml.load(mapping.replace("VALUE", "first"), yaml.BaseLoader)
         topic = "".join(f", {field}" for field in re.findall(r"`(delivery: [\w-]+)`", remedies))
         tried += 1
         if (after := judge(with_settings(slug, guarantee, settings, topic))).state != "holds":

@@ -260,9 +260,8 @@ def _remedy(lost: list[Reason], technology: str) -> str:
     for guarantee in guarantees:
         if guarantee.remedy is None and guarantee.kept_by:
             values.setdefault(guarantee.key, guarantee.kept_by[0])  # that of the stronger capability comes first
-    assignments = (f"`{key}` to {'a value' if value == ANY else f'`{value}`'}" for key, value in values.items())
-    changes = " and ".join(assignments)
-    steps = [f"Set {changes}, and state {'it' if len(values) == 1 else 'them'} in `settings`."] if values else []
+    pairs = ", ".join(f"{key}: {'VALUE' if value == ANY else value}" for key, value in values.items())
+    steps = [f"Change the configuration of {technology}, and state it as `settings: {{{pairs}}}`."] if values else []
     return " ".join(dict.fromkeys((*(guarantee.remedy for guarantee in guarantees if guarantee.remedy), *steps)))
 
 

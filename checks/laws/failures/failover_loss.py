@@ -77,7 +77,7 @@ def failover_loses_writes(store: Datastore | Cache | Broker, analyses: Analyses)
     has the only copy of them.
 
     How to fix: make one replica synchronous, and promote only that one. Limit the lag (`max_lag`), and fence the old
-    leader. Or state the RPO that this data allows.
+    leader. Redis cannot wait: keep what matters in a database. Or state the RPO that this data allows.
 
     When it is wrong: the lag at peak is far below the stated p99, or clients keep their writes until they are
     replicated.

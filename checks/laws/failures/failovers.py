@@ -5,7 +5,6 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.cuts import SinglePoint
 from archlint.analysis.failures.domains import Domain, places_known
 from archlint.analysis.failures.downtime import Budget
 from archlint.analysis.failures.takeovers import (
@@ -19,19 +18,18 @@ from archlint.analysis.failures.takeovers import (
 )
 from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
 from archlint.analysis.primitives.lag import allowed_lag
-from archlint.analysis.replication.counts import keeps_data
-from archlint.analysis.replication.failover import provider_fails_over, spreads_itself
+from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.replication.recovery import failover_time
 from archlint.analysis.replication.redundancy import fewest_to_lose_one
 from archlint.analysis.timing.proxies import has_standby
-from archlint.checks.alternatives import accept_risk, either
+from archlint.checks.alternatives import either
+from archlint.checks.laws.failures.failover_remedies import advise_a_test, advise_automation, remedy_for_region
 from archlint.checks.laws.failures.providers import is_run_by_a_provider
 from archlint.checks.laws.failures.second_regions import second_region
 from archlint.checks.laws.failures.single_points.causes import is_run_here
 from archlint.checks.laws.failures.single_points.messages import domain_finding
-from archlint.checks.laws.failures.single_points.remedies import MAX_NAMED_IN_REMEDY
-from archlint.checks.laws.failures.single_points.severities import exceeds_budget, severity_of
-from archlint.phrases import listed
+from archlint.checks.laws.failures.single_points.remedies import AUTOMATIC_FAILOVER
+from archlint.checks.laws.failures.single_points.severities import severity_of
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -48,7 +46,6 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Service,
-    Severity,
     Topic,
     Unknown,
     check,
@@ -58,8 +55,6 @@ from archlint.plugin import (
 )
 from archlint.records import replace
 from archlint.system.elements import External
-
-_AUTOMATIC = "failover: {automatic: true}"
 
 
 def _has_a_region(component: Component) -> bool:
@@ -90,8 +85,8 @@ def single_region_for_the_promise(component: Component, analyses: Analyses) -> I
     that does not already run in another region. Tell the customers. If it lasts, restore from backups in another
     region.
 
-    How to fix: run the components in a second region, and replicate the stores there. Or set an objective that one
-    region can meet.
+    How to fix: within the error budget, rehearse a rebuild in another region, and state `rto.region`. Above it, run all
+    that the flow needs in a second region, or set an objective that one region can meet.
 
     When it is wrong: the region is only a label for rooms that fail independently, or it is much more available than
     the default. State its `availability` in `topology`.
@@ -138,49 +133,8 @@ def single_region_for_the_promise(component: Component, analyses: Analyses) -> I
     for point in points:
         if (severity := severity_of(point)) is not None and not (severity is INFO and second_region_findings):
             field = "region" if isinstance(point.place, External) else "zones"
-            finding = domain_finding(point, severity, field, _region_remedy(point, severity, analyses), analyses)
+            finding = domain_finding(point, severity, field, remedy_for_region(point, severity, analyses), analyses)
             yield replace(finding, covers=True)  # it is in other zones too
-
-
-def _region_remedy(point: SinglePoint, severity: Severity, analyses: Analyses) -> str:
-    """Return the advice for all that is lost with the region. Within the error budget, a recovery plan comes first."""
-    first_to_move = analyses.single_failures.first_to_move(point)
-    if isinstance(first_to_move, External):
-        run_twice = f"Use {first_to_move.label} in a second region too (`region`)"
-        stores = []
-    else:
-        lost = [component for component in _lost_with(point, analyses) if component is not first_to_move]
-        lost.insert(0, first_to_move)
-        stores = [component for component in lost if isinstance(component, Datastore)]
-        run_twice = _run_in_second_region(lost)
-    if exceeds_budget(point):
-        return either(run_twice, "Set an objective that one region can meet (`slo`)")
-    if severity is not INFO:
-        return either(run_twice)
-    if not stores:
-        return either(run_twice, accept_risk("LAW122"))
-    plan = (
-        f"Rehearse a rebuild in another region, from backups that are kept there, and state its time on "
-        f"{stores[0].label}, as in `rto: {{region: 4h}}`"
-    )
-    return either(plan, run_twice)
-
-
-def _lost_with(point: SinglePoint, analyses: Analyses) -> list[Component]:
-    """Return the system's own components that flows need, and that the loss of the domain stops."""
-    failures = analyses.single_failures
-    assert isinstance(point.element, Domain)
-    own = (component for component in point.place.system.components.values() if is_run_here(component))
-    needed = (component for component in own if not isinstance(component, Topic) and failures.hits(component))
-    return [component for component in needed if failures.losses.is_stopped(component, point.element)]
-
-
-def _run_in_second_region(components: list[Component]) -> str:
-    names = listed([component.label for component in components], most=MAX_NAMED_IN_REMEDY)
-    advice = f"Run {names} in a second region too (`zones`)"
-    if any(map(keeps_data, components)):
-        advice += ", and let the data fail over to it (`failover.scope: region`)"
-    return advice
 
 
 def _regions_of(component: Component, analyses: Analyses) -> list[Domain]:
@@ -376,7 +330,7 @@ def _no_failover_finding(component: Component) -> Finding:
         field="failover",
         message=f"{component.label} has no failover: it is down until its leader recovers, however many nodes it has",
         summary=f"{component.label} has no failover",
-        remedy=f"Run {nodes} or more nodes of {component.label}, and let another one take over (`{_AUTOMATIC}`).",
+        remedy=f"Run {nodes} or more nodes of {component.label}, and let another take over (`{AUTOMATIC_FAILOVER}`).",
     )
 
 
@@ -395,33 +349,9 @@ def _untested_failover_finding(component: Component, *, manual: bool) -> Finding
         message=f"{name} needs a {'manual ' * manual}failover to recover{time_note}, and {proof}",
         summary=f"{name} recovers only by failover ({'manual, ' * manual}{'failed' if failed_on else 'untested'})",
         evidence=() if time is None else (Evidence("failover time", float(time), "s"),),
-        remedy=_automate_failover(component) if manual else _test_failover(component),
+        remedy=advise_automation(component) if manual else advise_a_test(component),
         unstated="" if manual or failed_on else "failover.proven",
     )
-
-
-def _test_failover(component: Component) -> str:
-    name = component.label
-    if not keeps_data(component):
-        action = f"stop the active instance of {name}"
-    elif provider_fails_over(component):
-        action = f"let the provider fail {name} over"
-    else:
-        action = f"stop the leader of {name}"
-    return (
-        f"Test the failover under load, in staging first: {action}, and see that requests succeed again. "
-        "Only then write the date of the test into `failover.proven` (YYYY-MM-DD)."
-    )
-
-
-def _automate_failover(component: Component) -> str:
-    change = f"Let a standby of {component.label} take over automatically (`{_AUTOMATIC}`)"
-    if keeps_data(component):
-        change = (
-            f"Let a standby of {component.label} take over automatically, after it has shut out the old leader "
-            "(`failover: {automatic: true, fencing: true}`)"
-        )
-    return f"{change}. Test that under load, and state the new `failover.time` and the date (`failover.proven`)."
 
 
 _FORMULA = (
@@ -458,7 +388,7 @@ def _slow_failover_finding(
         clears=()
         if is_within_limits or longest is None
         else (Clear("failover.time", longest.value, longest.text, WARNING),),
-        remedy=_automate_failover(component) if manual else either(faster, "Lower the objective (`slo`)"),
+        remedy=advise_automation(component) if manual else either(faster, "Lower the objective (`slo`)"),
     )
 
 

@@ -101,8 +101,10 @@ def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) 
     loss_text, capacity_text = f"1 of {show(supply.count, 'instances')}", f"{capacity_text} at peak"
     if supply.resource == "consumers":
         loss_text, capacity_text = "one instance", f"handle {amounts} from {supply.element.name}: the backlog grows"
-    advised = at_least(busy_instances / NEAR + 1).text
-    run_more = f"Run {advised} {field} of {name}" if is_fixed else f"Run {advised} {field} of {name} at peak"
+    run_more = f"Run {at_least(busy_instances / NEAR + 1).text} {field} of {name}"
+    if not is_fixed:
+        # An instance may run several consumers, so their number does not give that of the instances.
+        run_more = f"Run more `{field}` at peak" if supply.resource == "consumers" else f"{run_more} at peak"
     return Finding(
         at=component,
         field=field,

@@ -22,7 +22,7 @@ def work_without(dependency: Component, flow: str) -> str:
     if isinstance(dependency, External) and any(harm_of_call(write) is Harm.HARMFUL for write in writes):
         return (
             f"If {flow} must work while {name} is down, add a second provider under `externals`, "
-            f"and replace `to` of the call by `any_of: [{name}, SECOND]`"
+            f"and replace `to` on the call by `any_of: [{name}, SECOND]` with `retries: {{on: [connect]}}`"
         )
     if writes and not keeps_objects(dependency):
         return f"If {flow} can answer before {name} has the write, {_queue_the_write(writes[0])}"

@@ -149,11 +149,11 @@ def _shortage_remedy(component: Component, supply: Supply) -> str:
     if supply.resource == "ports":
         return either("Reuse connections (`connections.reuse: true`)", more_instances)
     if supply.resource == "consumers":
-        return either(more_instances)
+        return f"{more_instances}, so that the other zones keep up with some room left."
     enough = supply.enough(without_a_zone=True) or "what the peak needs"
     if supply.resource == "capacity":
         return f"Give {component.label} larger or more nodes, measure it again, and raise `{supply.field}` to {enough}."
-    return f"Raise `{supply.field}` to {enough}."
+    return f"Raise `{supply.field}` to {enough}, so that the other zones have some room left."
 
 
 def _advise_more_instances(component: Component, supply: Supply) -> str:

@@ -18,6 +18,7 @@ from archlint.checks.alternatives import accept_risk, either
 from archlint.checks.laws.failures.single_points.causes import Weakness, has_one_instance, weakness_of
 from archlint.checks.laws.failures.single_points.phrases import listed
 from archlint.checks.laws.failures.single_points.zone_lists import zones_to_state
+from archlint.checks.setting_advice import set_settings
 from archlint.plugin import INFO, NONE, Broker, Component, External, Known, Network, Severity, need, stated
 from archlint.records import dataclass
 
@@ -30,7 +31,7 @@ _WITHOUT_CACHE = (
     "Memcached keeps no copies: let callers treat a failure of {name} as a miss (`on_error: pass-through`)."
 )
 
-_AUTOMATIC_FAILOVER = "failover: {automatic: true}"
+AUTOMATIC_FAILOVER = "failover: {automatic: true}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,7 +107,7 @@ _SETUPS = (
     _Setup(
         _is_plain_redis,
         "Run 3 or more nodes of {name} {apart}: a primary, and replicas of which Sentinel promotes one.",
-        ("mode: sentinel", _AUTOMATIC_FAILOVER),
+        ("mode: sentinel", AUTOMATIC_FAILOVER),
         count=3,
     ),
     _Setup(
@@ -133,12 +134,12 @@ _SETUPS = (
     _Setup(
         lambda store: behaves(store, "replicates-asynchronously"),
         "Run 2 or more nodes of {name} {apart}: a primary, and a standby that replicates it and takes over.",
-        (_AUTOMATIC_FAILOVER,),
+        (AUTOMATIC_FAILOVER,),
     ),
     _Setup(
         keeps_data,
         "Run 2 or more nodes of {name} {apart}: a primary, and a standby that replicates it and takes over.",
-        ("replication: {mode: semi-sync}", _AUTOMATIC_FAILOVER),
+        ("replication: {mode: semi-sync}", AUTOMATIC_FAILOVER),
     ),
 )
 """The first setup that applies is used."""
@@ -164,11 +165,11 @@ def remedy_for_instance(component: Component) -> Remedy:
             return Remedy(replication_of(component).copies_field, _advise_replication(component))
         case Weakness.NO_FAILOVER:
             text = f"Let a standby of {name} take over when the leader is lost."
-            return Remedy("failover", _with_fields(text, (_AUTOMATIC_FAILOVER,), component))
+            return Remedy("failover", _with_fields(text, (AUTOMATIC_FAILOVER,), component))
         case Weakness.NO_SPARE_MEMBER:
             return Remedy(count_field(component), _advise_more_members(component))
         case Weakness.CLASSIC_QUEUE:
-            text = f"Make {name} a quorum queue (`settings: {{x-queue-type: quorum}}`)."
+            text = f"Make {name} a quorum queue: {set_settings(component, {'x-queue-type': 'quorum'})}."
             return Remedy("settings", text + _more_nodes_for_copies(component))
         case Weakness.UNREPLICATED_TOPIC:
             text = f"Keep 3 copies of {name} (`replication_factor: 3`)"
@@ -223,7 +224,7 @@ def _advise_replication(store: Component) -> str:
     copies = 3 if behaves(store, "writes-on-every-node") else fewest_to_lose_one(store)
     failover = ""
     if copies == 2 and not provider_fails_over(store) and stated(store.spec, "failover") in (None, NONE):
-        failover = f", and let a copy take over (`{_AUTOMATIC_FAILOVER}`)"
+        failover = f", and let a copy take over (`{AUTOMATIC_FAILOVER}`)"
     if replication.copies_field == "nodes" and (shards := replication.shards):
         nodes = copies * shards
         remedy = f"Run {nodes} or more nodes of {name}, so that each of its {shards} shards is replicated{failover}."

@@ -1,0 +1,77 @@
+"""Writes the advice for a lost region, and for a failover that is untested or manual."""
+
+from __future__ import annotations
+
+from archlint.analysis.analyses import Analyses
+from archlint.analysis.failures.cuts import SinglePoint
+from archlint.analysis.failures.domains import Domain
+from archlint.analysis.replication.counts import keeps_data
+from archlint.analysis.replication.failover import provider_fails_over
+from archlint.checks.alternatives import accept_risk, either
+from archlint.checks.laws.failures.single_points.causes import is_run_here
+from archlint.checks.laws.failures.single_points.remedies import AUTOMATIC_FAILOVER, MAX_NAMED_IN_REMEDY
+from archlint.checks.laws.failures.single_points.severities import exceeds_budget
+from archlint.phrases import listed
+from archlint.plugin import INFO, Component, Datastore, External, Severity, Topic
+
+
+def remedy_for_region(point: SinglePoint, severity: Severity, analyses: Analyses) -> str:
+    """Return the advice for all that is lost with the region. Within the error budget, a recovery plan comes first."""
+    first_to_move = analyses.single_failures.first_to_move(point)
+    lost = list(dict.fromkeys((first_to_move, *_lost_with(point, analyses))))
+    stores = [component for component in lost if isinstance(component, Datastore)]
+    run_twice = _run_in_second_region(lost)
+    if exceeds_budget(point):
+        return either(run_twice, "Set an objective that one region can meet (`slo`)")
+    if severity is not INFO:
+        return either(run_twice)
+    if not stores:
+        return either(run_twice, accept_risk("LAW122"))
+    plan = (
+        f"Rehearse a rebuild in another region, from backups that are kept there, and state its time on "
+        f"{stores[0].label}, as in `rto: {{region: 4h}}`"
+    )
+    return either(plan, run_twice)
+
+
+def _lost_with(point: SinglePoint, analyses: Analyses) -> list[Component]:
+    """Return the system's own components that flows need, and that the loss of the domain stops."""
+    failures = analyses.single_failures
+    assert isinstance(point.element, Domain)
+    own = (component for component in point.place.system.components.values() if is_run_here(component))
+    needed = (component for component in own if not isinstance(component, Topic) and failures.hits(component))
+    return [component for component in needed if failures.losses.is_stopped(component, point.element)]
+
+
+def _run_in_second_region(components: list[Component]) -> str:
+    if isinstance(components[0], External):
+        return f"Use {components[0].label} in a second region too (`region`)"
+    names = listed([component.label for component in components], most=MAX_NAMED_IN_REMEDY)
+    advice = f"Run {names} in a second region too (add its zones to `zones`)"
+    if any(map(keeps_data, components)):
+        advice += ", and let the data fail over to it (`failover.scope: region`)"
+    return advice
+
+
+def advise_a_test(component: Component) -> str:
+    name = component.label
+    if not keeps_data(component):
+        action = f"stop the active instance of {name}"
+    elif provider_fails_over(component):
+        action = f"force a failover of {name} at the provider"
+    else:
+        action = f"stop the leader of {name}"
+    return (
+        f"Test the failover under load, in staging first: {action}, and see that requests succeed again. "
+        "Only then write the date of the test into `failover.proven` (YYYY-MM-DD)."
+    )
+
+
+def advise_automation(component: Component) -> str:
+    change = f"Let a standby of {component.label} take over automatically (`{AUTOMATIC_FAILOVER}`)"
+    if keeps_data(component):
+        change = (
+            f"Let a standby of {component.label} take over automatically, after it has shut out the old leader "
+            "(`failover: {automatic: true, fencing: true}`)"
+        )
+    return f"{change}. Test that under load, and state the new `failover.time` and the date (`failover.proven`)."
