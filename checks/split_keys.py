@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from archlint.analysis.formulas.thresholds import round_down, round_up
+from archlint.analysis.limits.technology_limits import NEAR
 from archlint.analysis.load.hot_keys import is_split_somehow
+from archlint.analysis.technology import known_technology
 from archlint.plugin import ERROR, INFO, WARNING, Component, Finding, show, stated
 from archlint.records import replace
 
 ASK = "State over how many keys the pattern spreads the hottest one (`partition_key.split`). If that is too few:"
 _MAX_SHARE_OF_NEW_KEY = 0.05
 """A new key is worth its migration only if it spreads well, whatever the limit would allow."""
+_TOTAL_BY_MEASURE = {"partition_size": "size", "shard_key_size": "size", "records_per_partition": "records"}
 _NO_SPLIT = "no split; a pattern splits the key, but nothing states over how many partitions"
 
 
@@ -52,11 +57,23 @@ def advise_more_values(component: Component, values: float) -> str:
 
 def share_of_new_key(max_share: float) -> str:
     """Return the round share of the load that the hottest value of a new key should stay below."""
-    return round_down(min(max_share, _MAX_SHARE_OF_NEW_KEY), "fraction").text
+    is_binding = 0 < max_share < _MAX_SHARE_OF_NEW_KEY  # no share fits a limit of 0
+    return round_down(max_share if is_binding else _MAX_SHARE_OF_NEW_KEY, "fraction").text
 
 
 def advise_cooler_key(component: Component, max_share: float, *, grows: bool = False) -> str:
     """Return the advice to use a key whose hottest value gets at most `max_share`, without its period."""
-    share = share_of_new_key(max_share)
+    share_of_data = min(_shares_that_a_partition_holds(component), default=1.0)
+    share = share_of_new_key(min(max_share, share_of_data))
+    whole = "data (more is too large for one partition)" if share_of_data < max_share else "load"
     change = "Start the key with an ID or a hash" if grows else f"Use {_finer_key(component)}"
-    return f"{change}, so that no value gets over {share} of the load. {replace_key(f'hottest: {share}')}"
+    return f"{change}, so that no value gets over {share} of the {whole}. {replace_key(f'hottest: {share}')}"
+
+
+def _shares_that_a_partition_holds(component: Component) -> Iterator[float]:
+    """Yield the share of the component's data that one partition can hold, for each limit of its technology."""
+    technology = known_technology(component)
+    for limit in technology.limits if technology else ():
+        field = _TOTAL_BY_MEASURE.get(limit.measure or "")
+        if field and (total := stated(component.spec, field)):
+            yield NEAR * limit.amount / total

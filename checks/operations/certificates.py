@@ -100,7 +100,7 @@ def _expiry_finding(place: Element, end: datetime.date, days_left: int) -> Findi
         message=f"The certificate {place.name} {when}, and is not renewed automatically: then every client refuses it",
         summary=f"certificate {place.name} {'has expired' if days_left < 0 else f'expires on {end}'}",
         evidence=(Evidence("time left", days_left * DAY, "s"),),
-        remedy="Renew it now, and set `expires`. Then let a program renew it (`renewal: automatic`).",
+        remedy="Renew it now, and set `expires` to the new date. Then renew it automatically (`renewal: automatic`).",
         key=place.name,
     )
 
@@ -114,7 +114,7 @@ def _no_alert_finding(place: Element, certificate: Any) -> Finding:
         severity=WARNING,
         message=f"No alert comes before the certificate {place.name} expires{date_text}, and it is renewed manually",
         summary=f"certificate {place.name} expires without an alert",
-        remedy="Let a program renew it (`renewal: automatic`). Or alert 30 days before (`alert_before: 30d`).",
+        remedy="Renew it automatically (`renewal: automatic`), and alert 30 days before its end (`alert_before: 30d`).",
         key=place.name,
     )
 

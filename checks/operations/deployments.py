@@ -10,6 +10,7 @@ from archlint.analysis.operations.probes import balancers_of, probes_of
 from archlint.analysis.orchestration import EVERY_HOST, is_called, is_scheduled
 from archlint.analysis.requests.paths import only_provider
 from archlint.analysis.settings.meanings import switch_for
+from archlint.checks.setting_advice import in_manifest
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     INFO,
@@ -251,6 +252,7 @@ def rollout_without_health_check(service: Service, analyses: Analyses) -> Iterat
         return
     if not all(probe.port_only for probe in probes):
         return
+    statement = "port_only: false" if probes else "health_check: {kind: readiness, deep: false}"
     yield Finding(
         at=service,
         field="health_check",
@@ -261,7 +263,7 @@ def rollout_without_health_check(service: Service, analyses: Analyses) -> Iterat
         ),
         summary=fitting(f"{service.label} rolls out without an HTTP check", f"no HTTP check on {service.label}"),
         mistake=True,
-        remedy="Add a `health_check` that asks the application over HTTP, and not only its port.",
+        remedy=(f"Let a `health_check` ask the application over HTTP{in_manifest(service, statement)}."),
         cause="rollout without a health check",
     )
 

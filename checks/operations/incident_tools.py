@@ -195,6 +195,7 @@ def _shared_component_finding(place: Element, component: Component, tools: list[
     """Return the finding for incident tools that fail with a component which users need too."""
     words = [TOOLS[tool] for tool in tools]
     names = listed(words)
+    example = _EXAMPLES.get(tools[0], "") if len(tools) == 1 else ""
     fails = "fails" if len(words) == 1 and not words[0].endswith("s") else "fail"
     delay_text = ": the repair has to wait" if NEEDED_TO_REPAIR.intersection(tools) else ""
     is_inherent = tools == ["deploy"] and stated(component.spec, "plane") == "control"
@@ -207,8 +208,7 @@ def _shared_component_finding(place: Element, component: Component, tools: list[
         summary=f"{words[0]} {'fails' if not words[0].endswith('s') else 'fail'} together with {component.label}",
         evidence=(Evidence("tools", names),),
         remedy=(
-            f"Make {names} work without {component.label}{_EXAMPLES.get(tools[0], '') if len(tools) == 1 else ''}. "
-            f"{_advise_removal(place.system, component, tools)}"
+            f"Make {names} work without {component.label}{example}. {_advise_removal(place.system, component, tools)}"
         ),
         related=(Related(component, "users need it"),),
         key=component.name,
@@ -289,7 +289,7 @@ def break_glass_depends_on_the_system(system: System, analyses: Analyses) -> Ite
         ),
         summary=f"no access when {first.label} fails",
         remedy=(
-            f"Make the emergency access work without {first.label}: give it its own login and network.  "
+            f"Make the emergency access work without {first.label}: give it its own login and network. "
             f"Then remove {listed(_names_that_need(system, access.depends_on, first))} from `depends_on`."
         ),
         related=(Related(first, f"{other_users} it too"),),

@@ -274,7 +274,10 @@ def multi_leader_across_continents(store: Datastore, analyses: Analyses) -> Iter
         summary=f"{store.label} drops changes of a distant region",
         evidence=(Evidence("round trip", rtt, "s"), Evidence("time until the other side knows", delay, "s")),
         formula="unknown writes = writes x lag",
-        remedy="Accept the writes of each record in one region. Or merge the changes (`conflict_resolution: crdt`).",
+        remedy=(
+            "Send all writes of a record to one region. Or, if its data are counters or sets, "
+            "merge both changes (`conflict_resolution: crdt`)."
+        ),
     )
 
 

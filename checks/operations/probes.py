@@ -23,6 +23,7 @@ from archlint.analysis.operations.probes import (
     starved_probe,
 )
 from archlint.analysis.orchestration import is_scheduled
+from archlint.checks.setting_advice import in_manifest
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
@@ -234,8 +235,8 @@ def _busy_restart_finding(service: Service, starved: Starved, dependency: Compon
         ),
         formula="time until the restart = interval x (failures - 1) + timeout",
         remedy=(
-            "For the liveness probe, set `timeout` to 10s, and let it fail for minutes before a restart. "
-            "Or let it only test the port."
+            "For the liveness probe, set `timeout` to 10s, and raise `failures` until a restart takes several minutes. "
+            f"Or let the probe only test the port{in_manifest(service, 'takes_slot: false')}."
         ),
         cause="restarted when busy",
         harm=3,

@@ -192,7 +192,7 @@ def backup_in_the_same_failure_domain(store: Datastore, analyses: Analyses) -> I
         message=message,
         summary=summary,
         evidence=(Evidence("shared", label), *_size_evidence(store)),
-        remedy=f"Copy the backups to a place outside {label} ({setting}), and restore one.",
+        remedy=f"Copy the backups to a place outside {label} ({setting}), and test a restore from there.",
         loses_store=True,
     )
 

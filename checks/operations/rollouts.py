@@ -40,6 +40,7 @@ if TYPE_CHECKING:
 
 SURVIVING_REACTIONS = frozenset({"last-known-good", "reject"})
 """The values of `on_bad_input` with which an instance continues to serve after a change that it cannot use."""
+_VALIDATE = " Also check each change before it is sent, and mark it as `validated`."
 MAX_NAMED = 3
 
 
@@ -274,7 +275,7 @@ def _unstaged_change_finding(
             *([Evidence("error budget per window", allowed, "s")] if allowed is not None else []),
         ),
         formula="exposure = time to restore / error budget per window" if restore is not None and allowed else "",
-        remedy=release_in_steps(system),
+        remedy=release_in_steps(system) + (_VALIDATE if crashing and not spec.validated else ""),
         related=tuple(Related(flow, "can stop") for flow in flows[:MAX_NAMED]),
     )
 

@@ -36,7 +36,7 @@ FIGURE = r"(?<![\w./@-])\d+(?:,\d{3})*(?:\.\d+)?[A-Za-z%]*(?:/[a-z]+)?"
 ASSIGNMENT = re.compile(r"`([\w.]+): ([^`]+)`")
 PROMISES_LESS = r"(lower|raise) the objective|promise (less|no more)|set an objective|require less"
 NEEDS_MORE_THAN_ITS_QUOTE = (
-    r"\.\.\.|YYYY|VALUE|-dead"  # a name or a date to fill in
+    r"\.\.\.|YYYY|VALUE|CORES|-dead"  # a name or a date to fill in
     r"|`async: true`|`tenancy.isolation|`pooler:|state that as|on the call"  # goes to another element
     r"|aise `\S+` of|in place of the old|Next to it|To read and write"  # test_typed_fixes.py follows these
     r"|state (?:it|its time|your figure) on|in a second region too|on another host"  # goes to one or more components

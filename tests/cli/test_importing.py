@@ -312,7 +312,7 @@ class TestCheckFrom:
             "findings"
         ]
         (missing,) = (finding for finding in found if finding["code"] == "OPS080")
-        assert missing["remedy"].startswith("Add a dead letter queue, name it in `RedrivePolicy`, and set `maxRe")
+        assert "queue with an alert, name it in `RedrivePolicy`, and set `maxRe" in missing["remedy"]
 
     def test_what_a_source_cannot_say_is_asked(self, archlint: Run, folder: Path) -> None:
         """CloudFormation has no word for how a function recognises a message that comes twice."""

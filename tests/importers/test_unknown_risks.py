@@ -474,7 +474,7 @@ DATABASE = 'resource "aws_db_instance" "orders" {\n  engine = "postgres"\n  %s\n
 def test_a_database_that_a_job_dumps(found, retention, files, lacks_backup, lacks_moments):
     files = {"main.tf": DATABASE % retention, **files}
     assert found(files, "OPS010", "has no backup") == lacks_backup
-    assert found(files, "OPS010", "point-in-time") == lacks_moments
+    assert found(files, "OPS010", "has no point-in-time") == lacks_moments
 
 
 @pytest.mark.parametrize(

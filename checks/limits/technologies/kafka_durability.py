@@ -16,6 +16,7 @@ from archlint.analysis.limits.partitioned_logs import (
     waits_for_in_sync,
 )
 from archlint.analysis.technology import mode_of, release_of, technology_of
+from archlint.checks.limits.technologies.kafka_replication import advise_three_copies
 from archlint.checks.setting_advice import set_settings
 from archlint.plugin import (
     WARNING,
@@ -167,7 +168,7 @@ def _single_in_sync_finding(
             Evidence(f"acks{acks_setting.mark}", acks_setting.value),
         ),
         clears=(Clear(min_in_sync.field, 2, "2", WARNING, min_in_sync.at),) if copy_count.value >= 3 else (),
-        remedy="Set `min_insync_replicas` to 2" + ("." if copy_count.value >= 3 else " and `replication_factor` to 3."),
+        remedy="Set `min_insync_replicas` to 2." if copy_count.value >= 3 else advise_three_copies(topic),
         related=(Related(publish, "waits for all copies", "acks"),),
         unstated=min_in_sync.field if min_in_sync.by_default else "",
         concerns=(topic,),

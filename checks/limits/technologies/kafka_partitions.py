@@ -137,8 +137,9 @@ def _idle_consumers_finding(
         formula="one member of a group reads a partition",
         clears=tuple(clears),
         remedy=(
-            f"{'Run' if len(members) == 1 else 'Give the whole group'} at most {show(partitions, 'consumers')}. "
-            f"Or raise `partitions` of {topic.label} to {count}."
+            f"Raise `partitions` of {topic.label} to {count}. "
+            f"Or {'run' if len(members) == 1 else 'give the whole group'} at most {show(partitions, 'consumers')}, "
+            "if they keep up at peak."
             f"{'' if first.spec.group else ' If each instance reads all messages, state `broadcast: true` instead.'}"
         ),
         related=(Related(topic, f"has {show(partitions, 'partitions')}", "partitions"),),

@@ -25,6 +25,7 @@ from archlint.plugin import (
     Evidence,
     Finding,
     Iterator,
+    Known,
     NotApplicable,
     Related,
     Severity,
@@ -64,7 +65,7 @@ def kafka_rf_over_brokers(broker: Broker, analyses: Analyses) -> Iterator[Findin
     At 3 AM: the first deploy to a smaller environment fails with `InvalidReplicationFactorException`, or producers get
     `UNKNOWN_TOPIC_OR_PARTITION`.
 
-    How to fix: run at least as many brokers as copies, and one more to survive a failure. Or use fewer copies.
+    How to fix: run at least as many brokers as copies, and one more to survive a failure.
 
     When it is wrong: `nodes` does not count all brokers of the cluster. State them all.
 
@@ -254,7 +255,7 @@ def _consequence(topic: Topic, min_in_sync: int, copy_count: int, analyses: Anal
 def _no_spare_copy_finding(
     topic: Topic, min_in_sync: SettingValue, copy_count: SettingValue, severity: Severity, effect: str
 ) -> Finding:
-    left, needed_copies = copy_count.value - 1, max(3, min_in_sync.value + 1)
+    left = copy_count.value - 1
     can_lower = left >= 2
     place, field = (min_in_sync.at, min_in_sync.field) if can_lower else (copy_count.at, copy_count.field)
     has_brokers = (topic.broker.spec.nodes or min_in_sync.value + 1) > min_in_sync.value
@@ -283,9 +284,16 @@ def _no_spare_copy_finding(
         ),
         formula="copies that must be in sync <= copies - 1",
         clears=tuple(clears),
-        remedy=f"Set `min_insync_replicas` to {show(left)}."
-        if can_lower
-        else f"Set `replication_factor` to {show(needed_copies)} and `min_insync_replicas` to 2.",
+        remedy=f"Set `min_insync_replicas` to {show(left)}." if can_lower else advise_three_copies(topic),
         concerns=(topic,),
         key=topic.name,
     )
+
+
+def advise_three_copies(topic: Topic) -> str:
+    """Return the advice to keep three copies with two in sync, and to add the brokers that they need."""
+    advice = "Set `replication_factor` to 3 and `min_insync_replicas` to 2"
+    brokers = greatest(topic.broker)
+    if isinstance(brokers, Known) and brokers.value < 3:
+        return f"{advice}, and raise `nodes` of {topic.broker.label} to 3."
+    return f"{advice}."

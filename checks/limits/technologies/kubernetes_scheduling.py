@@ -23,6 +23,7 @@ from archlint.analysis.orchestration import (
     unspread,
 )
 from archlint.analysis.replication.redundancy import redundancy
+from archlint.checks.setting_advice import in_manifest
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
@@ -461,7 +462,8 @@ def _resource_findings(component: Component) -> Iterator[Finding]:
         finding = _missing_control_finding(
             component, absent, WARNING, f"{resource} request",
             f"no {resource} request, so it lands on full nodes and is evicted first",
-            f"Set `scheduling.requests` to the {resource} that one instance was measured to use.",
+            f"Set `scheduling.requests` to the {resource} that one instance was measured to use"
+            f"{in_manifest(component, _REQUESTS)}.",
         )  # fmt: skip
         yield _as_broken_autoscaler(component, finding) if absent.said and _scales_by_request(component) else finding
     for absent in unlimited(component):
@@ -549,14 +551,15 @@ def _as_broken_autoscaler(component: Component, finding: Finding) -> Finding:
     )
 
 
+_REQUESTS = "requests: {cpu: CORES, memory: SIZE}"
 _UNLIMITED = {
     "memory": (
         WARNING, "a memory leak can kill other pods on the node",
-        "Set `scheduling.limits.memory` to the most that one instance needs.",
+        "Set `scheduling.limits.memory` to about a quarter more than one instance uses at peak.",
     ),
     "CPU": (
         INFO, "a busy loop takes the CPU that other pods did not reserve",
-        "Set `scheduling.limits.cpu`. Or let all pods on the node request the CPU that they need.",
+        "Set `scheduling.limits.cpu` to about twice the CPU that one instance uses at peak.",
     ),
 }  # fmt: skip
 _RESOURCE_WORDS = {"cpu": "CPU", "memory": "memory"}

@@ -120,7 +120,7 @@ def _short_remaining_grace_finding(service: Service, delay: float, grace: float)
             f"takes more than {show(grace - delay, 's')} after the stop signal is killed"
         ),
         summary=f"{service.label} has {show(grace - delay, 's')} to shut down",
-        remedy=f"Set `deploy.drain` to {math.ceil(delay + SPARE_SECONDS)}s or more. Or shorten the wait.",
+        remedy=f"Set `deploy.drain` to {math.ceil(delay + SPARE_SECONDS)}s or more.",
         cause="killed in its shutdown",
     )
 
@@ -157,7 +157,7 @@ def _grace_period_findings(service: Service, delay: float, shutdown: float) -> I
         evidence=(Evidence("time to stop", delay + shutdown, "s"), Evidence("grace period", grace, "s")),
         formula="time to stop = stop_delay + shutdown",
         clears=() if not shutdown else (Clear("deploy.drain", enough, f"{enough}s", WARNING),),
-        remedy=f"Set `deploy.drain` to {enough}s or more. Or shorten the {'wait' if is_used_up else 'shutdown'}.",
+        remedy=f"Set `deploy.drain` to {enough}s or more.",
         related=(Related(service, f"is killed after {period}", "deploy.drain"),),
         cause="killed in its shutdown",
     )

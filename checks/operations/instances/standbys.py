@@ -85,7 +85,7 @@ def standby_missing_on_the_database(store: Datastore, analyses: Analyses) -> Ite
                 ),
                 summary=fitting(f"{store.label} has no standby, unlike its cache", f"{store.label} has no standby"),
                 mistake=True,
-                remedy=f"Give {store.label} a standby in another zone (Multi-AZ), and count it in `nodes`.",
+                remedy=f"Give {store.label} a standby in another zone (Multi-AZ), and set `nodes` to 2.",
                 related=(Related(cache, "survives the loss of a zone"),),
             )
             return
