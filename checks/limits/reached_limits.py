@@ -185,7 +185,7 @@ def _growth_remedy(breach: Breach, growth_factor: float, month: str) -> str:
         return f"Before {month}, {how_to_raise(grown)}."
     if relation is not None and relation.inverse:  # more partitions, shards or nodes
         return f"{advise_less_use(grown)} before {month}."
-    return f"Before {month}, archive what is old, or move a part of {breach.subject.component.label} to a second one."
+    return f"Before {month}, split {breach.subject.component.label} in two, each with half of the data and the load."
 
 
 def _describe_limit_kind(breach: Breach) -> str:
@@ -305,7 +305,7 @@ def _describe_old_limit(breach: Breach) -> str:
     from archlint.checks.limits.limit_findings import figure_of
 
     limit = breach.bound.limit
-    return f"{limit.id.replace('_', ' ')} of {figure_of(breach, breach.bound.amount)} ({limit.source.year})"
+    return f"{figure_of(breach, breach.bound.amount)} ({limit.id.replace('_', ' ')}, {limit.source.year})"
 
 
 def _old_limit_remedy(breaches: Sequence[Breach]) -> str:

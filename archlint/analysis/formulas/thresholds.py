@@ -96,7 +96,7 @@ def _round_to_threshold(value: float, unit: str, towards: Callable[[float], int]
     number = value / factor
     places = max(0, DIGITS - 1 - math.floor(math.log10(number))) if unit and number > 0 else 0
     scaled = number * 10**places
-    nudge = TOLERANCE * max(1.0, scaled)
+    nudge = min(0.5, TOLERANCE * max(1.0, scaled))  # more would change a large whole number
     steps = towards(scaled - nudge if towards is math.ceil else scaled + nudge)
     rounded = steps / 10**places
     text = f"{rounded:.{places}f}"
