@@ -82,7 +82,7 @@ class _Lease(NamedTuple):
 
 
 class _AdvisedLease(NamedTuple):
-    """A lease that is long enough, and the words that explain it, such as ", at least 3 times the p99"."""
+    """A lease that is long enough, and the words that explain it, which start with a comma."""
 
     seconds: float
     reason: str = ""

@@ -78,7 +78,7 @@ datastores: {db: {nodes: 2, zones: [e1, e2]}, store: {nodes: 2, zones: [w1, w2]}
 """
     (finding,) = (one for one in found("LAW122", body + FLOW) if one.component == "store")
     assert "but web needs store in west" in finding.message
-    assert "such as a queue" in finding.remedy
+    assert "queue the write" in finding.remedy
 
 
 def test_no_bulkhead_is_advised_for_one_slot():
@@ -541,7 +541,7 @@ services: {web: {replicas: 4, zones: [us-east-1a, us-east-1b]}, ingest: {replica
 flows: {buy: {entry: web, slo: 99.9%}, collect: {entry: ingest, slo: 99.999%}}
 """
     (finding,) = found("LAW122", body)
-    assert "Run ingest in a second region" in finding.remedy
+    assert "Run ingest and web in a second region" in finding.remedy
     assert finding.path == "services.web.zones"  # where baselines know it
 
 

@@ -1,4 +1,4 @@
-"""Writes the advice that lets a flow work while a dependency is down."""
+"""Writes the advice for a flow that a dependency limits: work without it, measure it, or promise less."""
 
 from __future__ import annotations
 
@@ -44,13 +44,14 @@ def _queue_the_write(call: Call) -> str:
     """Return the instruction to keep a write in a new queue, on a broker of the system that keeps it on disk."""
     queue = f"{call.called.replace('/', '-')}-writes"
     for broker in call.system.brokers.values():
-        is_volatile = stated(broker.spec, "durability.acknowledged_after") == "memory" or runs(
-            broker, "redis", "valkey"
-        )
-        if broker.spec.topics and not is_volatile and broker is not call.target:
+        if broker.spec.topics and not _is_volatile(broker) and broker is not call.target:
             fallback = f"fallback: {{use: queue, to: {broker.name}/{queue}}}"
             return f"queue the write in a new topic of {broker.name} (`{fallback}` on the call)"
     return f"queue the write in a new broker (`fallback: {{use: queue, to: {queue}}}` on the call)"
+
+
+def _is_volatile(broker: Component) -> bool:
+    return runs(broker, "redis", "valkey") or stated(broker.spec, "durability.acknowledged_after") == "memory"
 
 
 def measure_instead_of_sla(service: str) -> str:
