@@ -27,10 +27,11 @@ from archlint.analysis.outages.stopping import Element, SharedFate
 from archlint.analysis.replication.rotation import has_no_probe, stays_in_rotation
 from archlint.analysis.requests.objectives import limits_of
 from archlint.analysis.values import Known
+from archlint.knowledge.measures import MEASURES
 from archlint.queries.latency import Latency, latency
 from archlint.queries.spenders import LONG, SHORT, Spender, Spending, failings, spenders
 from archlint.records import dataclass
-from archlint.system.elements import Call, Component, Flow, Service, stated
+from archlint.system.elements import Call, Component, Flow, Service, Topic, stated
 from archlint.system.implied_calls import ways_in
 
 USUAL_WINDOW = 30 * 86400.0
@@ -71,7 +72,8 @@ class Promised:
     `with_common_causes`: the upper end of `expected` if 10% of the failures of redundant parts hit them together.
     What `saturated` and `overloading` cost is in none of the figures. Nor are `timing_out`, the calls that give up on
     more good answers than the objective allows, and `hanging`, the services of which a hung instance stays in rotation.
-    With any of these four it is not `met`.
+    Nor is `throttled`, the components whose peak is above a hard limit of their technology. With any of these five it
+    is not `met`.
 
     `overlapping`: what several calls with a `share` lead to. `expected` then reaches from "different requests make
     them" to "the same do", and `spenders` are those of the first. `cut`: among many large flows, only its nearest
@@ -103,6 +105,7 @@ class Promised:
     hanging: tuple[str, ...] = ()
     untried_losses: bool = False
     too_few_requests: tuple[str, ...] = ()
+    throttled: tuple[str, ...] = ()
 
     @property
     def full_met(self) -> bool | None:
@@ -189,6 +192,12 @@ class _SharedRun:
         components = figures.losses.components
         self._tight = [part for part in components if _needs_every_instance(part, analyses)]
         self._hanging = [part for part in components if _may_hang_unnoticed(part)]
+        self._throttled = [
+            component
+            for system in analyses.systems.values()
+            for component in system.components.values()
+            if _is_throttled(component, analyses)
+        ]
         self._barely_measured = list(filter(has_too_few_requests, components))
         self._overloads: dict[object, list[tuple[Element, float, str]]] = {}
         self._has_untried = has_untried_overloads(figures, fates)
@@ -224,12 +233,13 @@ class _SharedRun:
             self._overloading(flow, needed),
             tuple(part.label for part in self._hanging if part in needed),
         )
+        throttled = tuple(component.label for component in self._throttled if _is_needed(component, needed))
         return Promised(
             flow=flow.label,
             availability=None if budget is None else budget.availability,
             window=window,
             expected=expected,
-            met=None if met and (saturated or timing_out or overloads or hanging) else met,
+            met=None if met and (saturated or timing_out or overloads or hanging or throttled) else met,
             kept=chances,
             breaks=_sorted_pair(*(YEAR * math.fsum(kind.rate for kind in case) for case in kinds)),
             spends=spends,
@@ -245,6 +255,7 @@ class _SharedRun:
             cut=solved.is_cut,
             timing_out=timing_out,
             hanging=hanging,
+            throttled=throttled,
             untried_losses=self._has_untried,
             too_few_requests=tuple(component.label for component in self._barely_measured if component in needed),
             overlapping=tuple(loss.payer.name for loss in paid if loss.payer in overlapping),
@@ -280,6 +291,24 @@ def _needs_every_instance(component: Component, analyses: Analyses) -> bool:
         return False
     left = without_one_instance(component, analyses.load, analyses.latencies, analyses.capacity)
     return any(supply.is_short_without_a_zone for supply in left)
+
+
+def _is_needed(component: Component, needed: Mapping[Element, float]) -> bool:
+    """Return whether a flow needs a component. It needs a topic if it needs its broker and one of its publishers."""
+    if not isinstance(component, Topic):
+        return component in needed
+    return component.broker in needed and any(publish.publisher in needed for publish in component.publishers)
+
+
+def _is_throttled(component: Component, analyses: Analyses) -> bool:
+    """Return whether the stated peak of a component is above a hard limit of its technology on a rate."""
+    comparison = analyses.measures.compare(component)
+    for figure in () if comparison is None else comparison.compared:
+        limit = figure.bound.limit
+        is_rate = limit.measure is not None and MEASURES[limit.measure].dimension in ("per_second", "bytes_per_second")
+        if is_rate and limit.kind == "hard" and figure.measured.certain and exceeds(figure.exposure, 1.0):
+            return True
+    return False
 
 
 def _may_hang_unnoticed(component: Component) -> bool:

@@ -124,3 +124,22 @@ def test_a_verdict_on_claims_gives_one_reason_once(screen):
 def test_the_drill_of_a_manual_failover_has_the_manual_step(answer, automatic, is_manual):
     text = answer("obligations", "--format", "json", db=f"failover: {{automatic: {automatic}}}")
     assert obligation(text, "failover")["method"].endswith("then fail over manually") == is_manual
+
+
+HOT_KEY = """\
+services: {web: {replicas: 2, calls: [{to: store, access: write}]}}
+datastores: {store: {technology: dynamodb, partition_key: {name: user, hottest: 50%}}}
+"""
+ONE_SHARD = """\
+services: {web: {replicas: 2, publishes: [{to: bus/log, share: 50%}]}}
+brokers: {bus: {technology: kinesis, topics: {log: {partitions: 1}}}}
+"""
+
+
+@pytest.mark.parametrize("system", [HOT_KEY, ONE_SHARD], ids=["key", "shard"])
+@pytest.mark.parametrize(("peak", "verdict"), [(1900, "Met"), (2100, "Not known yet")])
+def test_no_target_is_met_above_a_hard_limit(screen, system, peak, verdict):
+    # Half of the peak reaches a key or shard that takes 1,000 writes a second.
+    text = screen("slo", f"{system}flows: {{buy: {{entry: web, peak: {peak}/s, slo: 99%}}}}")
+    assert text.startswith(f"buy: target 99%. {verdict}:")
+    assert ("above a hard limit" in text) == (verdict != "Met")

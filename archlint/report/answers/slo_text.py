@@ -82,7 +82,7 @@ def _verdict(flow: Promised) -> str:
 
 def _is_in_doubt_despite_figures(flow: Promised) -> bool:
     """Return whether the figures meet the target, and only a risk that they leave out keeps the verdict open."""
-    has_risk = any((flow.saturated, flow.hanging, flow.timing_out, flow.overloading))
+    has_risk = any((flow.saturated, flow.hanging, flow.timing_out, flow.overloading, flow.throttled))
     return has_risk and flow.met is None and flow.availability is not None and flow.expected[0] >= flow.availability
 
 
@@ -266,6 +266,8 @@ def _accuracy_facts(flow: Promised) -> Iterator[str]:
 
 def _not_counted_facts(flow: Promised) -> Iterator[str]:
     """Yield the reasons why a flow may miss its target although its figures meet it."""
+    if flow.throttled:
+        yield f"Not counted: the peak of {listed(flow.throttled, most=3)} is above a hard limit (see `archlint check`)."
     if flow.hanging:
         yield f"Not counted: a hung instance of {listed(flow.hanging, most=3)} stays in rotation."
     if flow.timing_out:
