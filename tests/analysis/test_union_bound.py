@@ -117,6 +117,7 @@ def test_the_bound_is_never_below_what_is_lost(data: Data) -> None:
     flow = flow_of(data)
     assert flow.lost_at_most >= 1.0 - flow.at("doubtful").high - ROUNDING
     assert flow.lost_at_most >= 1.0 - flow.at("usual").high - ROUNDING
+    assert flow.at("usual").low - 1e-4 <= flow.at_least(1e-4) <= flow.at("usual").low + ROUNDING
 
 
 @settings(max_examples=100, deadline=None)
@@ -124,7 +125,8 @@ def test_the_bound_is_never_below_what_is_lost(data: Data) -> None:
 def test_no_verdict_is_another_for_the_bound(data: Data) -> None:
     analyses = linked(data)
     quick = verdict(analyses)
-    with patch("archlint.checks.laws.failures.end_to_end._surely_kept", lambda *_: False):
+    never = {"_surely_kept": lambda *_: False, "kept_in_likely_states": lambda *_: False}
+    with patch.multiple("archlint.checks.laws.failures.end_to_end", **never):
         assert quick == verdict(Analyses(analyses.systems, Catalogue(), TODAY))
 
 

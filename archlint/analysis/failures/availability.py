@@ -231,6 +231,10 @@ class FlowAvailability:
         interval = self._availability_of_followed_parts(view, perfect)
         return Interval(0.0, interval.high) if self._needs.cut and view == "usual" else interval
 
+    def at_least(self, negligible: float) -> float:
+        """Return a lower bound of the usual availability: rare states, of this total probability, count as outages."""
+        return 0.0 if self._needs.cut else self._sum_over_states("usual", frozenset(), negligible).low
+
     def _availability_of_followed_parts(self, view: View, perfect: frozenset[Part]) -> Interval:
         """Return the cached bounds of the availability, counting only the components that were followed."""
         if (view, perfect) not in self._intervals:
@@ -398,11 +402,11 @@ class FlowAvailability:
             sorted((domain for domain in domains if isinstance(domain, Domain)), key=attrgetter("kind", "name"))
         )
 
-    def _sum_over_states(self, view: View, perfect: frozenset[Part]) -> Interval:
+    def _sum_over_states(self, view: View, perfect: frozenset[Part], negligible: float = NEGLIGIBLE) -> Interval:
         """Return the bounds of the availability, summed over the states of the failure domains."""
         low, high, probabilities = [], [], []
         perfect_parts = perfect.difference(self._partial_domains)  # a perfect domain only takes states away
-        for lost, probability in self._states(view, perfect):
+        for lost, probability in self._states(view, perfect, negligible):
             if (interval := self._intervals_by_state.get((view, lost, perfect_parts))) is None:
                 interval = self._intervals_by_state[view, lost, perfect_parts] = self._structure_function.probability(
                     self._works(view, lost, perfect_parts)
@@ -606,6 +610,9 @@ class Twin(FlowAvailability):
 
     def at(self, view: View, perfect: frozenset[Part] = frozenset()) -> Interval:
         return self._other.at(view, frozenset(map(self._as_part_of_other_flow, perfect)))
+
+    def at_least(self, negligible: float) -> float:
+        return self._other.at_least(negligible)
 
     @cached_property
     def exact(self) -> bool:

@@ -27,6 +27,9 @@ from archlint.system.elements import Component, Flow, Service, System, stated
 PARTS = 1_000
 """The most parts of one flow that are examined. With more parts, an objective is never missed narrowly."""
 
+RARE = 0.01
+"""The share of an error budget that the rarest states of failure domains may use without being computed."""
+
 
 @dataclass(frozen=True, slots=True)
 class DependencyLimit:
@@ -66,6 +69,12 @@ def over(availability: float, budget: Budget) -> bool:
 def surely_kept(found: FlowAvailability, budget: Budget) -> bool:
     """Return whether a quick upper bound on the flow's downtime already fits into the error budget."""
     return not exceeds(found.lost_at_most, (1 - TIGHT) * budget.in_year / YEAR)
+
+
+def kept_in_likely_states(flow: FlowAvailability, budget: Budget) -> bool:
+    """Return whether the flow meets its objective even if all rare states of its failure domains are outages."""
+    # Twenty zones have thousands of states in which three or four are lost at once.
+    return not over(flow.at_least(RARE * budget.in_year / YEAR), budget)
 
 
 def _availability_objective(component: Component) -> float | None:

@@ -318,13 +318,17 @@ class SingleFailures:
             component: None for component, reached in reach.items() if reached.entry is component
         }
         critical.update(dict.fromkeys(requirements.critical_elements(entry, [*reach, *users])))
+        hits = {
+            component: Hit(reached.entry, reached.flow, reached.share, self._error_budget(reached.flow))
+            for component, reached in reach.items()
+        }
         for node in critical:
-            hit = self._widest_hit(users.get(node) or [node], reach)  # type: ignore[list-item]
+            hit = hits[node] if isinstance(node, Component) else _widest_hit(users[node], hits)
             solution.hits.setdefault(node, []).append(hit)
             if isinstance(node, Domain):
                 for system, local_users in self._stopped_by_system(node, users[node], critical).items():
                     loss = solution.domains.setdefault((node, system), _DomainLoss([], set()))
-                    loss.hits.append(hit if local_users is users[node] else self._widest_hit(local_users, reach))
+                    loss.hits.append(hit if local_users is users[node] else _widest_hit(local_users, hits))
                     loss.elsewhere.update(user for user in local_users if user.system is not system)
         solution.used.update(dict.fromkeys(reach))
 
@@ -351,11 +355,6 @@ class SingleFailures:
             if user in critical and self.losses.is_stopped(user, domain):
                 by_system.setdefault(user.system, []).append(user)
         return by_system or {_alternative_to_move(users).system: users}
-
-    def _widest_hit(self, components: list[Component], reach: Mapping[Component, Reached]) -> Hit:
-        """Return the hit of the flow that reaches one of the components with the largest share; the first on a tie."""
-        reached = max(map(reach.__getitem__, components), key=attrgetter("share"))
-        return Hit(reached.entry, reached.flow, reached.share, self._error_budget(reached.flow))
 
     def _error_budget(self, flow: Flow | None) -> Budget | None:
         if flow is not None and flow not in self._budgets:
@@ -413,8 +412,16 @@ class SingleFailures:
                 failure = with_stated_recovery(self.failures.of_instance(component), [component], "instance")
                 share = 1.0 if failure.summed else share_of_one_node(component)
                 hits = tuple(replace(hit, share=hit.share * share) if share < 1 else hit for hit in self._hits[element])
-                single = SinglePoint(element, component, (component,), "replicas", hits, failure)
-                points[element] = self._with_importance(single)
+                points[element] = SinglePoint(
+                    element,
+                    component,
+                    (component,),
+                    "replicas",
+                    hits,
+                    failure,
+                    critical=self.promises.matters(component),
+                    best_effort=self.promises.is_best_effort(component),
+                )
         first_leader_domain: dict[tuple[str, tuple[Component, ...]], _DomainInSystem] = {}
         for place in self._places:
             domain, first = place[0], place
@@ -499,13 +506,18 @@ class SingleFailures:
             hits = self._limit_hits_to_stopped(stopped, hits)
         failure = failure and with_stated_recovery(failure, affected, domain.kind)
         planned = is_wide(domain) and any(recovery_time(user, domain.kind) for user in users)
-        point = SinglePoint(domain, place, tuple(affected), cause, hits, failure, (), bystanders, planned=planned)
-        return self._with_importance(point)
-
-    def _with_importance(self, point: SinglePoint) -> SinglePoint:
-        """Return the point with `critical` and `best_effort` set from its components."""
-        critical = any(map(self.promises.matters, point.components))
-        return replace(point, critical=critical, best_effort=all(map(self.promises.is_best_effort, point.components)))
+        return SinglePoint(
+            domain,
+            place,
+            tuple(affected),
+            cause,
+            hits,
+            failure,
+            bystanders=bystanders,
+            critical=any(map(self.promises.matters, affected)),
+            planned=planned,
+            best_effort=all(map(self.promises.is_best_effort, affected)),
+        )
 
     def _are_needed_only_by_own_objectives(self, stopped: list[Component], lost: list[Component]) -> bool:
         """Return whether the stopped components are alternatives lost together, each needed only as an entry."""
@@ -567,6 +579,13 @@ class SingleFailures:
             if isinstance(point.element, Domain):
                 by_component.setdefault(point.place, []).append(point)
         return {place: tuple(points) for place, points in by_component.items()}
+
+
+def _widest_hit(components: list[Component], hits: Mapping[Component, Hit]) -> Hit:
+    """Return the hit of the flow that reaches one of the components with the largest share; the first on a tie."""
+    if len(components) == 1:
+        return hits[components[0]]
+    return max(map(hits.__getitem__, components), key=attrgetter("share"))
 
 
 def is_followed_with_others(size: int, entries: int) -> bool:

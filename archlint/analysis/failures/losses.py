@@ -283,7 +283,7 @@ class Losses:
     def groups_of(self, node: Node, flow: Flow | None) -> list[Group[Node]]:
         """Return the groups of alternatives that a component or flow needs; an instance or domain needs none."""
         if isinstance(node, Flow) and node.entry is not None:
-            networks = (Group[Node]((network,)) for network in node.through)
+            networks: list[Group[Node]] = all_of(node.through)
             return [*networks, *self.groups.get(node.entry, ()), *self._edge_groups(node.entry, node, entered=True)]
         if isinstance(node, Component):
             return self._groups_for_all_flows.get(node) or self._groups_of_component(node, flow)

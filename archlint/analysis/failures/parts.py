@@ -22,6 +22,7 @@ from archlint.analysis.failures.element_availability import (
 from archlint.analysis.failures.losses import Instance, Losses, Undecided
 from archlint.analysis.failures.survival import is_own
 from archlint.analysis.formulas.reliability import Placement, redundant
+from archlint.analysis.memo import once
 from archlint.analysis.replication.counts import least_instances
 from archlint.analysis.replication.failover import failover_targets, spreads_itself
 from archlint.analysis.replication.recovery import repair_of
@@ -349,6 +350,7 @@ class Parts:
     def _serves_reads_without_leader(self, component: Component) -> bool:
         return component in self._losses.read_groups
 
+    @once
     def whole_domains(self, component: Component) -> tuple[Domain, ...]:
         """Return the domains whose failures are included in the component's overall availability figure.
 

@@ -111,17 +111,20 @@ class Requirements(Generic[N]):
         """
         if entry not in self:
             raise KeyError(entry)
-        used = self._closure(entry)
         critical = self._closure(entry, needed=True)
-        used_candidates = [node for node in dict.fromkeys(candidates) if node in used]
-        undecided = [node for node in used_candidates if node not in critical]
+        distinct = list(dict.fromkeys(candidates))
+        undecided = [node for node in distinct if node not in critical]
+        if not undecided:
+            return distinct
+        used = self._closure(entry)
+        undecided = [node for node in undecided if node in used]
         if undecided:
             components = self._dependencies_first(entry)
             for start in range(0, len(undecided), CHUNK):
                 critical.update(
                     dict.fromkeys(self._losses_that_stop(entry, undecided[start : start + CHUNK], components))
                 )
-        return [node for node in used_candidates if node in critical]
+        return [node for node in distinct if node in critical]
 
     def critical_pairs(self, entry: N, candidates: Iterable[N]) -> list[tuple[N, N]]:
         """Return the pairs of candidates whose loss together stops `entry`, in the given order.

@@ -16,7 +16,7 @@ from archlint.analysis.failures.losses import Losses
 from archlint.analysis.failures.losses import Node as LossNode
 from archlint.analysis.failures.parts import Idle, Parts
 from archlint.analysis.formulas.chances import Chances, Effort
-from archlint.analysis.formulas.requirements import Group
+from archlint.analysis.formulas.requirements import Group, all_of
 from archlint.analysis.outages.limits import lost_shards
 from archlint.analysis.replication.failover import failover_targets
 from archlint.analysis.replication.leaders import StoreLeader
@@ -277,7 +277,7 @@ class FailureRates:
             return [Group(node.members)]
         if isinstance(node, Flow):
             assert node.entry is not None
-            network_groups = (Group[Node]((network,)) for network in node.through)
+            network_groups: list[Group[Node]] = all_of(node.through)
             return [*network_groups, *self._component_groups(node.entry, node, entered=True)]
         if isinstance(node, Component):
             return list(self._component_groups(node, flow, entered=False)) if node in self.touched else ()

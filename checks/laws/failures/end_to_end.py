@@ -6,7 +6,7 @@ import math
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.failures.availability import TIGHT, Contribution, FlowAvailability
-from archlint.analysis.failures.budget_owners import DependencyLimit, over, spent
+from archlint.analysis.failures.budget_owners import DependencyLimit, kept_in_likely_states, over, spent
 from archlint.analysis.failures.budget_owners import surely_kept as _surely_kept
 from archlint.analysis.failures.changes import Change
 from archlint.analysis.failures.domains import Domain
@@ -149,7 +149,8 @@ def availability_below_slo(system: System, analyses: Analyses) -> Iterator[Findi
     for flow in flows:
         budget = flow.budget
         assert budget is not None
-        if not _surely_kept(flow, budget) and over(flow.at("usual").high, budget):
+        may_be_missed = not _surely_kept(flow, budget) and not kept_in_likely_states(flow, budget)
+        if may_be_missed and over(flow.at("usual").high, budget):
             if _depends_on_published_slas(flow, budget, analyses, SURELY_MISSED):
                 missing_fields["measured.availability"] = None
             elif not analyses.budget_owners.single_failures_explain(flow.flow):
@@ -163,7 +164,7 @@ def availability_below_slo(system: System, analyses: Analyses) -> Iterator[Findi
                 yield finding
         elif limits := analyses.budget_owners.promised_in_series(flow.flow):
             yield _above_promises_finding(flow.flow, budget, limits)
-        elif not _surely_kept(flow, budget) and flow.is_in_part and over(flow.at("usual").low, budget):
+        elif may_be_missed and flow.is_in_part and over(flow.at("usual").low, budget):
             yield _partly_analysed_finding(flow, budget)
         else:
             missing_fields.update(dict.fromkeys(_missing_fields(flow, budget)))
