@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.acceptance.admission import Admits, admit_all
 from archlint.engine.exit_codes import exit_code
 from archlint.engine.fixes.stage import with_tried_fixes
-from archlint.engine.linting import check_linked, check_sources, load_and_link, settings_finder
+from archlint.engine.linting import Linked, check_linked, check_sources, load_and_link, settings_finder
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.texts import names_of, read_sources
@@ -80,8 +80,9 @@ def _check_or_compare(
         cache = ReportCache(check_side, sources, request, settings_of, registry)
         report = _apply_baselines(baselines, cache(sources, request, admit_all).report, request)
         return with_tried_fixes(report, sources, request, registry=registry, cache=cache.fixes)
-    report = _apply_baselines(baselines, _check_whole_or_in_parts(sources, request, settings_of, registry), request)
-    return with_tried_fixes(report, sources, request, registry=registry)
+    report, linked = _check_whole_or_in_parts(sources, request, settings_of, registry, admit_all)
+    report = _apply_baselines(baselines, report, request)
+    return with_tried_fixes(report, sources, request, registry=registry, linked=linked)
 
 
 def _judge_for(settings_of: SettingsOf, registry: Registry, sources: Sequence[Source], request: Request) -> SideChecker:
@@ -94,19 +95,19 @@ def _judge_for(settings_of: SettingsOf, registry: Registry, sources: Sequence[So
 
 
 def _check_whole_or_in_parts(
-    sources: Sequence[Source],
-    request: Request,
-    settings_of: SettingsOf,
-    registry: Registry,
-    admits: Admits = admit_all,
-) -> Report:
-    """Return the report of `check_sources`. Check a large workspace system by system, cached and on several cores."""
+    sources: Sequence[Source], request: Request, settings_of: SettingsOf, registry: Registry, admits: Admits
+) -> tuple[Report, Linked | None]:
+    """Return the report of `check_sources`, and the linked systems.
+
+    A large workspace is checked system by system, cached and on several cores, and is never linked as a whole.
+    """
     # A workspace with a live manifest is always checked whole: the text of that manifest does not decide its results.
     if len(sources) > 1 and sum(len(source.content) for source in sources) >= LARGE and not any(map(is_live, sources)):
         from archlint.engine.caching.run import check_in_parts
 
-        return check_in_parts(sources, request, settings_of, registry, admits)
-    return check_sources(sources, request, settings_of, registry, admits)
+        return check_in_parts(sources, request, settings_of, registry, admits), None
+    linked = load_and_link(sources, request, registry)
+    return check_linked(linked, request, settings_of, registry, admits)[0], linked
 
 
 def _resolve_revision(request: Request) -> Request:
@@ -128,10 +129,8 @@ def check_side(
     """Check one side of a comparison, and return its report, sources and drafts."""
     from archlint.engine.comparing.loading.sides import Side
 
-    if not any(map(is_live, sources)):
-        return Side(_check_whole_or_in_parts(sources, request, settings_of, registry, admits), sources, {})
-    linked = load_and_link(sources, request, registry)
-    return Side(check_linked(linked, request, settings_of, registry, admits)[0], sources, linked.drafts.of)
+    report, linked = _check_whole_or_in_parts(sources, request, settings_of, registry, admits)
+    return Side(report, sources, {} if linked is None else linked.drafts.of)
 
 
 def both_sides(request: Request) -> tuple[tuple[Request, Sequence[Source]], tuple[Request, Sequence[Source]]]:

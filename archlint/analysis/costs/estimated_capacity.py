@@ -95,21 +95,39 @@ def _is_quorum_queue(topic: Component, mode: str | None) -> bool:
 
 def _cluster_size(component: Component, analyses: Derived) -> Cluster | None:
     """Return the component's processors, nodes, shards and copies, or None if nodes or processors are unknown."""
-    from archlint.analysis.costs.machines import size_of
-    from archlint.analysis.costs.tariff import named_machine, tariff_of
+    nodes = greatest(component)
+    if not isinstance(nodes, Known) or not nodes.value:
+        return None
+    vcpu = _processors_of_machine(component, analyses) if _names_a_machine(component) else _processor_limit(component)
+    if not vcpu:
+        return None
     from archlint.knowledge.planning.rates import COPIES, Cluster
 
-    nodes = greatest(component)
-    if named_machine(component) is None:
-        vcpu = stated(component.spec, "scheduling.limits.cpu")  # a request is no upper bound
-    else:
-        machine = tariff_of(component, analyses.knowledge.prices).machine
-        vcpu = machine.vcpu if machine else (size_of(component) or (None,))[0]
-        vcpu = vcpu and max(vcpu, 1.0)
-    if not isinstance(nodes, Known) or not nodes.value or not isinstance(vcpu, int | float) or not vcpu:
-        return None
     factors = [topic.spec.replication_factor for topic in getattr(component, "topics", {}).values()]
     copies = min(filter(None, [stated(component.spec, "replication.factor"), *factors]), default=COPIES)
     has_one_leader = runs(component, "postgresql", "mysql", "mariadb")
     shards = stated(component.spec, "shards") or (1 if has_one_leader else max(1, nodes.value // copies))
     return Cluster(vcpu, nodes.value, shards, max(1, min(copies, nodes.value)))
+
+
+def _names_a_machine(component: Component) -> bool:
+    if not stated(component.spec, "settings"):
+        return False  # so most runs import no prices
+    from archlint.analysis.costs.tariff import named_machine
+
+    return named_machine(component) is not None
+
+
+def _processors_of_machine(component: Component, analyses: Derived) -> float | None:
+    """Return the processors of the machine type that the component's settings name, at least 1; None if unknown."""
+    from archlint.analysis.costs.machines import size_of
+    from archlint.analysis.costs.tariff import tariff_of
+
+    machine = tariff_of(component, analyses.knowledge.prices).machine
+    vcpu = machine.vcpu if machine else (size_of(component) or (None,))[0]
+    return vcpu and max(vcpu, 1.0)
+
+
+def _processor_limit(component: Component) -> float | None:
+    limit = stated(component.spec, "scheduling.limits.cpu")  # a request is no upper bound
+    return limit if isinstance(limit, int | float) else None

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from functools import cached_property
+from functools import cached_property, lru_cache
 from itertools import chain
 from typing import TYPE_CHECKING, Protocol
 
@@ -131,12 +131,11 @@ class Measures:
         self.inputs = inputs
         self._settings = StatedSettings()
         self._compared: dict[Component, Comparison | None] = {}
-        self._limits_by_setup: dict[tuple[Running, str | None, frozenset[str]], TechnologyLimits | None] = {}
 
     def under(self, inputs: Inputs) -> Measures:
-        """Return the measures of the same systems at another load, sharing settings, limits and accounts."""
+        """Return the measures of the same systems at another load, sharing settings and accounts."""
         measures = Measures(inputs)
-        measures._settings, measures._limits_by_setup = self._settings, self._limits_by_setup
+        measures._settings = self._settings
         measures.involved, measures._accounts = self.involved, self._accounts
         return measures
 
@@ -245,7 +244,7 @@ class Measures:
         if limits is not None:
             yield self._subject_for(component, limits), limits
         for protocol in protocols_of(component):
-            limits = self._cached_limits(self.inputs.knowledge.running(protocol))
+            limits = _limits_in_setup(self.inputs.knowledge, self.inputs.knowledge.running(protocol))
             if limits is not None:
                 yield self._subject_for(component, limits, protocol), limits
 
@@ -275,26 +274,22 @@ class Measures:
             if set_keys
             else []
         )
-        return self._cached_limits(running_as, tier_in(component, technology), frozenset(filter(None, keys)))
+        tier = tier_in(component, technology)
+        return _limits_in_setup(self.inputs.knowledge, running_as, tier, frozenset(filter(None, keys)))
 
-    def _cached_limits(
-        self, running_as: Running, tier: str | None = None, keys: frozenset[str] = frozenset()
-    ) -> TechnologyLimits | None:
-        """Return the cached result of `_load_limits`."""
-        key = running_as, tier, keys
-        if key not in self._limits_by_setup:
-            self._limits_by_setup[key] = self._load_limits(*key)
-        return self._limits_by_setup[key]
 
-    def _load_limits(self, running_as: Running, tier: str | None, keys: frozenset[str]) -> TechnologyLimits | None:
-        """Return the limits of a technology in this mode, version and tier, with `keys` set; None if it is unknown."""
-        technology = self.inputs.knowledge.as_run(running_as)
-        if technology is None:
-            return None
-        from archlint.knowledge.conditions import Setting
+@lru_cache(maxsize=256)  # reruns at another load and trials on copies of a system ask for the same limits
+def _limits_in_setup(
+    knowledge: Catalogue, running_as: Running, tier: str | None = None, keys: frozenset[str] = frozenset()
+) -> TechnologyLimits | None:
+    """Return the limits of a technology in this mode, version and tier, with `keys` set; None if it is unknown."""
+    technology = knowledge.as_run(running_as)
+    if technology is None:
+        return None
+    from archlint.knowledge.conditions import Setting
 
-        setup = Setting(running_as.mode, running_as.version, tier)
-        return TechnologyLimits(technology.with_keys_set(keys, setup) if keys else technology, setup)
+    setup = Setting(running_as.mode, running_as.version, tier)
+    return TechnologyLimits(technology.with_keys_set(keys, setup) if keys else technology, setup)
 
 
 def _limits_one_key(rules: Rules) -> bool:

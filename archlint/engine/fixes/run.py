@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.advised_values import advised_values_by_alternative, amount_of
 from archlint.engine.fixes.second_changes import complete_fix
 from archlint.engine.fixes.trials import MIN_TRIAL_COST, Budget, FixTrials, may_cause
-from archlint.engine.linting import load_and_link, settings_finder
+from archlint.engine.linting import Linked, load_and_link, settings_finder
 from archlint.engine.priority import by_urgency
 from archlint.files.live_manifests import is_live
 from archlint.records import replace
@@ -28,11 +28,16 @@ LARGE_WORKSPACE = 200
 
 
 def try_fixes(
-    findings: Sequence[ReportedFinding], report: Report, sources: Sequence[Source], request: Request, registry: Registry
+    findings: Sequence[ReportedFinding],
+    report: Report,
+    sources: Sequence[Source],
+    request: Request,
+    registry: Registry,
+    whole: Linked | None,
 ) -> Iterator[TriedFix]:
     """Try the Fix of each finding, and yield the Fixes that must be rewritten because they add risks.
 
-    `report` is the report of these sources, without what a comparison adds.
+    `report` is the report of these sources, without what a comparison adds. `whole` saves reading them again.
     """
     size = report.summary.components
     is_split = size > LARGE_WORKSPACE and len(sources) > 1 and not request.overrides
@@ -48,7 +53,7 @@ def try_fixes(
             break
         needed = _sources_for_trial(group[0], sources) if is_split else tuple(sources)
         if needed not in trials:
-            linked = load_and_link(needed, request, registry)
+            linked = load_and_link(needed, request, registry) if is_split or whole is None else whole
             trials[needed] = FixTrials(linked, request, settings_of, registry, budget, unchanged)
         for finding, added in _find_added_risks(group, trials[needed]):
             yield _complete_check_remedy(finding, remedies.get(finding.fingerprint, finding.remedy), added)

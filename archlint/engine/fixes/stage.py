@@ -13,6 +13,7 @@ from archlint.plugin import WARNING
 from archlint.records import replace
 
 if TYPE_CHECKING:
+    from archlint.engine.linting import Linked
     from archlint.engine.registry import Registry
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
@@ -28,10 +29,12 @@ def with_tried_fixes(
     *,
     registry: Registry,
     cache: Cache | None = None,
+    linked: Linked | None = None,
 ) -> Report:
     """Return the report with the remedies of warnings and errors completed by trying their advised values.
 
-    In a comparison, `uncompared` is the report on the newer revision alone.
+    In a comparison, `uncompared` is the report on the newer revision alone. `linked` has the systems of all
+    sources, if the run still holds them.
     """
     # A check that hangs or crashes would do so again in each trial.
     if not request.tries_fixes or report.faults:
@@ -47,7 +50,7 @@ def with_tried_fixes(
 
         debug("trying Fixes: each trial passes the stages again")
         with stage("try"):
-            return list(try_fixes(findings, uncompared or report, sources, request, registry))
+            return list(try_fixes(findings, uncompared or report, sources, request, registry, linked))
 
     tried = cache([finding.fingerprint for finding in findings], try_all) if cache else try_all()
     fixes = {fix.fingerprint: fix for fix in tried}

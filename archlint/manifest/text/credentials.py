@@ -71,7 +71,12 @@ def holds_credentials(text: str) -> bool:
 
 def names_a_secret(name: str) -> bool:
     """Return whether a key of this name holds a secret, whatever the form of its value."""
-    return re.search(_SECRET_NAME, name[-_LONGEST_NAME:].lower()) is not None
+    end = name[-_LONGEST_NAME:].lower()
+    return _has_hint(end) and re.search(_SECRET_NAME, end) is not None
+
+
+def _has_hint(lowered: str) -> bool:
+    return any(map(lowered.__contains__, _HINTS))
 
 
 @lru_cache(maxsize=1024)  # findings repeat their routes, remedies and figures
@@ -111,7 +116,7 @@ def _credential_spans(text: str) -> Iterator[Span]:
     if re.fullmatch(_SHORT_NAME, text) is not None:
         return
     lowered = text.lower()
-    if any(hint in lowered for hint in _HINTS):
+    if _has_hint(lowered):
         yield from _named_secret_spans(text)
         yield from (match.span(1) for match in re.finditer(_IN_QUERY, text))
     if "-" in text and (command := re.search(_COMMAND, lowered)) is not None:
