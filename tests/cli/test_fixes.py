@@ -87,7 +87,7 @@ EDITS = {
     ],
     "bookshop": [
         (r"to (\d+) or more.*`backup_days`", "terraform/production.tfvars", r"= 0", "= <1>"),
-        (r"[Rr]un (\d+) replicas", VALUES, r"maxReplicas: \d+", "maxReplicas: <1>"),
+        (r"maxReplicas` of web to (\d+)", VALUES, r"maxReplicas: \d+", "maxReplicas: <1>"),
         (r"`spec.replicas` under an `if`", TEMPLATE, r"(  replicas: .*\n)",
          r"  {{- if not .Values.web.autoscaling.enabled }}\n\1  {{- end }}\n"),
         (r"`pool.size` of web -> orders to (\d+)", "archlint.yaml", r"size: \d+", "size: <1>"),
@@ -152,7 +152,7 @@ def test_the_fix_of_the_stopped_commit_in_the_readme_passes_the_same_gate(risks)
     edit(VALUES, "maxReplicas: 20", "maxReplicas: 12")
     (stop,) = risks(*GATE)
     assert (stop["file"], stop["line"]) == (VALUES, 4)
-    assert re.search(r"to 23\. To stay .* `pool.size` .* to 31 .* Or .* To accept it", stop["remedy"])  # 901 x 80% / 23
+    assert re.search(r"to 23\. To stay .* `pool.size` .* to 31 .* To accept it", stop["remedy"])  # 901 x 80% / 23
     follow(stop, "bookshop")
     assert risks(*GATE) == []
 

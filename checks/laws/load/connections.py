@@ -9,7 +9,8 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, round_down
 from archlint.analysis.limits.technology_limits import NEAR
 from archlint.analysis.load.callers import connects_each_time, reuses_ports
-from archlint.analysis.technology import does
+from archlint.analysis.operations.platforms import is_managed
+from archlint.analysis.technology import catalogue_of, does
 from archlint.analysis.timing.balancers import as_balancer
 from archlint.analysis.timing.proxies import idle_timeout
 from archlint.analysis.timing.retry_policy import is_retried, retried_on
@@ -284,7 +285,10 @@ def _idle_remedy(call: Call, client: Element, client_timeout: float, server: Ele
     if client_timeout == math.inf or not isinstance(server, Service):
         return either(shorter)
     longer = f"Set `idle_timeout` of {server.name} to {at_least(client_timeout / NEAR, 's').text}"
-    return either(longer) if isinstance(client, Network) else either(shorter, longer)
+    if not isinstance(client, Network):
+        return either(shorter, longer)
+    # The balancer of a cloud also ends slow requests after its idle timeout.
+    return either(longer, "" if is_managed(client, catalogue_of(client)) else shorter)
 
 
 def _shorter_timeout_clears(call: Call, client: Element, server_timeout: float) -> Iterator[Clear]:
