@@ -32,7 +32,7 @@ from archlint.engine.scope import Scope
 from archlint.manifest.loading import Loaded
 from archlint.manifest.routes import Ordinals, format_route
 from archlint.manifest.text.problems import Place, Problem
-from archlint.plugin import Check, Element, Finding, Severity, System
+from archlint.plugin import Call, Check, Element, Finding, Related, Severity, System
 from archlint.records import dataclass, replace
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import Workspace
@@ -371,7 +371,16 @@ def _related_places(finding: Finding, location: Located) -> Iterator[RelatedPlac
     for related in finding.related:
         located = locate(related.at, related.field)
         path = concrete_path(related.at, related.field) if related.at.system.drafted else ()
-        yield RelatedPlace(located.file, located.place, related.message, path)
+        yield RelatedPlace(located.file, located.place, _with_subject(related), path)
+
+
+def _with_subject(related: Related) -> str:
+    """Return the text of a related place with the name of what stands there: `browse: is stopped`."""
+    element = related.at
+    name = (element.component or element).name
+    if name in related.message.replace(":", " ").split():
+        return related.message
+    return f"{element.label if isinstance(element, Call) else name}: {related.message}"
 
 
 def _not_evaluated(outcomes: Outcomes, names: Mapping[str, str]) -> list[NotEvaluated]:

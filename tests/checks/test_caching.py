@@ -134,4 +134,4 @@ def test_a_delivery_that_comes_again_makes_up_for_what_was_lost(text: str, sever
 
 def test_a_dual_write_names_the_write_beside_it() -> None:
     found = of(lint(orders("access: write", "via: direct")), "PRM190")
-    assert [related.message for related in found[0].related] == ["this is the write"]
+    assert [related.message for related in found[0].related] == ["orders -> db: this is the write"]
