@@ -63,12 +63,6 @@ def least_size(pool: Pool, load: Load) -> int:
     return needed or USUAL_SIZE
 
 
-def places_for_bursts(busy: float) -> int:
-    """Return the places of a bulkhead that almost never rejects a call while `busy` calls run on average."""
-    # The square-root rule for Poisson arrivals; the constant covers a small mean.
-    return math.ceil(busy + 4 * math.sqrt(busy)) + 3
-
-
 def lower_pools(sizes: Sequence[Clear]) -> str:
     """Return the instruction to lower the pools to these sizes, without a period; "" if there are no sizes."""
     parts = [f"of {size.at.label} to {size.text}" for size in sizes if isinstance(size.at, Call)]

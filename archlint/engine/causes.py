@@ -174,9 +174,9 @@ def _same_cause_remarks(finding: ReportedFinding, repeats: list[ReportedFinding]
         elif (repeat.summary or repeat.message) != (finding.summary or finding.message):
             risks[repeat.summary or repeat.message] = None
     if places:
-        yield f"Same cause in {_join_first_few(list(places), ', ')}"
+        yield f"Also in {_join_first_few(list(places), ', ')}"
     if risks:
-        yield f"Same cause: {_join_first_few(list(risks), '; ')}"
+        yield f"Also: {_join_first_few(list(risks), '; ')}"
 
 
 def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> str:

@@ -133,7 +133,7 @@ def no_circuit_breaker(call: Call, analyses: Analyses) -> Iterator[Finding]:
         summary=f"{caller} may keep calling {target} while it fails",
         unstated="" if spec.circuit_breaker else "circuit_breaker",
         question=not spec.circuit_breaker and not _holds_all_slots(call, analyses),
-        remedy="Stop calling while half of the calls fail (`circuit_breaker: {error_rate: 50%}`).",
+        remedy=f"Stop calling {call.called} while half of the calls fail (`circuit_breaker: {{error_rate: 50%}}`).",
     )
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Sequence
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import round_up
@@ -11,7 +12,7 @@ from archlint.analysis.load.callers import calls_to
 from archlint.analysis.primitives.cold_caches import calls_of_misses
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.checks.alternatives import either
-from archlint.checks.pool_sizes import places_for_bursts
+from archlint.checks.bulkhead_sizes import places_for_bursts
 from archlint.phrases import listed
 from archlint.plugin import Cache, Component, Known, Service, show, stated
 
@@ -25,7 +26,10 @@ def cold_cache_remedy(cache: Cache, store: Component, capacity: float, cold_read
     enough = round_up(cold_reads, "/s").text
     field = " (`capacity.reads`)" if stated(store.spec, "capacity.reads") else ""
     more_capacity = f"Raise the capacity of {store.label} to {enough}{field}, enough for an empty cache"
-    limit = f"Limit the reads that reach {store.label}, so that it stays up while {cache.label} fills again"
+    limit = (
+        f"Let each instance send only a few reads at once to {store.label}, and reject the rest, "
+        f"so that {store.label} stays up until {cache.label} is full again"
+    )
     if calls := calls_of_misses(cache, store):
         names = listed([call.label for call in calls], most=_MAX_NAMED)
         bulkhead = _bulkhead([call.caller for call in calls], store, capacity, analyses)
@@ -40,7 +44,7 @@ def cold_cache_remedy(cache: Cache, store: Component, capacity: float, cold_read
     return either(f"{limit}: add `{call}` to the calls of {names}", more_capacity)
 
 
-def _bulkhead(readers: list[Component], store: Component, capacity: float, analyses: Analyses) -> str:
+def _bulkhead(readers: Sequence[Component], store: Component, capacity: float, analyses: Analyses) -> str:
     """Return the field with which all instances of the readers can use the store's capacity, and little more."""
     counts = (analyses.capacity.most_at_peak(reader) for reader in dict.fromkeys(readers))
     instances = sum(max(1, count.value) if isinstance(count, Known) else 1 for count in counts)

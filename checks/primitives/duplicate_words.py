@@ -31,6 +31,10 @@ from archlint.phrases import listed
 from archlint.plugin import NONE, Call, Consume, External, Finding, Job, Related, show, stated
 from archlint.records import replace
 
+_RESUME = (
+    "record each write before you send it, let a new run skip the recorded ones, "
+    "and alert on a record without an answer (`idempotency: natural`)"
+)
 _SAME_FOR_EVERY_TRY = "an ID that is the same for every try"
 
 
@@ -151,7 +155,8 @@ def _fix_of_resend(call: Call, resend: Resend) -> str:
     if _may_ignore_keys(call) and harm_of_call(call) in (Harm.NOTICE, Harm.CRITICAL_NOTICE):
         return f"If a second notice is worse than a lost one, {stop}. Few providers of notices take an idempotency key."
     if isinstance(resend, Restart):
-        return _key_or_else(call, "an ID that is the same in every run", "record_id", stop)
+        # Without a restart, a person runs the failed job again, and the writes are repeated all the same.
+        return _key_or_else(call, "an ID that is the same in every run", "record_id", _RESUME)
     if saved_id := _saved_id(consumes_causing(call)):
         return _key_or_else(call, f"the {saved_id} of the message", saved_id, stop)
     return _key_or_else(call, _SAME_FOR_EVERY_TRY, "request_id", stop)
@@ -278,7 +283,7 @@ def _timer_finding(call: Call, timer: Timer) -> Finding:
         one_runner = "Start the job on one machine only (`replicas: 1`)."
     else:
         lock = f"{{timer: {{scope: leader, holders: [{caller.name}]}}}}"
-        one_runner = f"Let only the holder of a lock run the timer (`locks: {lock}`)."
+        one_runner = f"Let only the holder of a lock run the timer (`locks: {lock}` at the top level)."
     return Finding(
         at=call,
         field="idempotency",

@@ -117,11 +117,18 @@ def side_effect_before_durable_write(call: Call, analyses: Analyses) -> Iterator
         ),
         summary=f"{service} may repeat what it did at {other}",
         remedy=(
-            f"First save in {store} what {service} is about to do, with an ID. Then send that ID to {other} as an "
-            f"idempotency key (`idempotency: {{key: request_id}}`), if {other} honours one."
+            f'Write to {store} first, with an ID and the state "pending": {_reorder(call, record)}. If {other} honours '
+            f"idempotency keys, also send that ID as the key (`idempotency: {{key: request_id}}`)."
         ),
         related=(Related(record, "records it too late", "to"),),
     )
+
+
+def _reorder(call: Call, record: Call) -> str:
+    """Return the edit that makes the `record` come before the call."""
+    if call.spec.stage is not None and record.spec.stage is not None:
+        return "give that call a lower `stage` than this one"
+    return "move that call above this one in `calls`"
 
 
 def _is_a_recorded_step(call: Call) -> bool:

@@ -6,12 +6,14 @@ import math
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.run_limits import run_limit
+from archlint.analysis.load.breakers import FEW
 from archlint.analysis.load.callers import calls_to
 from archlint.analysis.outages.held_slots import holds_a_slot, is_held_apart
 from archlint.analysis.requests.kinds import may_cause
 from archlint.analysis.technology import stays_open
 from archlint.analysis.timing.proxies import longest_wait
 from archlint.analysis.timing.retry_policy import request_limit, retries_timeouts
+from archlint.checks.bulkhead_sizes import limit_waiting
 from archlint.checks.timeouts import timeout_advice
 from archlint.plugin import (
     ERROR,
@@ -126,7 +128,7 @@ def no_timeout(call: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
         summary=f"{caller} may wait {short_wait_text} for {target}",
         unstated="" if timeout is not None else "timeout",
         question=timeout is None,
-        remedy=timeout_advice(analyses).first_timeout(call),
+        remedy=_remedy(call, analyses),
     )
 
 
@@ -147,10 +149,24 @@ def _hang_spreads(call: Call, analyses: Analyses) -> bool:
     """Return whether callers retry while the first try still waits, or the wait takes the slots of other requests."""
     waiting = (outer for outer in calls_to(call.caller) if may_cause(outer, call))
     impatient = (outer for outer in waiting if outer.has_timeout and not outer.spec.cancellation)
+    return _can_starve_others(call, analyses) or any(map(retries_timeouts, impatient))
+
+
+def _can_starve_others(call: Call, analyses: Analyses) -> bool:
+    """Return whether requests that wait for the call can take the slots of requests that do not need it."""
     has_slots = stated(call.caller.spec, "capacity.concurrency") is not None and holds_a_slot(call)
     shares_slots = has_slots and not (call.is_hard and call.is_always_made)
-    starves_others = shares_slots and not is_held_apart(call, analyses.capacity, analyses.retries)
-    return starves_others or any(map(retries_timeouts, impatient))
+    return shares_slots and not is_held_apart(call, analyses.capacity, analyses.retries)
+
+
+def _remedy(call: Call, analyses: Analyses) -> str:
+    """Return the timeout to set, and a bulkhead if even that wait may take the slots of other requests."""
+    timeout = timeout_advice(analyses).first_timeout(call)
+    if not _can_starve_others(call, analyses):
+        return timeout
+    slots = stated(call.caller.spec, "capacity.concurrency")
+    bulkhead = limit_waiting(call, int(FEW * slots), analyses)
+    return f"{timeout} {bulkhead}." if bulkhead else timeout
 
 
 def _fallback_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:

@@ -130,7 +130,7 @@ def test_the_lower_objective_is_a_usual_one_that_leaves_half_of_the_budget(sla, 
     ("zone", "topology", "zones"),
     [
         ("eu-west-1b", {}, ["eu-west-1b", "eu-west-1a"]),
-        ("north", {}, ["north", "ZONE-2"]),
+        ("north", {}, ["north", "NEW_ZONE_1"]),
         ("north", {"regions": {"us": {"zones": ["far"]}, "eu": {"zones": ["north", "south"]}}}, ["north", "south"]),
     ],
 )
@@ -167,3 +167,30 @@ def test_three_copies_of_a_topic_bring_no_finding_on_its_in_sync_replicas():
     (finding,) = findings(manifest, "LAW120")
     topic |= quoted_fields(finding.remedy)
     assert findings(manifest, "LAW120", "LIM103") == ()
+
+
+def test_a_job_keeps_its_restart_and_records_what_it_has_sent():
+    call = {"to": "bank", "access": "write", "idempotency": "none"}
+    manifest = {"jobs": {"debits": {"restart": "on-failure", "calls": [call]}}, "externals": {"bank": {}}}
+    (finding,) = findings(manifest, "PRM070")
+    assert "restart: none" not in finding.remedy
+    call |= quoted_fields(finding.remedy.partition("If not,")[2])
+    assert not findings(manifest, "PRM070")
+
+
+def test_queued_writes_get_a_consumer():
+    manifest = calling({"sla": "99%"}, access="write")
+    manifest["brokers"] = {"bus": {"topics": {"orders": {}}}}
+    (finding,) = findings(manifest, "LAW102")
+    assert "a consumer that sends the queued writes to vendor" in finding.remedy
+
+
+def test_a_record_moves_above_the_call_that_it_guards():
+    manifest = calling({"duplicates": "harmful"}, access="write", idempotency="none")
+    manifest["datastores"] = {"db": {}}
+    calls = manifest["services"]["api"]["calls"]
+    calls.append({"to": "db", "access": "write"})
+    (finding,) = findings(manifest, "PRM073")
+    assert "move that call above this one" in finding.remedy
+    calls.reverse()
+    assert not findings(manifest, "PRM073")

@@ -137,3 +137,18 @@ externals:
 )
 def test_a_timeout_is_well_above_the_p99_of_its_target(code, timeout, latency, advice) -> None:
     assert remedy(WAITING_FUNCTION.replace("TIMEOUT", timeout).replace("LATENCY", latency), code).startswith(advice)
+
+
+def test_a_first_timeout_comes_with_a_bulkhead_where_slots_are_shared() -> None:
+    body = SLOW_PROVIDER.replace("SLOTS", "8").replace("timeout: 8s, MORE", "MORE")
+    advice = remedy(body.replace("MORE", "timeout: none"), "PRM092")
+    assert "to 5s" in advice
+    assert "`bulkhead: {max_concurrent: 4}`" in advice
+    assert risks(body.replace("MORE", "timeout: 5s, bulkhead: {max_concurrent: 4}"), "PRM092", "LAW024") == []
+
+
+@pytest.mark.parametrize(("processes", "is_shared"), [(1, False), (8, True)])
+def test_a_bulkhead_counts_over_all_processes(processes: int, is_shared: bool) -> None:
+    body = SLOW_PROVIDER.replace("SLOTS", "8").replace(", MORE", "")
+    advice = remedy(body.replace("replicas: 4", f"replicas: 4\n    processes: {processes}"), "LAW024")
+    assert ("all its processes together" in advice) == is_shared

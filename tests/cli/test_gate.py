@@ -342,7 +342,7 @@ def test_stores_of_one_module_are_named_by_their_addresses(gate):
     logs = {"modules/db/main.tf": 'variable "environment" {}\nresource "aws_cloudwatch_log_group" "all" {}\n'}
     change(calls("prod", "prod") | logs, {"main.tf": SOUND})
     (finding,) = gate(*FILES, "--select", "CHG001")
-    assert finding["message"].endswith("Same cause in module.m1.aws_cloudwatch_log_group.all")
+    assert finding["message"].endswith("Also in module.m1.aws_cloudwatch_log_group.all")
 
 
 def test_what_git_ignores_is_new_where_it_is_named(gate):
@@ -899,7 +899,7 @@ def test_queues_are_named_once_and_without_routes(archlint):
     assert "this assumes the default of Lambda for batch" in text
     assert "consumes[" not in text
     assert "Send gets some messages of Mail more than once" in text
-    assert "Same cause in its messages from Sms\n" in text
+    assert "Also in its messages from Sms\n" in text
 
 
 def test_an_objective_that_goes_turns_no_warning_into_information(gate):

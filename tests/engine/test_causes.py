@@ -49,10 +49,10 @@ def checked(text, *select):
 @pytest.mark.parametrize(
     ("text", "code", "component", "reach"),
     [
-        (HOST, "LAW120", "machine", "Same cause in db, app"),
-        (CALLERS, "LAW064", "stock", "Same cause: stock works up to 3s, web waits 1s"),
+        (HOST, "LAW120", "machine", "Also in db, app"),
+        (CALLERS, "LAW064", "stock", "Also: stock works up to 3s, web waits 1s"),
         (TWO.replace("a: {A, calls: [b]}", "a: {calls: [b, c]}").replace("B", ANCHORED), "LAW120", "b", "in c"),
-        (SLOTS, "LAW024", "web", "Same cause in its call to mail"),
+        (SLOTS, "LAW024", "web", "Also in its call to mail"),
         ("defaults: {service: {replicas: 1}}\n" + TWO.replace("A, ", "").replace("B", "{}"), "LAW120", "b", "in a"),
     ],
 )
@@ -110,7 +110,7 @@ def test_a_milder_cause_never_replaces_a_worse_consequence():
 def test_each_format_has_one(form):
     text = render(checked(HOST, "LAW120"), form, RenderOptions())
     assert "machine has 1 replica" in text
-    assert "Same cause in db, app" in text
+    assert "Also in db, app" in text
     assert not any(line.count("app has 1 replica") > line.count("same cause: app has") for line in text.splitlines())
 
 
@@ -136,7 +136,7 @@ def test_an_ignore_of_a_repeat_is_used_and_that_of_the_host_accepts_all():
     note = "  # archlint: ignore[LAW120] known\n"
     report = checked(HOST.replace("calls: [db]}\n", f"calls: [db]}}{note}"), "LAW120", "MAN")
     (finding,) = (one for one in distinct_findings(report.findings) if one.severity.label != "info")
-    assert finding.full_message.endswith("Same cause in db")
+    assert finding.full_message.endswith("Also in db")
     report = checked(HOST.replace("machine: {replicas: 1}\n", f"machine: {{replicas: 1}}{note}"), "LAW120")
     assert (report.summary.warning, report.summary.suppressed) == (0, 3)
 

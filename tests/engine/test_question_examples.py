@@ -153,7 +153,7 @@ def test_the_example_is_on_the_safe_side_of_the_threshold(text, field, sentence,
     ("text", "field", "example"),
     [
         (store("nodes: 2, zones: [fsn1, nbg1]"), "web.zones", "[fsn1, nbg1]"),
-        (stream(broker="rabbitmq"), "dead_letter", "bus/failed"),
+        (stream(broker="rabbitmq"), "dead_letter", "bus/a-dead"),
     ],
 )
 def test_the_example_has_the_names_of_the_manifest(text, field, example):
@@ -177,6 +177,17 @@ CANNOT_APPLY = [
     ("capacity.writes", store("nodes: 2"), store("technology: azure-blob-storage")),
     ("capacity.writes", web(), web("{to: db, access: read}")),
     ("replication_factor", stream(broker="kafka"), stream(broker="azure-service-bus")),
+    ("hottest", stream(broker="kinesis"), stream(broker="google-pubsub")),
+    (
+        "idempotency",
+        web("{to: db, access: write, retries: 2}"),
+        web("{to: db, access: write, retries: 2, duplicates: harmless}"),
+    ),
+    (
+        "autoscaling.target",
+        web(more="replicas: {min: 2, max: 90}, capacity: {per_replica: 100/s}"),
+        web(more="technology: aws-lambda, replicas: {min: 2, max: 90}, capacity: {per_replica: 100/s}"),
+    ),
 ]
 
 

@@ -169,7 +169,7 @@ def test_alarms_of_a_stack(found, metrics, expected):
     ("text", "expected"),
     [
         (alarm(DEPTH, 'QueueName = "failed"'), None),
-        (alarm(SENT, 'QueueName = "failed"'), "Same cause: nothing watches the dead letters in failed"),
+        (alarm(SENT, 'QueueName = "failed"'), "Also: nothing watches the dead letters in failed"),
         (alarm(DEPTH, 'QueueName = "work"') + DASHBOARD, "it has no alert"),
     ],
 )  # fmt: skip
@@ -189,7 +189,7 @@ OTHERS = "".join(alarm(ERRORS, BALANCER, name=f"other{at}") for at in range(3))
         (SHOP.replace("allocated_storage = 50", "allocated_storage = 50\nmax_allocated_storage = 99") + OTHERS, None),
         (SHOP + OTHERS + alarm(DISK, DATABASE, threshold=5e9, side="LessThan"), None),
         (SHOP + OTHERS + alarm(DISK, "DBInstanceIdentifier = var.hidden", threshold=5e9, side="LessThan"), None),
-        (SHOP + OTHERS + alarm(DISK, DATABASE, threshold=5, side="LessThan"), "Same cause: the disk of orders"),
+        (SHOP + OTHERS + alarm(DISK, DATABASE, threshold=5, side="LessThan"), "Also: the disk of orders"),
         (SHOP + block("aws_autoscaling_policy", "up") + OTHERS.replace("threshold =", SCALES), None),
         (SHOP + OTHERS + block("aws_db_event_subscription", "all"), None),
     ],

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from functools import partial
 
+from archlint.analysis.duplicates.harm import Harm, harm_of_call
 from archlint.analysis.load.callers import calls_to
-from archlint.analysis.load.consumers import pace_of
+from archlint.analysis.load.consumers import keeps_order, pace_of
 from archlint.analysis.load.dead_letters import dead_letter_topics
 from archlint.analysis.load.hot_keys import is_cached, is_spread_by_key, partitions_of
 from archlint.analysis.load.instances import estimated_rate
@@ -30,6 +31,7 @@ from archlint.system.elements import (
     NONE,
     Broker,
     Cache,
+    Call,
     Component,
     Consume,
     Datastore,
@@ -42,7 +44,7 @@ from archlint.system.elements import (
 
 _NODE_FIELDS = ("nodes", "replicas", "zones", "failover", "replication_factor")
 _OF_MACHINES = ("replication.factor", "replication.mode", "on_partition", "disk.size", "voters", "failover.scope")
-_OF_ONE_INSTANCE = ("capacity.per_replica", "capacity.concurrency", "queue", "memory.working_set")
+_OF_ONE_INSTANCE = ("capacity.per_replica", "capacity.concurrency", "queue", "memory.working_set", "autoscaling")
 _NOT_OF_BUCKETS = ("capacity.", "load.", "replication.", "connections.", "consistency", "growth")
 _NOT_OF_CONSUMERS = ("queue", "latency.", "rate_limit")
 _UPPER_BOUNDS = {
@@ -156,6 +158,11 @@ def _is_only_accessed_by(access: str, store: Element) -> bool:
     return {call.access for call in calls_to(store)} == {access}
 
 
+def _is_stated_harmless(call: Element) -> bool:
+    """Return whether the manifest states that a duplicate of the call does no harm."""
+    return isinstance(call, Call) and harm_of_call(call) is Harm.HARMLESS
+
+
 def _has_known_size(topic: Element) -> bool:
     """Return whether the topic has publishers and all of them state the size of their messages."""
     if not isinstance(topic, Topic) or not topic.publishers:
@@ -181,6 +188,7 @@ _FOLLOWS_FROM_OTHERS: Mapping[str, Callable[[Element], bool]] = {
     "partition_key.cardinality": _has_unique_key,
     "message_size": _has_known_size,
     "retries.backoff": _waits_before_retries,
+    "idempotency": _is_stated_harmless,
 }
 """For a field, whether other fields of an element answer it, or rule out the answer that would be a finding."""
 
@@ -195,7 +203,7 @@ def _team_knows(element: Element, field: str) -> bool:
         return False
     if field.startswith("capacity.") and isinstance(element, Datastore) and spreads_itself(element):
         return False  # its quotas are known
-    if field in _OF_ONE_INSTANCE and isinstance(element, Component) and runs(element, "lambda"):
+    if field.startswith(_OF_ONE_INSTANCE) and isinstance(element, Component) and runs(element, "lambda"):
         return False  # the platform starts an instance for each request
     if field not in (*_NODE_FIELDS, *_OF_MACHINES) or not isinstance(element, Component):
         return True
@@ -213,7 +221,14 @@ def _team_chose_a_key(element: Element) -> bool:
     if isinstance(element, Datastore) and not _states_any(element, "partition_key"):
         is_index = stated(element.spec, "model") == "search" or behaves(element, "asks-all-shards")
         return not is_index and not keeps_objects(element)
+    if isinstance(element, Topic) and not _states_any(element, "partition_key", "key", "partitions"):
+        # Only a log has partitions by nature. A queue has keys only to keep an order.
+        return is_spread_by_key(element) and (known_technology(element.broker) is None or _has_lanes(element))
     return is_spread_by_key(element)
+
+
+def _has_lanes(topic: Topic) -> bool:
+    return keeps_order(topic) or behaves(topic, "is-read-by-partition")
 
 
 def _takes_dead_letters(element: Element) -> bool:

@@ -6,7 +6,6 @@ import re
 from collections.abc import Mapping
 
 from archlint.analysis.formulas.thresholds import round_down, round_up
-from archlint.analysis.load.dead_letters import dead_letter_topics
 from archlint.analysis.load.instances import zones
 from archlint.knowledge.questions import FieldQuestion
 from archlint.manifest.routes import format_route
@@ -79,12 +78,9 @@ def _regions(system: System) -> Mapping[str, object]:
 
 
 def _dead_letter_queue(system: System, path: Path) -> str | None:
-    """Return a dead letter queue of the broker that the consume at the path reads, or a name for a new one."""
+    """Return a name for a new dead letter queue of the topic that the consume at the path reads."""
     topic = next((consume.topic for consume in system.consumes if consume.path == path[:-1]), None)
-    if topic is None:
-        return None
-    queues = (queue for queue in dead_letter_topics(system) if queue.broker is topic.broker and queue is not topic)
-    return next((queue.label for queue in queues), f"{topic.broker.label}/failed")
+    return None if topic is None else f"{topic.label}-dead"
 
 
 def answer_line(system: System, path: Path, words: FieldQuestion) -> str:

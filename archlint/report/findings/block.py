@@ -99,13 +99,15 @@ def _marked_line(finding: ReportedFinding, sources: Sources, options: RenderOpti
 
 
 def _fixes_of_other_risks(finding: ReportedFinding) -> list[str]:
-    """Return one Fix for each other rule that the finding names as having the same cause."""
-    # A Fix with a value has been tried against these risks. A Fix in words may not solve them all.
-    if finding.advised or finding.covers:
+    """Return one Fix for each other check that the finding names as having the same cause."""
+    if finding.covers:
         return []
-    others = (repeat for repeat in finding.repeats if repeat.severity > INFO and not repeat.is_consequence)
-    by_rule = {other.selector: other.remedy for other in others if other.selector != finding.selector}
-    return [remedy for remedy in by_rule.values() if remedy]
+    # A field gets one value: that of the first Fix.
+    advised = {value.path for value in finding.advised}
+    risks = (repeat for repeat in finding.repeats if repeat.severity > INFO and not repeat.is_consequence)
+    others = (risk for risk in risks if risk.path not in advised)
+    by_check = {other.code: other.remedy for other in others if other.code != finding.code}
+    return [remedy for remedy in by_check.values() if remedy]
 
 
 def _places_text(findings: Sequence[ReportedFinding]) -> str:

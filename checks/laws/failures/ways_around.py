@@ -43,11 +43,12 @@ def _is_made_for(call: Call, flow: str) -> bool:
 def _queue_the_write(call: Call) -> str:
     """Return the instruction to keep a write in a new queue, on a broker of the system that keeps it on disk."""
     queue = f"{call.called.replace('/', '-')}-writes"
+    sender = f"a consumer that sends the queued writes to {call.called} when it is back"
     for broker in call.system.brokers.values():
         if broker.spec.topics and not _is_volatile(broker) and broker is not call.target:
             fallback = f"fallback: {{use: queue, to: {broker.name}/{queue}}}"
-            return f"queue the write in a new topic of {broker.name} (`{fallback}` on the call)"
-    return f"queue the write in a new broker (`fallback: {{use: queue, to: {queue}}}` on the call)"
+            return f"queue the write (`{fallback}` on the call). Add that topic, and {sender}"
+    return f"queue the write (`fallback: {{use: queue, to: {queue}}}` on the call). Add that broker, and {sender}"
 
 
 def _is_volatile(broker: Component) -> bool:

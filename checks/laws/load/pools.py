@@ -201,6 +201,8 @@ def _full_scale_finding(
         formula="connections = sum of pool size x processes x (most replicas + deploy surge)",
         clears=tuple(_connection_clears(pools, deploying, limit, load)) if is_complete else (),
         remedy=_connection_remedy(server, pools, limit, load),
+        shares=(f"connections of {server.label}",),
+        covers=True,
         related=tuple(Related(pool.call, _describe_pool(pool), "pool.size") for pool in pools if pool.deploying),
         harm=4 if not unpooled and usual >= 2 * accepted else None,  # pools that are half full are too many already
         when=4 if is_certain else None,
@@ -283,6 +285,7 @@ def _peak_crowding_finding(store: Component, crowding: Crowded, load: Load) -> F
         ),
         formula="connections = sum of pool size x processes x replicas that the peak needs",
         remedy=_remedy_at_peak(store, crowding, load),
+        shares=(f"connections of {store.label}",),
         related=(Related(store, f"accepts {show(crowding.most)}", "connections.max"),),
         key=store.name,
     )

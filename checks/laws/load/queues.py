@@ -474,9 +474,11 @@ def _slow_consumers_remedy(consume: Consume, active: int, per_consumer: float, a
 def _advise_consumers(consume: Consume, busy: float) -> str:
     """Return the instruction to run enough consumers for a load that keeps `busy` of them at 100%, without a period."""
     advised = int(at_least(busy / NEAR).value)  # consumers that are always busy never work off a backlog
-    if len(sharing(consume)) == 1:
-        advised = max(advised, count_that_leaves(consume.consumer, busy) or 0)
+    with_spare_zone = (count_that_leaves(consume.consumer, busy) or 0) if len(sharing(consume)) == 1 else 0
     limit = parallelism(consume)
+    if with_spare_zone > advised and (limit is None or with_spare_zone <= limit.consumers):
+        return f"{add_consumers(consume, with_spare_zone)}, so that the load also fits without one zone"
+    advised = max(advised, with_spare_zone)
     if limit is not None and not exceeds(busy, limit.consumers):
         return add_consumers(consume, min(advised, limit.consumers))
     if limit is None or limit.field == "partitions":

@@ -9,7 +9,6 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.tail import slowest_healthy
 from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
 from archlint.analysis.load.breakers import FEW, largest_single_cause
-from archlint.analysis.load.callers import time_in_bulkhead
 from archlint.analysis.load.instances import rate_of_one
 from archlint.analysis.load.storms import queue_wait
 from archlint.analysis.load.waiting import requests_making, requests_waiting
@@ -19,6 +18,7 @@ from archlint.analysis.timing.retry_policy import try_limit, waits
 from archlint.analysis.timing.slow_targets import rounds, time_held, time_waited, tries_of_slow
 from archlint.analysis.values import stated as value_of
 from archlint.checks.alternatives import either
+from archlint.checks.bulkhead_sizes import limit_waiting
 from archlint.checks.counts import show_all
 from archlint.checks.timeouts import timeout_advice
 from archlint.plugin import (
@@ -259,26 +259,11 @@ def _slow_call_remedy(
     call: Call, usage: Occupancy, count: int, clears: Iterable[Clear], analyses: Analyses, *, hurts_others: bool
 ) -> str:
     """Return the advice: a bulkhead, a shorter wait or a circuit breaker."""
-    breaker = f"Stop calling {call.called} while it is slow (`circuit_breaker: {{error_rate: 50%}}`)"
+    breaker = f"Stop calling {call.called} while half of the calls time out (`circuit_breaker: {{error_rate: 50%}}`)"
     # A bulkhead helps only if other requests can use the slots that it leaves free.
-    bulkhead = _advise_bulkhead(call, usage, count, analyses) if hurts_others else ""
+    bulkhead = limit_waiting(call, _max_bulkhead_size(usage, count), analyses) if hurts_others else ""
     options = [_advise_short_wait(usage), bulkhead, _advise_timeout(call, clears, analyses), breaker]
     return either(*[option for option in options if option][:2])
-
-
-def _advise_bulkhead(call: Call, usage: Occupancy, count: int, analyses: Analyses) -> str:
-    """Return the advice to give the call half of the slots or what it needs; "" if that leaves too few free."""
-    slots_each = int((usage.slots or 0.0) / count)
-    most = _max_bulkhead_size(usage, count)
-    rate = analyses.load.of_call_at_least(call)
-    busy = rate.value / count * (time_in_bulkhead(call) or 0.0) if isinstance(rate, Known) else 0.0
-    size = max(min(int(FEW * slots_each), most), math.ceil(2 * busy), 1)
-    if size > most:
-        return ""
-    return (
-        f"Let only {size} of the {slots_each} slots of an instance wait for {call.called}, "
-        f"and reject further calls (`bulkhead: {{max_concurrent: {size}}}`)"
-    )
 
 
 def _advise_short_wait(usage: Occupancy) -> str:

@@ -39,7 +39,7 @@ def _new_names(zone: str, count: int) -> Iterator[str]:
     """Yield names for further zones: with another last letter if the zone has one, or else names to replace."""
     if _ENDS_IN_LETTER.search(zone):
         yield from (zone[:-1] + letter for letter in "abc")
-    yield from (f"ZONE-{number}" for number in range(2, count + 1))
+    yield from (f"NEW_ZONE_{number}" for number in range(1, count))
 
 
 @once
