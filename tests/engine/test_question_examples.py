@@ -164,6 +164,11 @@ def behind(balancer):
     return web(rest=f"{DB}networks: {{edge: {{{balancer}}}}}\n").replace("entry: web", "entry: web, through: [edge]")
 
 
+def paying(call):
+    return web(f"{{to: pay, access: write{call}}}, {{to: db, access: write}}", rest=f"{DB}externals: {{pay: {{}}}}\n")
+
+
+SCALED = "replicas: {min: 2, max: 900}, capacity: {service_time: 50ms, concurrency: 1}"
 CANNOT_APPLY = [
     ("edge.nodes", behind("kind: balancer"), behind("kind: balancer, sla: 99.99%")),
     ("edge.zones", behind("technology: haproxy, sla: 99.99%"), behind("kind: balancer, sla: 99.99%")),
@@ -178,15 +183,11 @@ CANNOT_APPLY = [
     ("capacity.writes", web(), web("{to: db, access: read}")),
     ("replication_factor", stream(broker="kafka"), stream(broker="azure-service-bus")),
     ("hottest", stream(broker="kinesis"), stream(broker="google-pubsub")),
-    (
-        "idempotency",
-        web("{to: db, access: write, retries: 2}"),
-        web("{to: db, access: write, retries: 2, duplicates: harmless}"),
-    ),
+    ("idempotency", paying(""), paying(", duplicates: harmless")),
     (
         "autoscaling.target",
-        web(more="replicas: {min: 2, max: 90}, capacity: {per_replica: 100/s}"),
-        web(more="technology: aws-lambda, replicas: {min: 2, max: 90}, capacity: {per_replica: 100/s}"),
+        web(more=SCALED),
+        web(more=f"technology: aws-lambda, {SCALED}"),
     ),
 ]
 
