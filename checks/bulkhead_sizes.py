@@ -5,9 +5,12 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.formulas.utilisation import HEADROOM
 from archlint.analysis.load.breakers import FEW
 from archlint.analysis.load.callers import of_processes, time_in_bulkhead
-from archlint.plugin import Call, Known, stated
+from archlint.analysis.load.instances import rate_of_one, scale
+from archlint.plugin import Call, Component, Known, stated
+from archlint.records import replace
 
 
 def places_for_bursts(busy: float) -> int:
@@ -22,23 +25,42 @@ def limit_waiting(call: Call, most: int, analyses: Analyses) -> str:
     Return "" if the call needs more than `most` slots of an instance.
     """
     slots = int(stated(call.caller.spec, "capacity.concurrency"))
-    size = max(min(int(FEW * slots), most), math.ceil(2 * _busy_in_one_instance(call, analyses)), 1)
+    processes = of_processes(call.caller)
+    needed = max(1, math.ceil(2 * _busy_in_one_instance(call, analyses)))
+    size = max(min(int(FEW * slots), most), needed)
     if size > most:
         return ""
-    advice = (
-        f"Let only {size} of the {slots} slots of an instance wait for {call.called}, "
+    # The bulkhead of a library counts inside one process.
+    if processes == 1:
+        how = ""
+    elif (in_each := size // processes) * processes >= needed:
+        size = int(in_each * processes)
+        how = f", which is {in_each:.0f} in each process"
+    else:
+        how = ", with one counter for all its processes"
+    return (
+        f"Let only {size} of the {slots} slots of an instance wait for {call.called}{how}, "
         f"and reject further calls (`bulkhead: {{max_concurrent: {size}}}`)"
     )
-    # The bulkhead of a library counts inside one process.
-    if of_processes(call.caller) > 1:
-        advice += ". Count the calls of all its processes together, as with a shared semaphore or a local proxy"
-    return advice
+
+
+def fewest_at_peak(service: Component, analyses: Analyses) -> int:
+    """Return the instances that run at peak, or 1. Without a stated target, autoscaling is assumed to run few."""
+    exact = analyses.capacity.instances_at_peak(service)
+    if isinstance(exact, Known):
+        return max(1, exact.value)
+    size = scale(service)
+    if not isinstance(size, Known):
+        return 1
+    rate = rate_of_one(service)
+    if not isinstance(rate, Known):
+        return max(1, size.value.most)
+    return max(1, replace(size.value, target=HEADROOM).at(analyses.load.at_least(service), rate.value) or 1)
 
 
 def _busy_in_one_instance(call: Call, analyses: Analyses) -> float:
     """Return how many calls one instance has in flight at a healthy peak, or 0 if that is not known."""
     rate = analyses.load.of_call_at_least(call)
-    count = analyses.capacity.most_at_peak(call.caller)
-    if not isinstance(rate, Known) or not isinstance(count, Known):
+    if not isinstance(rate, Known) or not isinstance(scale(call.caller), Known):
         return 0.0
-    return rate.value / max(1, count.value) * (time_in_bulkhead(call) or 0.0)
+    return rate.value / fewest_at_peak(call.caller, analyses) * (time_in_bulkhead(call) or 0.0)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.graph import postorder
-from archlint.analysis.formulas.thresholds import Threshold, at_least, exceeds
+from archlint.analysis.formulas.thresholds import Threshold, at_least, exceeds, round_down
 from archlint.analysis.limits.quotas import Quota, let_through, mean_requests, quota_of
 from archlint.analysis.timing.retry_policy import gets_rare, retried_on
 from archlint.analysis.values import Known
@@ -24,6 +24,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.records import replace
 from archlint.system.elements import Dependency, Job
 
 NEAR = 0.8
@@ -106,9 +107,23 @@ def external_rate_limit_below_demand(external: External, analyses: Analyses) -> 
         fails_requests = any(
             quota.counts_mean or not _is_sent_later(edge, analyses, drains=drains) for edge in required_edges
         )
-        yield _rate_limit_finding(external, rate, quota, is_partial=bool(missing), fails_requests=fails_requests)
+        finding = _rate_limit_finding(external, rate, quota, is_partial=bool(missing), fails_requests=fails_requests)
+        yield replace(finding, remedy=f"{finding.remedy} If it refuses, {_send_less(external, quota, analyses)}.")
     elif missing:
         raise Unknown(*missing)
+
+
+def _send_less(external: External, quota: Quota, analyses: Analyses) -> str:
+    """Return the way to stay within the quota, in lower case and without a period."""
+    callers = [call.caller for call in external.incoming_calls]
+    can_wait = bool(callers) and all(_is_behind_a_queue(caller, analyses) for caller in callers)
+    if not can_wait or quota.counts_mean or quota.rate < 1 or external.system.drafted:
+        return "cache or batch the calls, and state the `share` of requests that still make one"
+    limiter = f"limiter: {{kind: proxy, nodes: 2, rate_limit: {round_down(quota.rate * NEAR, '/s').text}}}"
+    return (
+        "slow the calls down and let the messages wait in their queue: "
+        f"add `{limiter}` under `networks`, and `through: [limiter]` on the call"
+    )
 
 
 def _is_sent_later(edge: Dependency, analyses: Analyses, *, drains: bool) -> bool:
@@ -158,10 +173,7 @@ def _rate_limit_finding(
         evidence=(Evidence(f"requests {when}", rate, "/s"), Evidence("allowed", quota.rate, "/s")),
         formula="sum of rate x share x per_request over callers, against what is allowed",
         clears=() if is_partial else (Clear(quota.field, needed_quota.value, needed_quota.text, WARNING),),
-        remedy=(
-            f"Ask the provider for a higher limit, then set `{quota.field}` to {needed_quota.text}. "
-            "If it refuses, send fewer requests, or queue those that can wait."
-        ),
+        remedy=f"Ask the provider for a higher limit, then set `{quota.field}` to {needed_quota.text}.",
     )
 
 

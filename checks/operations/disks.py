@@ -148,6 +148,7 @@ def disk_full_within_horizon(store: Datastore, analyses: Analyses, options: Hori
         message=(
             f"The disk of {store.label} is full {when}: it holds {show(use.disk, 'B')}, the data has "
             f"{show(use.data, 'B')} and grows by {show(use.growth, 'B')} a month"
+            f"{' on each node' if share_of_a_node(store) < 1 else ''}"
         ),
         summary=f"the disk of {store.label} is full {when}",
         exposure=use.after(months_ahead) / use.disk,

@@ -59,7 +59,8 @@ def _assumptions(duplicate: Duplicate) -> tuple[str, ...]:
     writes = duplicate.needs_key if isinstance(duplicate, RepeatedMessage) else (duplicate.at,)
     at_providers = [write for write in writes if _may_ignore_keys(write) and harm_of_call(write) is Harm.UNKNOWN]
     if duplicate.harm is Harm.UNKNOWN and at_providers:
-        return (f"a second write to {_target_names(at_providers)} does harm (else state `duplicates: harmless`)",)
+        targets = _target_names(at_providers)
+        return (f"a second write to {targets} does harm (else state `duplicates: harmless` on the call)",)
     return ()
 
 
@@ -108,7 +109,10 @@ def _use_a_key(call: Call, key: str, name: str) -> str:
     """Return the Fix for a write: `key` says in words what identifies it, `name` is an example for the manifest."""
     field = f"`idempotency: {{key: {name}}}`"
     if stays_in_a_store(call):
-        return f"Save {key} as a unique key in {call.called}, in the same transaction as the write ({field})."
+        return (
+            f"Save {key} in the same write, and let {call.called} refuse that ID a second time, "
+            f"by a unique key or a conditional write ({field})."
+        )
     if _may_ignore_keys(call):
         return f"If {call.called} honours idempotency keys, send {key} as the key ({field})."
     if isinstance(call.target, External):
@@ -254,13 +258,19 @@ def _conflict_finding(call: Call, conflict: Conflict) -> Finding:
     )
 
 
+def _how_to_name_writers(call: Call) -> str:
+    if call.may_read:
+        return "split the call into a `read` and a `write`, and list the flows that write under `in`"
+    return "list the flows that do, under `in` of the call"
+
+
 def _resent_request_finding(call: Call, request: ResentRequest) -> Finding:
     flow = request.flow
     target = call.called
     remedy = _use_a_key(call, "an ID that the sender repeats with the request", "request_id")
     if _may_ignore_keys(call):
         remedy += f" If not, {_look_up_first(target)}."
-    assumption = f"{flow.label} makes this write (else list the flows that do, under `in` of the call)"
+    assumption = f"{flow.label} makes this write (else {_how_to_name_writers(call)})"
     is_flow_assumed = not call.made_for and len(call.system.flows) > 1
     return Finding(
         at=call,

@@ -147,8 +147,32 @@ def test_a_first_timeout_comes_with_a_bulkhead_where_slots_are_shared() -> None:
     assert risks(body.replace("MORE", "timeout: 5s, bulkhead: {max_concurrent: 4}"), "PRM092", "LAW024") == []
 
 
-@pytest.mark.parametrize(("processes", "is_shared"), [(1, False), (8, True)])
-def test_a_bulkhead_counts_over_all_processes(processes: int, is_shared: bool) -> None:
+@pytest.mark.parametrize(
+    ("processes", "how"),
+    [(1, ""), (2, ", which is 2 in each process"), (8, ", with one counter for all its processes")],
+)
+def test_a_bulkhead_counts_over_all_processes(processes: int, how: str) -> None:
     body = SLOW_PROVIDER.replace("SLOTS", "8").replace(", MORE", "")
     advice = remedy(body.replace("replicas: 4", f"replicas: 4\n    processes: {processes}"), "LAW024")
-    assert ("all its processes together" in advice) == is_shared
+    assert f"4 of the 8 slots of an instance wait for cards{how}, and reject" in advice
+
+
+@pytest.mark.parametrize("target", ["50%", "75%"])
+def test_a_bulkhead_holds_whatever_the_autoscaling_target_is(target: str) -> None:
+    body = SLOW_PROVIDER.replace("SLOTS", "10").replace("replicas: 4", "replicas: {min: 2, max: 60}AUTOSCALING")
+    body = body.replace("50ms", "300ms")
+    bulkhead = first_quote(remedy(body.replace("AUTOSCALING", "").replace(", MORE", ""), "LAW024"))
+    answered = body.replace("AUTOSCALING", f"\n    autoscaling: {{target: {target}}}")
+    assert risks(answered.replace("MORE", bulkhead), "LAW024", "PRM102") == []
+
+
+def test_calls_from_a_queue_are_slowed_down_to_the_quota() -> None:
+    body = """
+services:
+  api: {publishes: [{to: jobs/filings, rate: 40/s}]}
+  filer: {consumes: [{from: jobs/filings}], calls: [{to: office, access: write, MORE}]}
+brokers: {jobs: {topics: {filings: {}}}}
+externals: {office: {rate_limit: 10/s}}
+"""
+    limiter, through = re.findall(r"`(\w+: [^`]+)`", remedy(body.replace(", MORE", ""), "LIM009"))
+    assert risks(f"{body.replace('MORE', through)}networks: {{{limiter}}}\n", "LIM009", "LAW120") == []

@@ -41,7 +41,8 @@ def room(text: str):
 def test_the_default_of_a_publish_warns_from_the_share_that_fills_the_rest() -> None:
     (finding,) = report(SHARDS, "LIM170").findings
     assert finding.severity == WARNING
-    assert "one message for each request of web (full if over 30% of requests" in finding.full_message  # 1,500 / 5,000
+    assert "one message for each request of web" in finding.full_message
+    assert "no risk if at most 30% of requests publish" in finding.full_message  # 1,500 / 5,000
     assert "over 30% of requests publish" in headroom_text(room(SHARDS))
 
 

@@ -7,7 +7,7 @@ from functools import partial
 
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
 from archlint.analysis.load.callers import calls_to
-from archlint.analysis.load.consumers import keeps_order, pace_of
+from archlint.analysis.load.consumers import keeps_order
 from archlint.analysis.load.dead_letters import dead_letter_topics
 from archlint.analysis.load.hot_keys import is_cached, is_spread_by_key, partitions_of
 from archlint.analysis.load.instances import estimated_rate
@@ -88,11 +88,6 @@ def _states_its_speed(consume: Element) -> bool:
     if not is_consumer_only(service):
         return False
     return usual_time(service) is not None or _states_any(service, "capacity.per_replica")
-
-
-def _has_known_pace(consume: Element) -> bool:
-    """Return whether the rate at which a consumer handles messages follows from stated figures."""
-    return isinstance(consume, Consume) and _states_its_speed(consume) and pace_of(consume) is not None
 
 
 def _has_known_rate(service: Element) -> bool:
@@ -176,7 +171,7 @@ def _waits_before_retries(call: Element) -> bool:
 
 
 _FOLLOWS_FROM_OTHERS: Mapping[str, Callable[[Element], bool]] = {
-    "per_instance": _has_known_pace,
+    "per_instance": _states_its_speed,
     "processing.mean": _states_its_speed,
     "capacity.per_replica": _has_known_rate,
     "capacity.service_time": _has_known_time,

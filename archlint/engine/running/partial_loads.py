@@ -210,9 +210,9 @@ def _add_publish_assumption(
     busiest = publishes[0]
     messages = "one message" if share == 1 else f"{show(share)} messages, as on average,"
     assumes = f"{messages} for each request of {busiest.publisher.label}"
-    if threshold is not None and threshold * share <= 1:
-        assumes += f" (full if over {show(threshold * share, 'fraction')} of requests publish)"
     assumes += ", as no `share` is stated"
+    if threshold is not None and threshold * share <= 1:
+        assumes += f" (there is no risk if at most {show(threshold * share, 'fraction')} of requests publish)"
     related = [Related(publish, "states no share", "share") for publish in publishes[:3]]
     finding = replace(finding, related=(*finding.related, *related))
     return _add_assumption(finding, assumes)

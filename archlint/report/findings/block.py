@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import NOT_COUNTED
+from archlint.engine.causes import ALSO_IN
 from archlint.manifest.text.problems import Place
 from archlint.plugin import INFO
 from archlint.report.closing import counted
@@ -36,7 +37,7 @@ def block(row: Row, sources: Sources, options: RenderOptions) -> list[str]:
     if finding.remedy:
         lines += _paragraph(f"Fix: {finding.remedy}", options, "help")
     for remark in finding.remarks:
-        lines += _paragraph(f"{remark}.", options)
+        lines += _paragraph(f"{remark}{_order_note(remark)}.", options)
     for remedy in _fixes_of_other_risks(finding):
         lines += _paragraph(f"Fix for that: {remedy}", options, "help")
     for label, text in grounds(finding):
@@ -96,6 +97,11 @@ def _marked_line(finding: ReportedFinding, sources: Sources, options: RenderOpti
     yield f"{paint(gutter, 'place', options.color)} {shown}"
     bar = paint("|".rjust(len(gutter)), "place", options.color)
     yield f"{bar} {paint(carets, finding.severity.label, options.color)}"
+
+
+def _order_note(remark: str) -> str:
+    """Return what to do about the other places that a remark names, or ""."""
+    return " (the next run shows those that need a Fix of their own)" if remark.startswith(ALSO_IN) else ""
 
 
 def _fixes_of_other_risks(finding: ReportedFinding) -> list[str]:

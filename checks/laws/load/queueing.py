@@ -334,10 +334,10 @@ def _combined_load_findings(component: Component, parts: list[_LoadOfKind]) -> I
     largest = max(parts, key=lambda part: part.busy)
     load_text = " and ".join(part.text for part in parts if part.capacity and part.load)
     clears = tuple(_clears_of_parts(component, largest, busy))
-    raise_capacity = f"Give {component.label} larger or more nodes"
+    raise_capacity = f"Add capacity to {component.label}"
     if clears:
         enough = round_up(float(clears[0].value), "/s")
-        raise_capacity += f", until it can take {enough.text} (`{clears[0].field}`)"
+        raise_capacity += f" until it can take {enough.text} (`{clears[0].field}`)"
     relief = (
         _advise_cache_or_shards(component, largest, busy)
         or "reduce the load with a cache, batches or fewer calls per request"

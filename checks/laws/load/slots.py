@@ -9,7 +9,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.tail import slowest_healthy
 from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
 from archlint.analysis.load.breakers import FEW, largest_single_cause
-from archlint.analysis.load.instances import rate_of_one
+from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.storms import queue_wait
 from archlint.analysis.load.waiting import requests_making, requests_waiting
 from archlint.analysis.outages.held_slots import fills_its_bulkhead, holds_a_slot, is_held_apart
@@ -18,7 +18,7 @@ from archlint.analysis.timing.retry_policy import try_limit, waits
 from archlint.analysis.timing.slow_targets import rounds, time_held, time_waited, tries_of_slow
 from archlint.analysis.values import stated as value_of
 from archlint.checks.alternatives import either
-from archlint.checks.bulkhead_sizes import limit_waiting
+from archlint.checks.bulkhead_sizes import fewest_at_peak, limit_waiting
 from archlint.checks.counts import show_all
 from archlint.checks.timeouts import timeout_advice
 from archlint.plugin import (
@@ -201,6 +201,7 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
         summary=f"slow {call.called} fills {show_all(available, f'{call.caller.label} slots')}",
         message=(
             f"If {call.called} is slow, {_describe_waiting(call, usage, waiting, calculation)}"
+            f"{_autoscaling_note(call.caller, count)}"
             f"{'; other requests find none free' if hurts_others else shard_note}"
             f"{', unless the pool has a short `acquire_timeout`' if is_assumed else ''}"
         ),
@@ -215,12 +216,18 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
         ),
         formula=FORMULA,
         clears=tuple(replace(clear, severity=WARNING if hurts_others else INFO) for clear in clears),
-        remedy=_slow_call_remedy(call, usage, count, clears, analyses, hurts_others=hurts_others),
+        remedy=_slow_call_remedy(same_target_calls, clears, analyses, hurts_others=hurts_others),
         related=tuple(Related(other, "waits for the same target", "timeout") for other in same_target_calls[1:]),
     )
 
 
 FORMULA = "requests waiting = requests per second x longest wait; slots = instances x concurrency"
+
+
+def _autoscaling_note(service: Component, count: int) -> str:
+    """Return how many instances the slots are of, if autoscaling runs fewer than its maximum; else ""."""
+    most = greatest(service)
+    return f" ({show(count, 'instances')} run at peak)" if isinstance(most, Known) and count < most.value else ""
 
 
 def _slow_shard_note(call: Call, waiting: float, free: float) -> str:
@@ -255,10 +262,12 @@ def _describe_waiting(call: Call, usage: Occupancy, waiting: float, calculation:
     )
 
 
-def _slow_call_remedy(
-    call: Call, usage: Occupancy, count: int, clears: Iterable[Clear], analyses: Analyses, *, hurts_others: bool
-) -> str:
-    """Return the advice: a bulkhead, a shorter wait or a circuit breaker."""
+def _slow_call_remedy(calls: list[Call], clears: Iterable[Clear], analyses: Analyses, *, hurts_others: bool) -> str:
+    """Return the advice for the first of the calls to one target: a bulkhead, a shorter wait or a circuit breaker."""
+    call = calls[0]
+    # What is advised must also hold for fewer instances than the most that the finding counts.
+    count = fewest_at_peak(call.caller, analyses)
+    usage = _occupancy_if_slow(calls, count, analyses)
     breaker = f"Stop calling {call.called} while half of the calls time out (`circuit_breaker: {{error_rate: 50%}}`)"
     # A bulkhead helps only if other requests can use the slots that it leaves free.
     bulkhead = limit_waiting(call, _max_bulkhead_size(usage, count), analyses) if hurts_others else ""
@@ -286,7 +295,9 @@ def _advise_timeout(call: Call, clears: Iterable[Clear], analyses: Analyses) -> 
     if not isinstance(longest, float):
         return ""
     timeout = round_down(longest, "s")
-    if timeout.value < timeout_advice(analyses).safe_timeout(call):
+    advice = timeout_advice(analyses)
+    is_set_by_another_fix = advice.planned(call) < (call.timeout or math.inf)
+    if timeout.value < advice.safe_timeout(call) or is_set_by_another_fix:
         return ""
     return f"Set `{call.timeout_field}` to {timeout.text}"
 
@@ -320,7 +331,7 @@ def _wide_bulkhead_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
             Evidence("slots", slots),
         ),
         formula=FORMULA,
-        remedy=_slow_call_remedy(call, usage, count.value, (), analyses, hurts_others=True),
+        remedy=_slow_call_remedy([call], (), analyses, hurts_others=True),
     )
 
 

@@ -19,7 +19,7 @@ from archlint.checks.laws.failures.single_points.causes import Weakness, has_one
 from archlint.checks.laws.failures.single_points.phrases import listed
 from archlint.checks.laws.failures.single_points.zone_lists import zones_to_state
 from archlint.checks.setting_advice import set_settings
-from archlint.plugin import INFO, NONE, Broker, Component, External, Known, Network, Severity, need, stated
+from archlint.plugin import ERROR, INFO, NONE, Broker, Component, External, Known, Network, Severity, need, stated
 from archlint.records import dataclass
 
 GATEWAY_IN_EACH_ZONE = "Run one NAT gateway in each zone, and route the subnets of each zone to their own."
@@ -330,8 +330,7 @@ def remedy_for_domain(point: SinglePoint, severity: Severity) -> Remedy:
         return Remedy(domain.kind, f"Use a fallback for {name} that does not depend on {domain.label}.")
     field = f"domains.{domain.kind}"
     if domain.kind == HOST and (len(point.components) > 1 or point.bystanders):
-        both_hosts = in_brackets([f"domains: {{{HOST}: [{domain.name}, OTHER]}}"], component)
-        return Remedy(field, _run_in_second_place(point, f"on another host{both_hosts}"))
+        return Remedy(field, _leave_the_host(point, domain.name, severity))
     if stated(component.spec, field) is None:
         field = "zones"
     if domain.kind == "provider" and severity is INFO:
@@ -339,6 +338,26 @@ def remedy_for_domain(point: SinglePoint, severity: Severity) -> Remedy:
         return Remedy(field, f"Few systems need a second provider. {either(accept_risk('LAW124'), elsewhere)}")
     both_places = () if field == "zones" else (f"domains: {{{domain.kind}: [{domain.name}, OTHER]}}",)
     return Remedy(field, _run_in_second_place(point, f"outside {domain.label}{in_brackets(both_places, component)}"))
+
+
+def _leave_the_host(point: SinglePoint, host: str, severity: Severity) -> str:
+    """Return the advice for components that all run on one host."""
+    if point.place.system.drafted:
+        return _run_in_second_place(point, "on another host")
+    stores = [component for component in point.components if keeps_data(component)]
+    others = [component for component in point.components if component not in stores]
+    steps = []
+    if others:
+        two_hosts = f"domains: {{{HOST}: [{host}, SECOND]}}"
+        steps.append(f"Run {_join_labels(others)} on a second host too (`{two_hosts}`, and 2 or more instances).")
+    if stores:
+        # With two hosts, neither can tell a lost peer from a lost network.
+        fields = ("nodes: 3", f"domains: {{{HOST}: [{host}, SECOND, THIRD]}}", AUTOMATIC_FAILOVER)
+        steps.append(
+            f"Keep copies of {_join_labels(stores)} on 3 hosts, so that a majority chooses the new leader"
+            f"{in_brackets(fields, point.place)}."
+        )
+    return either(" ".join(steps).removesuffix("."), "" if severity is ERROR else accept_risk("LAW124"))
 
 
 def _run_in_second_place(point: SinglePoint, place: str) -> str:
