@@ -11,7 +11,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo test test-quick test-long test-real test-all lint schemas docs bench lab clean
+.PHONY: help demo test test-quick test-long test-ci test-real test-all lint schemas docs bench lab clean
 
 help: ## show the targets
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  \1\t\2/p' Makefile | expand -t 14
@@ -34,8 +34,11 @@ test-quick: $(VENV)/.dev ## the same without lint
 test-long: $(VENV)/.dev ## the tests that install archlint or start many processes, and the properties at their full size
 	$(BIN)/python -m pytest -n 2 --dist loadfile -m "long and not slow"
 
-test-real: $(VENV)/.dev ## the tests that need a database, promtool, Chromium or yaml-language-server; each says if it is skipped
-	$(PIP) install --no-compile --editable ".[browser]"
+# Three workers for two cores, because some tests wait for pip or for a time limit. In the order of the files, short ones come last.
+test-ci: $(VENV)/.dev ## the quick and the long tests in one run
+	$(BIN)/python -m pytest -n 3 --dist loadfile --no-loadscope-reorder -m "not slow and not real"
+
+test-real: $(VENV)/.browser ## the tests that need a database, promtool, Chromium or yaml-language-server; each says if it is skipped
 	$(BIN)/python -m pytest -n 2 --dist loadfile -rsfE tests/real tests/report/test_review_in_browser.py
 
 test-all: lint ## lint, then every test
@@ -86,3 +89,7 @@ $(VENV)/.run: pyproject.toml | $(BIN)/python
 $(VENV)/.dev: pyproject.toml | $(BIN)/python
 	$(PIP) install --no-compile --editable ".[dev]"
 	@touch $@ $(VENV)/.run
+
+$(VENV)/.browser: pyproject.toml | $(BIN)/python
+	$(PIP) install --no-compile --editable ".[dev,browser]"
+	@touch $@ $(VENV)/.dev $(VENV)/.run
