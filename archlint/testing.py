@@ -58,6 +58,7 @@ from archlint.engine.session import Request, check_side, check_sources
 from archlint.files.discovery import Source
 from archlint.files.overlay import File, Folder, Node, Overlay
 from archlint.files.tree import DISK, Tree
+from archlint.knowledge.parsing import LOADER
 from archlint.plugin import Check
 from archlint.records import dataclass, field, replace
 
@@ -150,7 +151,7 @@ def _load_case(manifest: Path, registry: Registry | None) -> Case:
 def _read_expectation(file: Path) -> dict[str, Any]:
     """Return the content of an `.expected.yaml`, empty if the file is absent. Raises Mismatch if it is malformed."""
     try:
-        content = (yaml.safe_load(file.read_text(encoding="utf-8")) if file.exists() else None) or {}
+        content = (yaml.load(file.read_text(encoding="utf-8"), LOADER) if file.exists() else None) or {}
     except yaml.YAMLError as error:
         raise Mismatch(f"{file}: is not valid YAML; a route with brackets needs quotes. {error}") from None
     # Refuse unknown fields: a misspelt one would be a figure that nobody compares.

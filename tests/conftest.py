@@ -50,7 +50,7 @@ def pytest_configure() -> None:
     """Twenty thousand collected tests make each full collection slow; with the usual threshold there are hundreds."""
     os.environ["ARCHLINT_NO_CACHE"] = "1"  # the tests of the cache have folders of their own
     os.environ["COLUMNS"] = ""  # readline exports 80, at which reports of child processes would wrap
-    gc.set_threshold(50_000, 20, 100)
+    gc.set_threshold(5_000, 100, 100)
     visiting.NOTHING_TO_COMPUTE = ()  # a division by zero is a fault; test_extremes.py allows it again
     plugins._entry_points_in_folder = read_once(plugins._entry_points_in_folder, sys.path)
     keys._file_stats = read_once(keys._file_stats, archlint.__path__)

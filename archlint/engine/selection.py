@@ -92,7 +92,7 @@ def _selector_weight(check: Check, selector: str, rule: str) -> int | None:
         return _EXACT_WEIGHT
     if rule and selector in (f"{check.code}/{rule}", f"{check.name}/{rule}"):
         return _EXACT_WEIGHT + 1
-    if re.match(_PREFIX, selector) and check.code.startswith(selector):
+    if check.code.startswith(selector) and re.match(_PREFIX, selector):
         return len(selector)
     return None
 

@@ -26,6 +26,7 @@ from archlint.engine.request import Request
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load_document
 from archlint.manifest.text.reader import read
+from archlint.manifest.validation import Known
 from archlint.plugin import WARNING
 from archlint.records import replace
 from archlint.testing import TODAY, cases, whole
@@ -93,11 +94,13 @@ class Sweep:
     def __init__(self, case: Case) -> None:
         self.case = case
         self.document = read(case.text.encode(), "shop.yaml")
+        self.validated: Known = {}
         self.before = self.worst([], case.code)
 
     def worst(self, additions: list[Addition], codes: str, *, also_named: bool = False) -> dict[str, int] | None:
         """The highest severity by component; None where the manifest is not valid with the additions."""
-        loaded = load_document(replace(self.document, data=with_additions(self.document.data, additions)))
+        changed = replace(self.document, data=with_additions(self.document.data, additions))
+        loaded = load_document(changed, known=self.validated)
         if loaded.manifest is None:
             return None
         analyses = link_files([loaded], Request(self.case.today), CATALOGUE).analyses
@@ -128,7 +131,7 @@ class Sweep:
         elif kept is False and not self.keeps(additions, at_most, RISKS[RISK_OF[self.case.code]] + RELATED):
             yield additions[0].name
 
-    def faults(self) -> Iterator[str]:
+    def faults(self, *, only_grouped: bool = False) -> Iterator[str]:
         removes, lowers = (_mitigations(self.case.code, leaves).match for leaves in ("nothing", "warning"))
         worst = max(self.before.values())
         for kind, route, element in elements_of(self.document.data):
@@ -136,8 +139,12 @@ class Sweep:
             harmless = [field for field in fields if not lowers(field.name)]
             louder = [field for field in harmless if MORE_DEMAND.search(field.name)]
             others = [field for field in harmless if not MORE_DEMAND.search(field.name)]
-            for group in (*_groups(louder, 1), *_groups(others, self.case.group)):
+            for group in _groups(others, self.case.group):
                 yield from self.hiding(group, worst)
+            if only_grouped:
+                continue
+            for addition in louder:
+                yield from self.hiding([addition], worst)
             for addition in (*new_neighbours(kind, route), *(field for field in fields if lowers(field.name))):
                 if not removes(addition.name):
                     yield from self.hiding([addition], WARNING if lowers(addition.name) else worst)
@@ -170,7 +177,8 @@ def test_no_addition_hides_a_finding(case: Case) -> None:
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 def test_no_field_of_a_group_masks_another(case: Case) -> None:
-    assert sorted(set(Sweep(case._replace(group=1)).faults())) == []
+    """Adds alone each field that the test above adds in a group."""
+    assert sorted(set(Sweep(case._replace(group=1)).faults(only_grouped=True))) == []
 
 
 @pytest.mark.parametrize("kind", SPECS)

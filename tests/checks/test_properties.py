@@ -171,11 +171,11 @@ def _all_fields() -> list[tuple[Sample, Route, str, Any]]:
 
 def _mutations(where: str, change: Callable[[Any], object]) -> list[Mutation]:
     """Of the fields whose route ends with the expression `where`. A change that returns None does not apply."""
-    pattern = re.compile(rf"(?:^|\.)(?:{where})$")
+    matches = cache(re.compile(rf"(?:^|\.)(?:{where})$").search)
     return [
         Mutation(sample, route, changed)
         for sample, route, dotted, value in _all_fields()
-        if pattern.search(dotted) and (changed := change(value)) is not None and repr(changed) != repr(value)
+        if matches(dotted) and (changed := change(value)) is not None and repr(changed) != repr(value)
     ]
 
 
@@ -185,7 +185,7 @@ def _drawn(cases: list[Any], size: int) -> list[Any]:
 
 
 def _report(sample: Sample, text: str, *overrides: str, checks: Sequence[Check] = CHECKS) -> Report:
-    request = Request(today=sample.today, overrides=overrides)
+    request = Request(today=sample.today, overrides=overrides, check_timeout=0)
     report = check_sources(
         [Source("shop.yaml", text.encode())], request, uniform_settings(checks, "standard"), REGISTRY
     )
@@ -199,11 +199,20 @@ def _lint(sample: Sample, text: str, *overrides: str) -> Findings | None:
     return None if any(finding.code in MANIFEST_ERRORS for finding in report.findings) else tuple(report.findings)
 
 
+class Verdict(NamedTuple):
+    findings: Findings
+    subsumed: Findings
+
+
 @cache
+def _unchanged(sample: Sample) -> Verdict:
+    report = _report(sample, sample.text)
+    assert not any(finding.code in MANIFEST_ERRORS for finding in report.findings), sample.name
+    return Verdict(tuple(report.findings), tuple(report.subsumed))
+
+
 def _before(sample: Sample) -> Findings:
-    found = _lint(sample, sample.text)
-    assert found is not None, sample.name
-    return found
+    return _unchanged(sample).findings
 
 
 def _worst(findings: Findings) -> dict[str, int]:
@@ -428,7 +437,7 @@ SIDE_EFFECTS = {
 
 def _bad_advice(sample: Sample) -> Iterator[str]:
     """What another finding replaced was there before: advice does not add it."""
-    report = _report(sample, sample.text)
+    report = _unchanged(sample)
     before = (*report.findings, *report.subsumed)
     for finding in report.findings:
         allowed = " ".join(added for advising, added in SIDE_EFFECTS if finding.code in advising)
@@ -489,9 +498,10 @@ def test_a_trial_of_what_a_value_affects_says_as_much_as_one_of_all(size: int, m
 
 def _still_hidden(sample: Sample) -> Iterator[str]:
     """What is reported without a check must be reported when its findings are accepted, unless it is the same risk."""
-    before = _report(sample, sample.text)
+    before = _unchanged(sample)
     shown = {finding.fingerprint for finding in distinct_findings(before.findings)}
-    for check in (check for check in CHECKS if check.code in {finding.code for finding in before.findings}):
+    codes = {finding.code for finding in before.findings}
+    for check in (check for check in CHECKS if check.code in codes):
         own = [finding for finding in before.findings if finding.code == check.code]
         if not (check.subsumes or any(finding.repeats for finding in distinct_findings(before.findings))):
             continue
@@ -545,7 +555,7 @@ BETTER: dict[str, tuple[str, Callable[[Any], object]]] = {
 def _louder(mutation: Mutation) -> dict[str, int]:
     """By how many grades new findings are worse than those of the single one; without any, than information."""
     findings = _lint(mutation.sample, mutation.text())
-    report = _report(mutation.sample, mutation.sample.text)
+    report = _unchanged(mutation.sample)
     before = (*report.findings, *report.subsumed)
     single = max((f.severity for f in before if f.code in SINGLE_POINTS), default=Severity.INFO)
     worst = _worst(before)

@@ -17,6 +17,7 @@ from archlint.cli.main import group
 ROOT = Path(__file__).resolve().parents[2]
 SYSTEMS = sorted((ROOT / "fixtures" / "systems").glob("*.archlint.yaml"))
 SCHEMA = json.loads((ROOT / "schemas" / "answers.schema.json").read_text(encoding="utf-8"))
+VALIDATOR = jsonschema.validators.validator_for(SCHEMA)(SCHEMA)
 
 SHOP = """\
 archlint: 1
@@ -54,7 +55,7 @@ def ask(*arguments: str) -> Result:
 
 def document(*arguments: str) -> dict[str, Any]:
     found: dict[str, Any] = json.loads(ask(*arguments, "--format", "json").stdout)
-    jsonschema.validate(found, SCHEMA)
+    VALIDATOR.validate(found)
     return found
 
 
@@ -260,3 +261,7 @@ def test_no_answer_overwrites_its_manifest(tmp_path: Path, command: str) -> None
 def test_an_output_that_is_a_format_is_asked_about(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     assert "--format svg" in CliRunner().invoke(group, ["graph", "-", "-o", "svg"], input=SHOP).output
+
+
+def test_the_schema_of_answers_is_valid() -> None:
+    VALIDATOR.check_schema(SCHEMA)

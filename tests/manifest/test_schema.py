@@ -23,9 +23,12 @@ VALIDATORS: dict[Draft, Any] = {"2020-12": Draft202012Validator, "7": Draft7Vali
 DRAFTS: list[Draft] = ["2020-12", "7"]
 
 
+generated = cache(manifest_schema)
+
+
 @cache
 def validator(draft: Draft) -> Any:
-    return VALIDATORS[draft](manifest_schema(draft))
+    return VALIDATORS[draft](generated(draft))
 
 
 @cache
@@ -51,18 +54,18 @@ def subschemas(schema: Any) -> Iterator[dict[str, Any]]:
 @pytest.mark.parametrize("draft", DRAFTS)
 def test_the_files_in_schemas_are_the_generated_ones(draft: Draft) -> None:
     stored = (ROOT / "schemas" / FILES[draft]).read_text(encoding="utf-8")
-    assert stored == as_text(manifest_schema(draft)), "run `make schemas`"
+    assert stored == as_text(generated(draft)), "run `make schemas`"
 
 
 def test_write_schemas_writes_both_drafts(tmp_path: Path) -> None:
     write_schemas(tmp_path)
     assert sorted(file.name for file in tmp_path.iterdir()) == sorted(FILES.values())
-    assert json.loads((tmp_path / "manifest.schema.json").read_text(encoding="utf-8")) == manifest_schema()
+    assert json.loads((tmp_path / "manifest.schema.json").read_text(encoding="utf-8")) == generated()
 
 
 @pytest.mark.parametrize("draft", DRAFTS)
 def test_each_schema_is_one_by_its_own_meta_schema(draft: Draft) -> None:
-    VALIDATORS[draft].check_schema(manifest_schema(draft))
+    VALIDATORS[draft].check_schema(generated(draft))
 
 
 @pytest.mark.parametrize("draft", DRAFTS)
@@ -78,26 +81,26 @@ def test_there_are_sample_systems() -> None:
 
 @pytest.mark.parametrize("draft", DRAFTS)
 def test_every_reference_leads_to_a_definition_and_every_definition_is_used(draft: Draft) -> None:
-    schema = manifest_schema(draft)
+    schema = generated(draft)
     table = "$defs" if draft == "2020-12" else "definitions"
     used = {under["$ref"] for under in subschemas(schema) if "$ref" in under}
     assert used == {f"#/{table}/{name}" for name in schema[table]}
 
 
 def test_no_two_definitions_are_the_same() -> None:
-    texts = [json.dumps(one, sort_keys=True) for one in manifest_schema()["$defs"].values()]
+    texts = [json.dumps(one, sort_keys=True) for one in generated()["$defs"].values()]
     assert len(texts) == len(set(texts))
 
 
 def test_every_object_is_closed_but_for_extensions() -> None:
-    for under in subschemas(manifest_schema()):
+    for under in subschemas(generated()):
         if under.get("type") == "object":
             assert "additionalProperties" in under
             assert under["patternProperties"] == {"^x-": {}}
 
 
 def test_every_field_is_described_where_it_stands_or_by_its_definition() -> None:
-    schema = manifest_schema()
+    schema = generated()
     for one in (schema, *schema["$defs"].values()):
         for key, field in one.get("properties", {}).items():
             definition = schema["$defs"].get(field.get("$ref", "").rpartition("/")[2], {})
@@ -105,19 +108,19 @@ def test_every_field_is_described_where_it_stands_or_by_its_definition() -> None
 
 
 def test_nothing_may_be_null_and_no_class_is_a_title() -> None:
-    text = as_text(manifest_schema())
+    text = as_text(generated())
     assert '"null"' not in text
     assert text.count('"title"') == 1
 
 
 def test_draft_07_has_no_word_of_later_drafts_and_nothing_beside_a_reference() -> None:
-    for under in subschemas(manifest_schema("7")):
+    for under in subschemas(generated("7")):
         assert not under.keys() & {"$defs", "prefixItems", "dependentRequired", "unevaluatedProperties"}
         assert "$ref" not in under or len(under) == 1
 
 
 def test_the_schema_stays_small() -> None:
-    assert len(as_text(manifest_schema())) < 210_000
+    assert len(as_text(generated())) < 210_000
 
 
 def test_extensions_are_allowed_everywhere() -> None:

@@ -28,6 +28,7 @@ def test_the_tutorial_works(tmp_path: Path, host: Any) -> None:
     environment = {name: value for name, value in os.environ.items() if not foreign.match(name)}
     environment |= {
         "HERE": str(tmp_path), "ARCHLINT": str(ROOT), "HOME": str(tmp_path), "PRE_COMMIT_HOME": str(tmp_path / "hooks"),
+        "PIP_COMPILE": "0",  # most of an installation is never imported
         "GITHUB_API_URL": f"http://127.0.0.1:{host.server_port}", "GITHUB_REPOSITORY": "shop/shop",
         "GITHUB_TOKEN": "token", "GITHUB_EVENT_PATH": str(tmp_path / "event.json"),
         **{f"GIT_{role}_{what}": value for role in ("AUTHOR", "COMMITTER")

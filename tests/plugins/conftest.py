@@ -42,7 +42,8 @@ def environment(tmp_path_factory: pytest.TempPathFactory) -> Environment:
     subprocess.run([sys.executable, "-m", "venv", "--without-pip", str(base / "venv")], check=True)
     python = Path(sysconfig.get_path("scripts", "venv", {"base": str(base / "venv")})) / "python"
     pip = [sys.executable, "-m", "pip", "--quiet", "--disable-pip-version-check", "--python", str(python)]
-    subprocess.run([*pip, "install", f"{built.stdout.strip()}[rules]", str(base / "example")], check=True)
+    install = [*pip, "install", "--no-compile"]  # most of an installation is never imported
+    subprocess.run([*install, f"{built.stdout.strip()}[rules]", str(base / "example")], check=True)
     return Environment(python)
 
 
