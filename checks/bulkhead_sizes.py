@@ -9,7 +9,7 @@ from archlint.analysis.formulas.utilisation import HEADROOM
 from archlint.analysis.load.breakers import FEW
 from archlint.analysis.load.callers import of_processes, time_in_bulkhead
 from archlint.analysis.load.instances import rate_of_one, scale
-from archlint.plugin import Call, Component, Known, stated
+from archlint.plugin import Call, Component, Known, show, stated
 from archlint.records import replace
 
 
@@ -31,15 +31,15 @@ def limit_waiting(call: Call, most: int, analyses: Analyses) -> str:
     if size > most:
         return ""
     # The bulkhead of a library counts inside one process.
-    if processes == 1:
-        how = ""
-    elif (in_each := size // processes) * processes >= needed:
-        size = int(in_each * processes)
-        how = f", which is {in_each:.0f} in each process"
-    else:
-        how = ", with one counter for all its processes"
+    in_each = int(size // processes)
+    if processes > 1 and in_each * processes >= needed:
+        return (
+            f"Let each process make only {show(in_each, 'calls')} to {call.called} at once, and reject further calls. "
+            f"State the sum for an instance (`bulkhead: {{max_concurrent: {in_each * processes:.0f}}}`)"
+        )
+    counter = ", with one counter for all its processes" if processes > 1 else ""
     return (
-        f"Let only {size} of the {slots} slots of an instance wait for {call.called}{how}, "
+        f"Let only {size} of the {slots} slots of an instance wait for {call.called}{counter}, "
         f"and reject further calls (`bulkhead: {{max_concurrent: {size}}}`)"
     )
 

@@ -468,6 +468,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "THROUGHPUT": "archlint.checks.limits.partitions.rates.THROUGHPUT",
     },
     "archlint.checks.limit_findings": {
+        "lifted": "archlint.compat.unused.lifted",
         "limit_in_words": "archlint.checks.limits.limit_findings.allowed",
         "raised": "archlint.checks.limits.limit_findings.clear_by_raising",
         "says": "archlint.checks.limits.limit_findings.use",

@@ -8,6 +8,7 @@ from archlint.analysis.failures.availability import FlowAvailability
 from archlint.analysis.failures.zone_capacity import ZoneLoss
 from archlint.analysis.formulas.thresholds import nearest_start
 from archlint.analysis.limits.connections import pool_of_caller, pools_in
+from archlint.analysis.limits.stated_limits import Bound
 from archlint.analysis.load.callers import connections_of_one
 from archlint.analysis.load.consumers import group_without, must_handle
 from archlint.analysis.load.hot_keys import SPLIT
@@ -152,3 +153,8 @@ def delays_of(figures: OutageModel, answers: FailureRates, flow: Flow | None) ->
 def is_split(spec: object) -> bool:
     """Return whether a pattern says that hot keys are spread, but no figure says over how many partitions."""
     return not SPLIT.isdisjoint(getattr(spec, "patterns", None) or ()) and stated(spec, "partition_key.split") is None
+
+
+def lifted(bound: Bound) -> str:
+    """Return the advice to set the limit's key to the value that removes the limit."""
+    return f"set `{bound.limit.key}: {bound.limit.lifted_by}`"

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import chain, count
+
 from archlint.analysis.technology import runs
 from archlint.plugin import Consume, Topic, stated
 
@@ -39,7 +41,7 @@ def for_topic(topic: Topic) -> str:
 
 def _new_queue(source: Topic) -> tuple[str, str]:
     """Return the reference to a new dead letter queue for the source, and the instruction that adds the queue."""
-    name = f"{source.name.rpartition('/')[2]}-dead"
+    name = _free_name(source)
     if runs(source, "kinesis", "dynamodb", "sns"):  # they hold no dead letters themselves
         broker = f"{name}: {{technology: sqs, topics: {{failed: {{{_SQS_FIELDS}}}}}}}"
         return f"{name}/failed", f"add `{broker}` under `brokers`"
@@ -48,3 +50,12 @@ def _new_queue(source: Topic) -> tuple[str, str]:
         if (value := stated(source.spec, field)) is not None:
             fields += f", {field}: {value}"
     return f"{source.broker.name}/{name}", f"add `{name}: {{{fields}}}` under `topics` of {source.broker.label}"
+
+
+def _free_name(source: Topic) -> str:
+    """Return a name for the source's dead letter queue that no topic or broker of the system has."""
+    system = source.system
+    taken = {*system.components, *(name.rpartition("/")[2] for name in system.topics)}
+    name = f"{source.name.rpartition('/')[2]}-dead"
+    numbered = (f"{name}-{number}" for number in count(2))
+    return next(free for free in chain([name], numbered) if free not in taken)

@@ -150,7 +150,7 @@ def dead_letter_missing(subject: Consume | Topic, analyses: Analyses) -> Iterato
 
 def _topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if the dead letters of the topic are missing, unwatched or expire early, or it never retries."""
-    dead_letters = topic.system.topics.get(str(topic.spec.dead_letter))
+    dead_letters = _dead_letters_of(topic)
     delivery_limit = None if topic.consumers else setting_for("deliveries", topic)
     if delivery_limit is not None and str(delivery_limit.value) == "1" and runs(topic, "sqs"):
         yield _single_delivery_finding(topic, topic, delivery_limit.field)
@@ -178,6 +178,13 @@ def _topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
         rule="no-dead-letters",
         cause="queue without dead letters",
     )
+
+
+def _dead_letters_of(topic: Topic) -> Topic | None:
+    """Return the dead letter topic that the topic or one of its consumers names; first one without an alert."""
+    names = [topic.spec.dead_letter, *(consume.spec.dead_letter for consume in topic.consumers)]
+    queues = filter(None, (topic.system.topics.get(str(name)) for name in names))
+    return min(queues, key=lambda queue: queue.spec.alert is not False, default=None)
 
 
 def _single_delivery_finding(subject: Consume | Topic, topic: Topic, field: str) -> Finding:

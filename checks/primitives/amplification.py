@@ -187,7 +187,7 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
         remedy = f"Let {next(iter(balancers)).label} try only twice (`retries.attempts`)."
     elif other_layers:
         names = " and ".join(layer.label for layer in other_layers)
-        remedy += f" Also remove the retries of {names}: one layer is enough."
+        remedy += f" Do the same for {names}."
     if overload is not None and isinstance(hit.target, Service):
         remedy += f" Let {hit.target.label} drop requests whose callers have given up (`queue.timeout`)."
     return Finding(

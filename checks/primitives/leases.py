@@ -479,7 +479,7 @@ def _remedy(consume: Consume, lease: _Lease, work: _Work, analyses: Analyses) ->
     if key := _renewal_key(consume, analyses):
         return _renewal_remedy(consume, key, work)
     advised = _advised_lease(work, _longest_lease(consume, analyses), is_function=_is_known_by_timeout(consume))
-    fitting_batch = math.floor(NEAR * lease.time / work.per_message) if work.per_message else 0
+    fitting_batch = math.floor(lease.time / TAIL_MARGIN / work.per_message) if work.per_message else 0
     batch_field = "batch" if isinstance(consume.spec.batch, int) else "batch.size"
     smaller_batch = f"Set `{batch_field}` to {fitting_batch}" if fitting_batch else ""
     if lease.settable and advised is not None:

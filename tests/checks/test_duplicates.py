@@ -158,7 +158,7 @@ def test_the_fix_fits_the_targets_and_ends_the_finding(targets, keyed, saves_ids
 @pytest.mark.parametrize(
     ("risky", "advice", "repaired"),
     [
-        ("to: db, retries: 2", "unique key in db", "to: db, retries: 2, idempotency: {key: request_id}"),
+        ("to: db, retries: 2", "let db refuse that ID", "to: db, retries: 2, idempotency: {key: request_id}"),
         ("to: bank, retries: 2", "`retries: {on: [connect]}`", "to: bank, retries: {on: [connect]}"),
         ("to: bank, hedge: {after: 1s}", "`hedge: none`", "to: bank, hedge: none"),
         (

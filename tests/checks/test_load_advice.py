@@ -149,12 +149,17 @@ def test_a_first_timeout_comes_with_a_bulkhead_where_slots_are_shared() -> None:
 
 @pytest.mark.parametrize(
     ("processes", "how"),
-    [(1, ""), (2, ", which is 2 in each process"), (8, ", with one counter for all its processes")],
+    [
+        (1, "wait for cards, and reject"),
+        (2, "each process make only 2 calls"),
+        (8, "one counter for all its processes"),
+    ],
 )
 def test_a_bulkhead_counts_over_all_processes(processes: int, how: str) -> None:
     body = SLOW_PROVIDER.replace("SLOTS", "8").replace(", MORE", "")
     advice = remedy(body.replace("replicas: 4", f"replicas: 4\n    processes: {processes}"), "LAW024")
-    assert f"4 of the 8 slots of an instance wait for cards{how}, and reject" in advice
+    assert how in advice
+    assert first_quote(advice) == "bulkhead: {max_concurrent: 4}"
 
 
 @pytest.mark.parametrize("target", ["50%", "75%"])

@@ -466,7 +466,11 @@ def _unannounced(sample: Sample) -> Iterator[str]:
     for finding in distinct_findings(risk for risk in report.findings if risk.severity > Severity.INFO and risk.harm):
         for values in advised_values_by_alternative(finding):
             advice = f"{finding.code} in {sample.name}: {finding.remedy}"
-            after = _lint(sample, sample.text, *(f"{value.path}={value.value}" for value in values))
+            edits = [f"{value.path}={value.value}" for value in values]
+            # A second instance helps only together with the zone that the Fix gives it.
+            if zones := re.search(r"`(?:replicas|nodes)[.\w]*: \d+`, `zones: (\[[^`]*\])`", finding.remedy):
+                edits.append(f"{'.'.join(values[0].path.split('.')[:2])}.zones={zones[1]}")
+            after = _lint(sample, sample.text, *edits)
             assert after is not None, advice
             risks = [risk for risk in after if risk.severity > Severity.INFO and risk.harm]
             if any(risk.fingerprint == finding.fingerprint for risk in risks):

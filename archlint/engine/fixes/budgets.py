@@ -6,7 +6,7 @@ A check knows the value that removes its finding. It cannot know what that value
 from __future__ import annotations
 
 _CONNECTIONS = "To stay within the connection limit"
-_LIMITS = "To stay within the limits of {component}"
+_LIMITS = "To stay within a limit ({summary})"
 
 HARD_LIMIT = "LIM001"
 SHARED_BUDGETS = {

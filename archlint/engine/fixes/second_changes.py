@@ -60,7 +60,7 @@ def _second_change(added: Sequence[ReportedFinding], applied: Sequence[AdvisedVa
 
 def _purpose(risk: ReportedFinding) -> str:
     """Return the start of the sentence for a risk, such as "To stay within the connection limit"."""
-    return PURPOSES[risk.code].format(component=risk.component)
+    return PURPOSES[risk.code].format(summary=risk.summary or risk.name)
 
 
 def _instruction(risk: ReportedFinding, applied: Sequence[AdvisedValue]) -> str:

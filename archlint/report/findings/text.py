@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 LINES = 80
 """The most lines of a whole report. One finding is always shown, however long it is."""
-_LEAST_ROOM = 50
+_LEAST_ROOM = 45
 """Lines that findings get on a narrow terminal, where the questions and the last lines take many."""
 _ONLY_FOR_RISKS = 25
 """Lines of that room that info findings do not get: they are not worth a longer screen."""

@@ -171,7 +171,7 @@ def _herd_finding(caller: Component, herds: dict[Call, Herd], worst: Reached) ->
     mean = worst.mean if worst.mean < worst.now else 0.0  # jitter spreads only the herd
     needed_spread = round_up(largest_herd.spread * (worst.rate - mean) / (worst.now - mean), "s")
     field = "reconnect.jitter" if is_client else "jitter"
-    callers = f"{caller.label} clients" if is_client else f"instances of {caller.label}"
+    callers = f"clients of {caller.label}" if is_client else f"instances of {caller.label}"
     served = show(worst.most if exceeds_max_capacity else worst.now, "/s") + (
         "" if exceeds_max_capacity else " until autoscaling adds replicas"
     )

@@ -136,6 +136,7 @@ def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Fin
     if not available or not exceeds(rate * timeout, available):
         return
     has_other_requests, limit = exceeds(analyses.load.at_least(service), rate), at_most(available / rate, "s")
+    shorter = round_down(FEW * slots_each * fewest_at_peak(service, analyses) / rate, "s")
     yield Finding(
         at=publish,
         field="timeout",
@@ -153,7 +154,7 @@ def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Fin
         ),
         formula="requests waiting = requests per second x longest wait; slots = instances x concurrency",
         clears=(Clear("timeout", limit.value, limit.text, WARNING if has_other_requests else INFO),),
-        remedy=f"Set `timeout` to {round_down(limit.value, 's').text}. Or publish from an outbox (`via: outbox`).",
+        remedy=f"Set `timeout` to {shorter.text}. Or publish from an outbox (`via: outbox`).",
     )
 
 

@@ -348,8 +348,9 @@ def _leave_the_host(point: SinglePoint, host: str, severity: Severity) -> str:
     others = [component for component in point.components if component not in stores]
     steps = []
     if others:
-        two_hosts = f"domains: {{{HOST}: [{host}, SECOND]}}"
-        steps.append(f"Run {_join_labels(others)} on a second host too (`{two_hosts}`, and 2 or more instances).")
+        counts = dict.fromkeys(f"{_least_count_field(single)}: 2" for single in others if has_one_instance(single))
+        two_hosts = in_brackets([*counts, f"domains: {{{HOST}: [{host}, SECOND]}}"], point.place)
+        steps.append(f"Run {_join_labels(others)} on a second host too{two_hosts}.")
     if stores:
         # With two hosts, neither can tell a lost peer from a lost network.
         fields = ("nodes: 3", f"domains: {{{HOST}: [{host}, SECOND, THIRD]}}", AUTOMATIC_FAILOVER)

@@ -1,0 +1,38 @@
+"""A dead letter queue is judged alike, whether the topic or its consumer names it."""
+
+import pytest
+
+from archlint.testing import lint
+
+MANIFEST = """
+archlint: 1
+system: {name: shop}
+services:
+  worker: {consumes: [{from: bus/jobs, max_deliveries: 5, CONSUME}]}
+brokers:
+  bus: {technology: sqs, topics: {jobs: {retention: 4d, TOPIC}, jobs-dead: {DEAD}}}
+"""
+NAMED = "dead_letter: bus/jobs-dead"
+
+
+def findings(consume, topic, dead):
+    text = MANIFEST.replace("CONSUME", consume).replace("TOPIC", topic).replace("DEAD", dead)
+    return lint(text.encode(), select=("OPS080",)).findings
+
+
+@pytest.mark.parametrize(("consume", "topic"), [(NAMED, ""), ("", NAMED)])
+@pytest.mark.parametrize(
+    ("dead", "rules"),
+    [
+        ("alert: false, retention: 14d", ["no-alert"]),
+        ("alert: true, retention: 1d", ["short-retention"]),
+        ("alert: true, retention: 14d", []),
+    ],
+)
+def test_both_places_give_the_same_finding(consume, topic, dead, rules):
+    assert [finding.rule for finding in findings(consume, topic, dead)] == rules
+
+
+def test_a_new_queue_gets_a_name_that_is_free():
+    (finding,) = findings("dead_letter: none", "", "alert: true")
+    assert "`dead_letter: bus/jobs-dead-2`" in finding.remedy
