@@ -8,16 +8,16 @@ MANIFEST = """
 archlint: 1
 system: {name: shop}
 services:
-  worker: {consumes: [{from: bus/jobs, max_deliveries: 5, CONSUME}]}
+  worker: {consumes: [{from: bus/jobs, max_deliveries: DELIVERIES, CONSUME}]}
 brokers:
   bus: {technology: sqs, topics: {jobs: {retention: 4d, TOPIC}, jobs-dead: {DEAD}}}
 """
 NAMED = "dead_letter: bus/jobs-dead"
 
 
-def findings(consume, topic, dead):
+def findings(consume, topic, dead, deliveries="5"):
     text = MANIFEST.replace("CONSUME", consume).replace("TOPIC", topic).replace("DEAD", dead)
-    return lint(text.encode(), select=("OPS080",)).findings
+    return lint(text.replace("DELIVERIES", deliveries).encode(), select=("OPS080",)).findings
 
 
 @pytest.mark.parametrize(("consume", "topic"), [(NAMED, ""), ("", NAMED)])
@@ -34,5 +34,5 @@ def test_both_places_give_the_same_finding(consume, topic, dead, rules):
 
 
 def test_a_new_queue_gets_a_name_that_is_free():
-    (finding,) = findings("dead_letter: none", "", "alert: true")
+    (finding,) = findings("dead_letter: none", "", "alert: true", deliveries="unlimited")
     assert "`dead_letter: bus/jobs-dead-2`" in finding.remedy

@@ -91,7 +91,11 @@ def untreated_figures(finding: ReportedFinding) -> list[str]:
 def edits_of(finding: ReportedFinding) -> Iterator[list[str]]:
     """Yield each way to follow the Fix, as arguments of `--set`."""
     for values in advised_values_by_alternative(finding):
-        yield [f"{value.path}={value.value}" for value in values]
+        edit = [f"{value.path}={value.value}" for value in values]
+        # A second instance helps only together with the host that the Fix gives it.
+        if hosts := re.search(r": 2`, `domains: \{host: (\[[^]]*\])", finding.remedy):
+            edit.append(f"{values[0].path.rpartition('.')[0]}.domains.host={hosts[1]}")
+        yield edit
     routes = {
         "field": finding.path,
         "parent": finding.path.rpartition(".")[0],

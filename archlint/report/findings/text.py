@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 LINES = 80
 """The most lines of a whole report. One finding is always shown, however long it is."""
-_LEAST_ROOM = 45
+_LEAST_ROOM = 50
 """Lines that findings get on a narrow terminal, where the questions and the last lines take many."""
 _ONLY_FOR_RISKS = 25
 """Lines of that room that info findings do not get: they are not worth a longer screen."""
@@ -92,19 +92,22 @@ def _lines_that_fit(
     rows: Sequence[Row], room: int, sources: Sources, options: RenderOptions, only_counted: Sequence[Row] = ()
 ) -> list[str]:
     """Return the lines of the first rows that fit in `room`, at least one row, and a count of the others."""
-    room -= 2 * bool(rows[1:] or only_counted)  # for the count of what is not shown
     lines: list[str] = []
-    rest = list(rows)
-    while rest:
-        more = block(rest[0], sources, options)
-        most = room if rest[0].finding.severity > INFO else room - _ONLY_FOR_RISKS
-        if lines and len(lines) + len(more) > most:
+    rest = [*rows, *only_counted]
+    for row in rows:
+        more = block(row, sources, options)
+        most = room if row.finding.severity > INFO else room - _ONLY_FOR_RISKS
+        if lines and len(lines) + len(more) + len(_not_shown_lines(rest[1:], options)) > most:
             break
         lines += more
         del rest[0]
-    if rest := [*rest, *only_counted]:
-        lines += [*wrapped(f"Not shown: {_counts_by_check(rest)} (--format concise lists all).", options.columns), ""]
-    return lines
+    return [*lines, *_not_shown_lines(rest, options)]
+
+
+def _not_shown_lines(rows: Sequence[Row], options: RenderOptions) -> list[str]:
+    if not rows:
+        return []
+    return [*wrapped(f"Not shown: {_counts_by_check(rows)} (--format concise lists all).", options.columns), ""]
 
 
 def _counts_by_check(rows: Sequence[Row]) -> str:
