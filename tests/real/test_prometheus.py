@@ -399,7 +399,7 @@ def test_stores(project):
         "load": {"writes": "100/s", "writes_mean": "100/s"},
         "replication": {"lag_p99": "2s"},
     }
-    assert "no series of `mysql_info_schema_table_size` shows `size`, `growth` of maria" in project.notes
+    assert "no series of `mysql_info_schema_table_size` shows `size` and `growth` of maria" in project.notes
     assert project.run("check", "--select", "LAW022", "--format", "json") == 0
     assert "maria uses 140 of 151 connections" in project.output
     bulk = stores["bulk"]
