@@ -210,3 +210,15 @@ resource "aws_lambda_function" "web" {{
 """
     asked = [question.path for question in first_questions(report(text).questions)]
     assert ("services.web.publishes" in asked) == is_asked
+
+
+def test_a_hidden_load_is_found_next_to_a_consumer_that_states_its_load_of_an_unknown_topic() -> None:
+    text = """
+flows: {buy: {entry: web, peak: 5000/s, mean: 50/s}}
+services:
+  web: {rate_limit: 100/s, publishes: [{to: log/clicks, share: 100%}]}
+  worker: {load: {peak: 50/s}, consumes: [{from: log/mails}]}
+brokers: {log: {technology: kinesis, topics: {clicks: {partitions: 2, load: {mean: 50/s}}, mails: {}}}}
+"""
+    (finding,) = report(text, "LIM170").findings
+    assert finding.exposure == pytest.approx(2.5)  # 5,000/s on two shards of 1,000/s

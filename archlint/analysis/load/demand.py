@@ -6,7 +6,9 @@ Neither makes a partition large enough.
 
 from __future__ import annotations
 
+import copy
 from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property
 
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.load.coinciding_peaks import CoincidingPeaks
@@ -81,7 +83,16 @@ class DemandedLoad(KnownLoad):
     def _handle_on_average(self, component: Component, arriving: Amount) -> Amount:
         if (mean := self._stated(component, "load.mean")) is not None:
             return Amount(RunningSum(mean), MISSING, MISSING, sources=1)
-        return super()._handle_on_average(component, arriving) if _lets_messages_wait(component, self) else arriving
+        if _lets_messages_wait(component, self._without_means):
+            return super()._handle_on_average(component, arriving)
+        return arriving
+
+    @cached_property
+    def _without_means(self) -> DemandedLoad:
+        """Return this load without a mean in place of an unknown peak, for questions while the means are solved."""
+        load = copy.copy(self)
+        load._states_means = False
+        return load
 
 
 def has_partitions(component: Component) -> bool:
