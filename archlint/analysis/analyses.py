@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from archlint.analysis.load.coinciding_peaks import CoincidingPeaks
     from archlint.analysis.load.dead_letters import DeadLetters
     from archlint.analysis.load.offered_load import Load
+    from archlint.analysis.load.surge_paths import SurgePaths
     from archlint.analysis.load.surges import Surges
     from archlint.analysis.outages.cascade import OutageModel
     from archlint.analysis.outages.fallback_load import TakenOver
@@ -40,7 +41,7 @@ if TYPE_CHECKING:
     from archlint.knowledge.catalogue import Catalogue
     from archlint.system.elements import Component, Element, Send, System, Topic
 
-STEADY = frozenset({"geography", "latencies", "objectives", "promises", "retries"})
+STEADY = frozenset({"geography", "latencies", "objectives", "promises", "retries", "surge_paths"})
 """The analyses that do not depend on load. All others are computed again for each load."""
 
 
@@ -210,7 +211,14 @@ class Analyses:
         """Return the analysis of how far surges exceed the peak load."""
         from archlint.analysis.load.surges import Surges
 
-        return Surges(self.load)
+        return Surges(self.load, self.surge_paths)
+
+    @cached_property
+    def surge_paths(self) -> SurgePaths:
+        """Return the analysis of the ways that a surge takes."""
+        from archlint.analysis.load.surge_paths import SurgePaths
+
+        return SurgePaths(self.systems)
 
     @cached_property
     def amplification(self) -> Amplification:

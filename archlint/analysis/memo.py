@@ -7,13 +7,14 @@ its questions, and a plug-in may change the model.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import wraps
 from typing import Any, ParamSpec, TypeVar
 
 P = ParamSpec("P")
+K = TypeVar("K")
 T = TypeVar("T")
 
 _CACHE: ContextVar[defaultdict[object, dict[object, Any]] | None] = ContextVar("known", default=None)
@@ -48,3 +49,28 @@ def once(function: Callable[P, T]) -> Callable[P, T]:
         return result
 
     return remembered
+
+
+class LazyMapping(Mapping[K, T]):
+    """A value for each of the `keys`, computed on first use."""
+
+    def __init__(self, keys: Collection[K], compute: Callable[[K], T]) -> None:
+        self._keys = keys
+        self._compute = compute
+        self._known: dict[K, T] = {}
+
+    def __getitem__(self, key: K) -> T:
+        if key not in self._known:
+            if key not in self._keys:
+                raise KeyError(key)
+            self._known[key] = self._compute(key)
+        return self._known[key]
+
+    def __contains__(self, key: object) -> bool:
+        return key in self._keys
+
+    def __iter__(self) -> Iterator[K]:
+        return iter(self._keys)
+
+    def __len__(self) -> int:
+        return len(self._keys)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import cached_property, lru_cache
 from typing import TYPE_CHECKING
@@ -10,10 +10,12 @@ from typing import TYPE_CHECKING
 from archlint.analysis.analyses import STEADY, Analyses
 from archlint.analysis.growing.load_curves import LoadCurves
 from archlint.analysis.load.capacity import Capacity
-from archlint.analysis.load.demand import DemandedLoad, demanded_load, has_partitions
-from archlint.analysis.load.known_load import KnownLoad, LowerBoundLoad, as_whole, assumed_load, partly_known
+from archlint.analysis.load.coinciding_peaks import CoincidingPeaks
+from archlint.analysis.load.demand import DemandedLoad, LoadProtections, has_partitions
+from archlint.analysis.load.known_load import LowerBoundLoad, as_whole_solution, assumed_load, partly_known
 from archlint.analysis.load.offered_load import Load, handled, handled_on_average, states_mean, states_peak
-from archlint.analysis.load.propagation import Amount, Handled, Solution
+from archlint.analysis.load.propagation import Handled, Solution
+from archlint.analysis.memo import LazyMapping
 from archlint.manifest.load_multiplier import LoadMultiplier
 from archlint.system.elements import Component
 
@@ -27,7 +29,7 @@ class GrowingAnalyses:
     def __init__(self, today: Analyses, dial: LoadMultiplier, top: float) -> None:
         self.today, self._dial, self.top = today, dial, top
         self._steady = {name: getattr(today, name) for name in STEADY}
-        # Each solves the load of all components, and several checks ask for the same multiple.
+        # Several checks ask for the same multiple.
         self._demanded_load_at = lru_cache(maxsize=32)(self._solve_demanded_load)
 
     @contextmanager
@@ -37,24 +39,25 @@ class GrowingAnalyses:
         They are valid only inside the block, because all multiples share the elements.
         """
         with self._dial.at(multiple):
-            analyses = self.today if multiple == 1 else _GrownAnalyses(self.today, _GrownLoad(self, multiple))
-            vars(analyses).update(self._steady)
-            yield analyses
+            yield self.today if multiple == 1 else self._under(_GrownLoad(self, multiple))
 
     @contextmanager
     def known_part_at(self, multiple: float) -> Iterator[Analyses]:
         """Give the analyses at this multiple, like `at`, but treat the known part of each load as the whole load."""
         with self._dial.at(multiple):
-            analyses = _GrownAnalyses(self.today, _KnownGrownLoad(self, multiple))
-            vars(analyses).update(self._steady)
-            yield analyses
+            yield self._under(_KnownGrownLoad(self, multiple))
 
     @contextmanager
     def demanded_at(self, multiple: float) -> Iterator[Analyses | None]:
         """Give the analyses at this multiple without the protections that fall short there; None if all hold."""
-        with self.at(multiple) as analyses:
+        with self._dial.at(multiple):
             demanded = self._demanded_load_at(multiple)
-            yield None if demanded is None else analyses.under(demanded)
+            yield None if demanded is None else self._under(demanded)
+
+    def _under(self, load: Load) -> Analyses:
+        analyses = _GrownAnalyses(self.today, load)
+        vars(analyses).update(self._steady)
+        return analyses
 
     @cached_property
     def behind_hidden(self) -> set[Component]:
@@ -68,12 +71,13 @@ class GrowingAnalyses:
 
     def _solve_demanded_load(self, multiple: float) -> DemandedLoad | None:
         with self.at(multiple) as analyses:
-            return demanded_load(analyses.load, self._assumed, analyses.coinciding_peaks)
+            return self._protections.demanded_load(analyses.load)
 
     @cached_property
-    def _assumed(self) -> KnownLoad:
-        """Return the defaults of publishes and forwards, which are the same at each multiple."""
-        return assumed_load(Load(self.today.systems))
+    def _protections(self) -> LoadProtections:
+        # The defaults of publishes and forwards are the same at each multiple.
+        systems = self.today.systems
+        return LoadProtections(assumed_load(Load(systems)), CoincidingPeaks(systems))
 
     @cached_property
     def partly_known(self) -> set[Component]:
@@ -134,34 +138,10 @@ class _KnownGrownLoad(_GrownLoad, LowerBoundLoad):
 
     @cached_property
     def _solved(self) -> Solution:
-        curves = self._growing.at_peak
-        solved = _solution_at(curves, handled, self._multiple)
-        return Solution(
-            _LazyAmounts(curves, lambda component: as_whole(solved.arriving[component])),
-            _LazyAmounts(curves, lambda component: as_whole(solved.handled[component])),
-        )
+        return as_whole_solution(_solution_at(self._growing.at_peak, handled, self._multiple))
 
 
 def _solution_at(curves: LoadCurves, rule: Handled, multiple: float) -> Solution:
     """Return the arriving and handled load of each component at this multiple, computed on demand."""
-    arriving = _LazyAmounts(curves, lambda component: curves.arriving[component].at(multiple))
-    return Solution(arriving, _LazyAmounts(curves, lambda component: rule(component, arriving[component])))
-
-
-class _LazyAmounts(Mapping[Component, Amount]):
-    """The load of each component, computed on first use."""
-
-    def __init__(self, curves: LoadCurves, compute: Callable[[Component], Amount]) -> None:
-        self._components, self._compute = curves.arriving, compute
-        self._known: dict[Component, Amount] = {}
-
-    def __getitem__(self, component: Component) -> Amount:
-        if component not in self._known:
-            self._known[component] = self._compute(component)
-        return self._known[component]
-
-    def __iter__(self) -> Iterator[Component]:
-        return iter(self._components)
-
-    def __len__(self) -> int:
-        return len(self._components)
+    arriving = LazyMapping(curves.arriving, lambda component: curves.arriving[component].at(multiple))
+    return Solution(arriving, LazyMapping(arriving, lambda component: rule(component, arriving[component])))

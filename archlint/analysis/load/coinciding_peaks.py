@@ -10,6 +10,7 @@ from archlint.analysis.formulas.graph import Graph, strongly_connected_component
 from archlint.analysis.load.offered_load import STORES
 from archlint.analysis.load.propagation import Traffic
 from archlint.analysis.load.traffic import TrafficMap
+from archlint.analysis.memo import LazyMapping
 from archlint.system.elements import Component, System, stated
 
 Node = tuple[Component, str]
@@ -21,10 +22,17 @@ class CoincidingPeaks:
 
     def __init__(self, systems: Mapping[str, System]) -> None:
         self._systems = systems
+        self._map = TrafficMap(systems)
+
+    def reread(self) -> CoincidingPeaks:
+        """Return the analysis with the rates that are stated now. It reads only those that a question needs."""
+        peaks = CoincidingPeaks(self._systems)
+        peaks._traffic = LazyMapping(self._traffic, lambda component: self._map.reread(self._traffic[component]))
+        return peaks
 
     @cached_property
     def _traffic(self) -> Mapping[Component, Traffic]:
-        return TrafficMap(self._systems).collect()
+        return self._map.collect()
 
     def certain(self, component: Component, part: str = "total") -> float:
         """Return the load that surely arrives at the component: the highest single peak, or the sum of the means."""

@@ -7,17 +7,18 @@ Neither makes a partition large enough.
 from __future__ import annotations
 
 import copy
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
 
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.load.coinciding_peaks import CoincidingPeaks
-from archlint.analysis.load.known_load import KnownLoad
+from archlint.analysis.load.known_load import KnownLoad, as_whole_solution
 from archlint.analysis.load.offered_load import STORES, Load, load_fields, states_mean, states_peak
-from archlint.analysis.load.propagation import MISSING, Amount, RunningSum
+from archlint.analysis.load.propagation import MISSING, Amount, RunningSum, Solution
 from archlint.analysis.load.protections import RateLimit, StatedLoad, believe
 from archlint.analysis.load.provenance import was_measured
 from archlint.analysis.load.rate_limits import admitted
+from archlint.analysis.memo import LazyMapping
 from archlint.analysis.protections.model import Shortfall
 from archlint.records import NamedTuple
 from archlint.system.elements import Component, Service, Topic, stated
@@ -37,25 +38,47 @@ class HiddenLoad(NamedTuple):
 
 
 class DemandedLoad(KnownLoad):
-    """The load if no rate limit refuses requests, and the `hidden` rates count in place of the stated ones."""
+    """The load if no rate limit refuses requests, and the `hidden` rates count in place of the stated ones.
 
-    def __init__(self, assumed: KnownLoad, hidden: Sequence[HiddenLoad] = ()) -> None:
+    It solves only the components that are asked for.
+    """
+
+    def __init__(self, assumed: KnownLoad, hidden: Mapping[Component, list[HiddenLoad]]) -> None:
         super().__init__(assumed.systems, assumed.shares, assumed.forwards)
-        self.hidden = hidden
-        self._rates = {(load.component, load.field): load.rate for load in hidden}
+        self._assumed = assumed
+        self._hidden = hidden
+        self._map = assumed._map
+        self._states_means = assumed._states_means
 
     def behind_hidden(self) -> Iterable[Component]:
         """Return the components that a hidden load reaches."""
-        return postorder((load.component for load in self.hidden), lambda source: self.downstream.get(source, ()))
+        hiding = (component for component, loads in self._hidden.items() if loads)
+        return postorder(hiding, lambda source: self._assumed.downstream.get(source, ()))
 
     def hidden_before(self, components: Iterable[Component]) -> HiddenLoad | None:
         """Return the nearest hidden load that reaches one of the components, or None."""
-        by_component = {load.component: load for load in self.hidden}
-        nearest_first = reversed(self.upstream_of(components))
-        return next((by_component[source] for source in nearest_first if source in by_component), None)
+        for source in reversed(self._assumed.peak_equations.upstream_of(components)):
+            if loads := self._hidden.get(source):
+                return loads[-1]
+        return None
+
+    @cached_property
+    def _solved(self) -> Solution:
+        return as_whole_solution(self._assumed.peak_equations.solve(self._handle))
+
+    @cached_property
+    def _on_average(self) -> Solution:
+        return self._assumed.mean_equations.solve(self._handle_on_average)
+
+    def _hidden_rate(self, component: Component, field: str) -> float | None:
+        """Return the rate that counts in place of the one that a field states, or None."""
+        if stated(component.spec, field) is None:
+            return None
+        return next((load.rate for load in self._hidden.get(component, ()) if load.field == field), None)
 
     def _stated(self, component: Component, field: str) -> float | None:
-        return self._rates.get((component, field), super()._stated(component, field))
+        rate = self._hidden_rate(component, field)
+        return super()._stated(component, field) if rate is None else rate
 
     def _stated_peak(self, component: Component) -> float | None:
         peak = super()._stated_peak(component)
@@ -72,11 +95,11 @@ class DemandedLoad(KnownLoad):
 
     def _handled_by_store(self, store: Component, arriving: Amount) -> Amount:
         usual = super()._handle(store, arriving)
-        if all((store, field) not in self._rates for field in load_fields(store)):
+        if all(self._hidden_rate(store, field) is None for field in load_fields(store)):
             return usual
         amount = Amount()
         for access, part in (("read", usual.reads), ("write", usual.writes)):
-            rate = self._rates.get((store, f"load.{access}s"))
+            rate = self._hidden_rate(store, f"load.{access}s")
             amount.add(part if rate is None else RunningSum(rate), access)
         return amount
 
@@ -102,21 +125,33 @@ def has_partitions(component: Component) -> bool:
     return isinstance(component, Topic)
 
 
-def demanded_load(load: Load, assumed: KnownLoad, peaks: CoincidingPeaks) -> DemandedLoad | None:
-    """Return the load without the protections that fall short; None if all that stand before a partition hold."""
-    components = [component for system in assumed.systems.values() for component in system.components.values()]
-    if not any(_counts_less_than_arrives(component, load) for component in components):
-        return None
-    unlimited = DemandedLoad(assumed)
-    suspects = filter(_may_lower_load, unlimited.upstream_of(filter(has_partitions, components)))
-    hidden = [found for component in suspects for found in _hidden_loads(component, unlimited, peaks)]
-    return DemandedLoad(assumed, hidden) if hidden else None
+class LoadProtections:
+    """The rate limits and stated loads of a run. `assumed` has the defaults of publishes and forwards."""
+
+    def __init__(self, assumed: KnownLoad, peaks: CoincidingPeaks) -> None:
+        self._assumed = assumed
+        self._peaks = peaks
+        self._components = [part for system in assumed.systems.values() for part in system.components.values()]
+        self._protected = list(filter(_may_lower_load, self._components))
+
+    def demanded_load(self, load: Load) -> DemandedLoad | None:
+        """Return the load without the protections that fall short; None if all that stand before a partition hold."""
+        if not any(_counts_less_than_arrives(component, load) for component in self._protected):
+            return None
+        unlimited = DemandedLoad(self._assumed, {})
+        peaks = self._peaks.reread()
+        hidden = LazyMapping(self._before_partitions, lambda suspect: list(_hidden_loads(suspect, unlimited, peaks)))
+        return DemandedLoad(self._assumed, hidden) if any(hidden.values()) else None
+
+    @cached_property
+    def _before_partitions(self) -> dict[Component, None]:
+        """Return the protected components that have partitions, or whose load reaches some."""
+        upstream = self._assumed.peak_equations.upstream_of(filter(has_partitions, self._components))
+        return dict.fromkeys(filter(_may_lower_load, upstream))
 
 
 def _counts_less_than_arrives(component: Component, load: Load) -> bool:
     """Return whether a stated load or a rate limit is below what is sent to the component. This is quick."""
-    if not _may_lower_load(component):
-        return False
     has_mean = isinstance(component, Topic) and states_mean(component)
     if has_mean and load.mean_sent_to(component) > load.mean_at_least(component):
         return True

@@ -8,11 +8,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 
-from archlint.analysis.formulas.graph import postorder
+from archlint.analysis.load.equations import LoadEquations
 from archlint.analysis.load.forwarding import Forward, find_forwards
-from archlint.analysis.load.offered_load import Load, states_peak
+from archlint.analysis.load.offered_load import Load, states_mean, states_peak
 from archlint.analysis.load.propagation import Amount, RunningSum, Solution, Traffic, solve
 from archlint.analysis.load.traffic import TrafficMap, periodic_rate
+from archlint.analysis.memo import LazyMapping
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Call, Component, Publish, Service, System, Topic
 
@@ -155,27 +156,29 @@ class KnownLoad(AssumedLoad, LowerBoundLoad):
         topics = self._upstream_topics(components)
         return [forward for forward in self.forwards if forward.topic in topics and self.at_least(forward.source)]
 
-    def upstream_of(self, components: Iterable[Component]) -> list[Component]:
-        """Return the components and all that send them load, each after its senders."""
-        return list(postorder(components, lambda component: self._sources.get(component, ())))
-
     def _upstream_topics(self, components: Iterable[Component]) -> list[Topic]:
-        return [topic for topic in self.upstream_of(components) if isinstance(topic, Topic)]
+        return [topic for topic in self.peak_equations.upstream_of(components) if isinstance(topic, Topic)]
 
     @cached_property
-    def _sources(self) -> dict[Component, list[Component]]:
-        """Return, for each component, the components that send it load."""
-        terms = self._map.collect()
-        return {target: [inflow.source for inflow in traffic.inflows] for target, traffic in terms.items()}
+    def peak_equations(self) -> LoadEquations:
+        return LoadEquations(self._map, states_peak)
+
+    @cached_property
+    def mean_equations(self) -> LoadEquations:
+        return LoadEquations(self.new_traffic(on_average=True), states_mean)
 
     @cached_property
     def _solved(self) -> Solution:
         """Return the load of every component, with the unknown rest of each known part dropped."""
-        solved = solve(self._map.collect(), self._handle, states_peak)
-        return Solution(
-            {component: as_whole(amount) for component, amount in solved.arriving.items()},
-            {component: as_whole(amount) for component, amount in solved.handled.items()},
-        )
+        return as_whole_solution(solve(self._map.collect(), self._handle, states_peak))
+
+
+def as_whole_solution(solved: Solution) -> Solution:
+    """Return the loads without the unknown rest of each part of which something is known."""
+    return Solution(
+        LazyMapping(solved.arriving, lambda component: as_whole(solved.arriving[component])),
+        LazyMapping(solved.handled, lambda component: as_whole(solved.handled[component])),
+    )
 
 
 def as_whole(amount: Amount) -> Amount:

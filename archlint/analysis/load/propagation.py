@@ -7,8 +7,8 @@ from collections.abc import Callable, Container, Iterator, Mapping
 
 from archlint.analysis.formulas.graph import Graph, strongly_connected_components
 from archlint.analysis.values import Known
-from archlint.records import dataclass, field
-from archlint.system.elements import Component
+from archlint.records import NamedTuple, dataclass, field
+from archlint.system.elements import Call, Component, Flow, Publish
 
 BUDGET = 60_000
 """The most sums to compute for one cycle: enough for a small cycle that returns 99.8% of its load to itself."""
@@ -91,15 +91,30 @@ class Inflow:
     most: float = math.inf
 
 
+class Sender(NamedTuple):
+    """The flow, call or publish that causes a constant rate. The target gets its rate divided by `split`."""
+
+    element: Flow | Call | Publish
+    split: float = 1.0
+
+
 @dataclass(slots=True)
 class Traffic:
-    """The terms of one component's load: constant rates (None if unknown), and shares of the load of others."""
+    """The terms of one component's load: constant rates (None if unknown), and shares of the load of others.
+
+    `senders` has the cause of each constant from `add_constant`; None if the rate is unknown.
+    """
 
     constant: list[tuple[float | None, str | None]] = field(default_factory=list)
     inflows: list[Inflow] = field(default_factory=list)
+    senders: list[Sender | None] = field(default_factory=list)
 
     def __bool__(self) -> bool:
         return bool(self.constant or self.inflows)
+
+    def add_constant(self, rate: float | None, access: str | None, sender: Sender | None = None) -> None:
+        self.constant.append((rate, access))
+        self.senders.append(None if rate is None else sender)
 
 
 Handled = Callable[[Component, Amount], Amount]
@@ -119,12 +134,9 @@ class Solution:
 
 def solve(traffic: Mapping[Component, Traffic], handled: Handled, cut: Cut) -> Solution:
     """Return the arriving and the handled load of every component, from the terms in `traffic`."""
-    propagation = _Propagation(traffic, handled)
+    propagation = Propagation(traffic, handled)
     for members, is_cycle in sources_first(traffic, cut):
-        if is_cycle:
-            propagation.settle_cycle(members)
-        else:
-            propagation.settle(members[0])
+        propagation.settle_group(members, is_cycle)
     return Solution(propagation.arriving, propagation.amounts)
 
 
@@ -133,7 +145,7 @@ def solve_cycle(traffic: Mapping[Component, Traffic], handled: Handled) -> Solut
 
     `handled` must also know the sources outside the cycle.
     """
-    propagation = _Propagation(traffic, handled)
+    propagation = Propagation(traffic, handled)
     propagation.settle_cycle(list(traffic))
     return Solution(propagation.arriving, propagation.amounts)
 
@@ -149,7 +161,7 @@ def sources_first(traffic: Mapping[Component, Traffic], cut: Cut) -> Iterator[tu
         yield members, len(members) > 1 or members[0] in graph.successors(members[0])
 
 
-class _Propagation:
+class Propagation:
     """The state while loads are solved. `amounts` are the loads that the components handle."""
 
     def __init__(self, traffic: Mapping[Component, Traffic], handled: Handled) -> None:
@@ -158,6 +170,13 @@ class _Propagation:
         self.arriving: dict[Component, Amount] = {}
         self.amounts: dict[Component, Amount] = {}
         self._stated: dict[Component, Amount] = {}
+
+    def settle_group(self, members: list[Component], is_cycle: bool) -> None:
+        """Compute and store the loads of a single component or a cycle from `sources_first`."""
+        if is_cycle:
+            self.settle_cycle(members)
+        else:
+            self.settle(members[0])
 
     def settle(self, component: Component) -> None:
         """Compute and store the arriving and handled load of a component from the current loads of its sources."""

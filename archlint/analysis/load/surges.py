@@ -11,8 +11,9 @@ from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.load.instances import estimated_rate, greatest, scale
 from archlint.analysis.load.mitigations import sheds_load
 from archlint.analysis.load.offered_load import Load
-from archlint.analysis.load.propagation import NOTHING, Amount, Solution, solve
+from archlint.analysis.load.propagation import NOTHING, Amount, Solution
 from archlint.analysis.load.rate_limits import admitted_in_a_second, rate_limit
+from archlint.analysis.load.surge_paths import SurgePaths, request_edges
 from archlint.analysis.load.traffic import TrafficMap
 from archlint.analysis.technology import logical_stores, server_of
 from archlint.analysis.values import Derived, Known, Unknown
@@ -25,9 +26,9 @@ from archlint.system.elements import (
     Client,
     Component,
     Datastore,
+    Dependency,
     External,
     Flow,
-    Job,
     Network,
     Service,
     System,
@@ -53,8 +54,10 @@ class Rise(NamedTuple):
 class Surges:
     """The factors by which surges multiply the peak load of flows and components."""
 
-    def __init__(self, load: Load) -> None:
+    def __init__(self, load: Load, paths: SurgePaths | None = None) -> None:
         self.load = load
+        self._paths = paths or SurgePaths(load.systems)
+        self._ceilings: dict[Component, float] = {}
         self._flows: dict[Flow, float] = {}
         self._least_by_system: dict[System, float] = {}
 
@@ -75,7 +78,7 @@ class Surges:
         if component not in self._reached_by_requests:
             return 1.0
         surge = max(self._least_surge_of_system(component.system), self._surge_from_flows(component))
-        return surge if surge <= 1 else min(surge, self._ceilings.get(component, math.inf))
+        return surge if surge <= 1 else min(surge, self._ceiling(component))
 
     def highest(self, component: Component) -> Rise:
         """Return the higher of the component's surge and its busiest second, as a factor on its peak.
@@ -95,29 +98,27 @@ class Surges:
 
     @cached_property
     def _bursts(self) -> _Bursts:
-        return _Bursts(self.load)
+        return _Bursts(self.load, self._paths)
 
-    @cached_property
-    def _ceilings(self) -> dict[Component, float]:
-        """Return, for each component, the highest surge factor that the limits before it let through.
+    def _ceiling(self, component: Component) -> float:
+        """Return the highest surge factor that the limits before a component let through.
 
         Inside a cycle, no limit counts.
         """
-        components = [component for system in self.load.systems.values() for component in system.components.values()]
-        edges_into = {
-            target: [incoming for incoming in target.incoming if incoming.kind in ("call", "backed_by", "through")]
-            for target in components
-        }
-        ceilings: dict[Component, float] = {}
-        for component in postorder(components, lambda target: (edge.source for edge in edges_into.get(target, ()))):
-            factors = []
-            for edge in () if component.entered_by else edges_into.get(component, ()):
-                networks = () if edge.call is None else edge.call.through
-                factors.append(
-                    min(ceilings.get(edge.source, math.inf), *map(self._let_through, (edge.source, *networks)))
-                )
-            ceilings[component] = max(factors, default=math.inf)
-        return ceilings
+        if component not in self._ceilings:
+            for target in postorder([component], self._senders_without_ceiling):
+                edges = () if target.entered_by else request_edges(target)
+                self._ceilings[target] = max((self._ceiling_of_edge(edge, target) for edge in edges), default=math.inf)
+        return self._ceilings[component]
+
+    def _senders_without_ceiling(self, target: Component) -> list[Component]:
+        senders = (edge.source for edge in request_edges(target) if edge.source not in self._ceilings)
+        return [sender for sender in senders if self._paths.is_before(sender, target)]
+
+    def _ceiling_of_edge(self, edge: Dependency, target: Component) -> float:
+        before = self._ceilings[edge.source] if self._paths.is_before(edge.source, target) else math.inf
+        networks = () if edge.call is None else edge.call.through
+        return min(before, *map(self._let_through, (edge.source, *networks)))
 
     def _let_through(self, caller: Component) -> float:
         """Return the highest factor on its peak that a caller passes on, by its rate limit or load shedding."""
@@ -146,27 +147,11 @@ class Surges:
         systems = self.load.systems
         if all(self.of(flow) <= 1 for system in systems.values() for flow in system.flows.values()):
             return None
-        usual, surged = TrafficMap(systems).collect(), TrafficMap(systems, times=self.of).collect()
-        return solve(usual, _load_passed_on, _is_queue), solve(surged, _load_passed_on, _is_queue)
+        return self._paths.solve(TrafficMap(systems)), self._paths.solve(TrafficMap(systems, times=self.of))
 
     @cached_property
     def _reached_by_requests(self) -> frozenset[Component]:
-        """Return the components that requests reach, without those that only messages and jobs reach."""
-        components = [component for system in self.load.systems.values() for component in system.components.values()]
-        queue = [component for component in components if not self._sets_its_own_pace(component)]
-        queue = [component for component in queue if component.entered_by or not _is_called(component)]
-        seen = set(queue)
-        for component in queue:
-            for edge in component.outgoing:
-                if edge.phase == "runtime" and edge.kind in ("call", "backed_by", "through"):
-                    new_targets = [target for target in edge.targets if target not in seen]
-                    seen.update(new_targets)
-                    queue.extend(new_targets)
-        return frozenset(seen)
-
-    def _sets_its_own_pace(self, component: Component) -> bool:
-        """Return whether the component is a job or only consumes messages, so that no surge reaches it."""
-        return isinstance(component, Job) or (isinstance(component, Service) and self.load.only_consumes(component))
+        return self._paths.reached_by_requests(self.load)
 
     def _least_surge_of_system(self, system: System) -> float:
         """Return the lowest surge factor of the system's flows; without flows, the system's own."""
@@ -201,7 +186,7 @@ class Surges:
 
     def _compute_flow_surge(self, flow: Flow) -> float:
         surge = self._stated(flow.system, flow)
-        if flow.entry is None:
+        if flow.entry is None or surge == 1:
             return surge
         limit, peak = self._admitted(*flow.through, flow.entry), self.load.requests(flow.entry)
         if not isinstance(peak, Known) or not peak.value:
@@ -227,10 +212,8 @@ class _Bursts(Surges):
     @cached_property
     def _bursts_of_services(self) -> dict[Component, float]:
         """Return the burst factor of each component that states `load.burst`, and of all that it calls."""
-        components = (component for system in self.load.systems.values() for component in system.components.values())
-        with_burst = [component for component in components if stated(component.spec, "load.burst")]
         called = postorder(
-            with_burst,
+            self._paths.with_stated_burst,
             lambda component: (target for call in getattr(component, "calls", ()) for target in call.targets),
         )
         factors: dict[Component, float] = {}
@@ -257,15 +240,6 @@ class _Bursts(Surges):
         return max(1.0, min(float(burst), self._admitted(component)) / peak) if peak else None
 
 
-def _is_queue(component: Component) -> bool:
-    return isinstance(component, Topic)
-
-
-def _load_passed_on(component: Component, arriving: Amount) -> Amount:
-    """Return the load that a component passes on in a surge: all that arrives, or nothing for a queue."""
-    return NOTHING if _is_queue(component) else arriving
-
-
 def _weighted_load(component: Component, amount: Amount) -> float:
     """Return the size of a load: its share of a store's read and write capacity, or else its total rate."""
     capacities = {part: stated(component.spec, f"capacity.{part}") for part in ("reads", "writes")}
@@ -276,10 +250,6 @@ def _weighted_load(component: Component, amount: Amount) -> float:
 def _lowest_rate_limit(*components: Component) -> float:
     """Return the requests per second that pass the rate limits of all these components; infinity if none."""
     return min((limit for component in components if (limit := rate_limit(component)) is not None), default=math.inf)
-
-
-def _is_called(component: Component) -> bool:
-    return any(edge.kind in ("call", "backed_by", "through") for edge in component.incoming)
 
 
 @dataclass(frozen=True, slots=True)

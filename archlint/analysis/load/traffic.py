@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import scale
 from archlint.analysis.load.messages import MessageLoops, inflow_of
-from archlint.analysis.load.propagation import READ, WRITE, Inflow, Traffic
+from archlint.analysis.load.propagation import READ, WRITE, Inflow, Sender, Traffic
 from archlint.analysis.technology import behaves, does, server_of
 from archlint.analysis.values import Known, Unknown
 from archlint.records import NamedTuple, replace
@@ -87,6 +87,19 @@ class TrafficMap:
                 _add_logical_store(store, traffic[store], traffic[server])
         return dict(traffic)
 
+    def reread(self, traffic: Traffic) -> Traffic:
+        """Return collected terms with the rates that their senders have now, at another multiple or in a surge."""
+        rates = (None if sender is None else self._rate_of(sender) for sender in traffic.senders)
+        constant = [(rate, access) for rate, (_, access) in zip(rates, traffic.constant, strict=True)]
+        return Traffic(constant, traffic.inflows, traffic.senders)
+
+    def _rate_of(self, sender: Sender) -> float | None:
+        if isinstance(sender.element, Flow):
+            return self._of_flow(sender.element)
+        rate = self.constant_rate(sender.element)
+        known_rate = rate.value if isinstance(rate, Known) else self.known_flows_rate(sender.element)
+        return known_rate / sender.split
+
     def _add_call(self, call: Call, traffic: dict[Component, Traffic]) -> None:
         """Add the load of a call to the terms of its targets and of the networks that it passes."""
         if is_off_peak(call):
@@ -127,9 +140,9 @@ class TrafficMap:
             factor = self.factor(item)
             traffic.inflows.append(Inflow(item.owner, None if factor is None else factor / split, access))
         else:
-            traffic.constant.append((rate.value / split if isinstance(rate, Known) else None, access))
+            traffic.add_constant(rate.value / split if isinstance(rate, Known) else None, access, Sender(item, split))
         if flows_rate := self.known_flows_rate(item):
-            traffic.constant.append((flows_rate / split, access))
+            traffic.add_constant(flows_rate / split, access, Sender(item, split))
         for inflow in self.for_messages(item):
             traffic.inflows.append(replace(inflow, factor=given(inflow.factor) / split, access=access))
 
@@ -176,11 +189,12 @@ class TrafficMap:
         """Add the rate of each flow to its entry and its networks, unless their callers count for it."""
         for entry, flows in self._entering.items():
             if self._flows_count(entry) or not traffic[entry] or not self._callers_represent_flows(entry):
-                traffic[entry].constant.extend((self.arriving(flow), None) for flow in flows)
+                for flow in flows:
+                    traffic[entry].add_constant(self.arriving(flow), None, Sender(flow))
             for flow in flows:
                 for network in flow.through:
                     if not traffic[network].inflows:  # else its clients count
-                        traffic[network].constant.append((self._of_flow(flow), None))
+                        traffic[network].add_constant(self._of_flow(flow), None, Sender(flow))
 
     def _callers_represent_flows(self, entry: Component) -> bool:
         """Return whether the calls to an entry are the requests of its flows, which state no rate."""
@@ -204,7 +218,7 @@ class TrafficMap:
                     continue
                 for consume in service.consumes:
                     if consume.topic is None:
-                        traffic[service].constant.append((None, None))
+                        traffic[service].add_constant(None, None)
                     else:
                         traffic[service].inflows.append(inflow_of(consume, consume.topic))
 
@@ -324,6 +338,7 @@ def _add_logical_store(store: Component, of_store: Traffic, of_server: Traffic) 
         of_server.inflows.extend(Inflow(store, 1.0, kind, f"{kind}s") for kind in (READ, WRITE))
     else:
         of_server.constant.extend(of_store.constant)
+        of_server.senders.extend(of_store.senders)
         of_server.inflows.extend(of_store.inflows)
 
 

@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection, Iterator, Set
 from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.demand import RATE_LIMIT, DemandedLoad, HiddenLoad, demanded_load, has_partitions
+from archlint.analysis.load.demand import RATE_LIMIT, DemandedLoad, HiddenLoad, LoadProtections, has_partitions
 from archlint.analysis.load.known_load import KnownLoad, assumed_load, partly_known
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.plugin import WARNING, Finding, Related, Severity, given, show
@@ -59,7 +59,7 @@ def with_partial_loads(outcomes: Outcomes, analyses: Analyses, run: Run, *, with
     assumed = assumed_load(load)
     if assumed.shares or assumed.forwards:
         outcomes = _add_findings_of_assumed_load(outcomes, analyses, assumed, run, with_thresholds)
-    if demanded := demanded_load(load, assumed, analyses.coinciding_peaks):
+    if demanded := LoadProtections(assumed, analyses.coinciding_peaks).demanded_load(load):
         outcomes = _add_findings_of_hidden_load(outcomes, analyses, demanded, run)
     return outcomes
 
