@@ -55,6 +55,8 @@ def uses_of_a_dataclass(library: Any, options: dict[str, bool]) -> list[object]:
         lambda: pool < Pool(size=3),
         lambda: hash(pool),
         lambda: library.replace(pool, name="spare"),
+        lambda: library.replace(pool, note="new", size=3),
+        lambda: library.replace(pool, other=1),
         lambda: copy.deepcopy(pool),
         lambda: dataclasses.asdict(pool),
         lambda: Pool.__match_args__,

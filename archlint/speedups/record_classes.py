@@ -74,7 +74,12 @@ def dataclass(
 def replace(record: T, /, **changes: Any) -> T:
     """Return a copy of the record with the given fields changed."""
     cls: Any = type(record)
-    return cls(**dict(zip(cls.__record__.fields, cls.__record__.values(record), strict=True), **changes))  # type: ignore[no-any-return]
+    declared: _Record = cls.__record__
+    values = dict(zip(declared.fields, declared.values(record), strict=True), **changes)
+    has_unknown_name = len(values) > len(declared.fields)
+    # Python matches each keyword against each parameter, which is slow for the forty fields of a finding.
+    copy: T = cls(**values) if declared.kw_only or has_unknown_name else cls(*values.values())
+    return copy
 
 
 def _build_record_class(cls: type[T], frozen: bool, kw_only: bool, order: bool, eq: bool) -> type[T]:
