@@ -7,7 +7,7 @@ import pytest
 from archlint.engine.results import ReportedFinding, Suppressed
 from archlint.plugin import Severity
 from archlint.report import RenderOptions, render
-from archlint.report.findings.folding import fold_findings, named_place
+from archlint.report.findings.folding import fold_findings, general_fix, named_place
 from archlint.report.findings.ranking import rank_findings
 
 if TYPE_CHECKING:
@@ -121,3 +121,14 @@ def test_a_second_case_of_lasting_harm_comes_before_milder_risks(make_finding: M
     twice = [make_finding(harm=5, priority=12, remedy=f"Send {target} a key.") for target in ("ledger", "bank")]
     single = make_finding(code="ABC009", harm=3, priority=10)
     assert [row.finding.harm for row in rank_findings([single, *twice])] == [5, 5, 3]
+
+
+@pytest.mark.parametrize(
+    ("remedy", "general"),
+    [
+        ("web calls web-2 and use-web", "* calls * and use-*"),
+        ("cobweb, web_1 and webweb are not web", "cobweb, web_1 and webweb are not *"),
+    ],
+)
+def test_a_general_fix_masks_only_whole_words_of_a_name(make_finding: MakeFinding, remedy: str, general: str) -> None:
+    assert general_fix(make_finding(component="web", remedy=remedy)) == general

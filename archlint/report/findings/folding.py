@@ -19,7 +19,7 @@ PLACES_SHOWN = 5
 
 Cause = tuple[str, str, int, str]
 _ITEM = re.compile(r'\.(?:calls|consumes|publishes|depends_on)\["?([^]"#]+)')
-_WORD = re.compile(r"(\w+)")
+_WORD = re.compile(r"\b\w+")
 _MASKED_NAME = re.compile(r"\*(?:[-/.](?:\*|\d+))+")
 
 
@@ -73,8 +73,20 @@ def _without_names(text: str, finding: ReportedFinding) -> str:
     """Return the text with `*` for each name of the finding's subject, also inside a name such as `use-web`."""
     names = [finding.component, str(finding.address or ""), *_ITEM.findall(finding.path)]
     words = {word for name in names for word in _WORD.findall(name) if not word.isdigit()}
-    parts = ["*" if part in words else part for part in _WORD.split(text)]
-    return _MASKED_NAME.sub("*", "".join(parts))
+    for word in words:
+        text = _without_word(text, word)
+    return _MASKED_NAME.sub("*", text)
+
+
+def _without_word(text: str, word: str) -> str:
+    """Return the text with `*` for the word, except where it is only a part of a longer word."""
+    start = text.find(word)
+    while start >= 0:
+        match = _WORD.match(text, start)
+        if match is not None and match[0] == word:
+            text = f"{text[:start]}*{text[match.end() :]}"
+        start = text.find(word, start + 1)
+    return text
 
 
 def fold_findings(findings: Iterable[ReportedFinding]) -> tuple[Fold, ...]:
