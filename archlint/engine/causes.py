@@ -63,9 +63,11 @@ def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
     is_own_field = field not in _FALLBACK_FIELDS and not finding.stands_in
     if is_own_field and (finding.field or len(finding.at.path) > 2):
         causes.append((system, located.path))
-    written_place = finding.at.system.document.spans.written_place(concrete_path(finding.at, finding.field), "value")
-    sources = (*(source.place for source in located.related), written_place if finding.field else None)
-    causes += [source_line_cause(check.code, finding.key, located.file, place) for place in sources if place]
+    sources = [source.place for source in located.related]
+    spans = finding.at.system.document.spans
+    if finding.field and (written_place := spans.written_place(concrete_path(finding.at, finding.field), "value")):
+        sources.append(written_place)
+    causes += [source_line_cause(check.code, finding.key, located.file, place) for place in sources]
     if finding.unstated in _SYSTEM_WIDE_FIELDS:
         causes.append((system, check.code, finding.unstated))
     return (*causes, *_declared_causes(raised))
