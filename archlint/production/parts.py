@@ -172,6 +172,19 @@ class Fields(dict[str, Any]):
             self.files = {}
         self.files[key] = part.file
 
+    def delete(self, key: str) -> None:
+        """Remove an entry with its spans."""
+        del self[key], self.keys_at[key], self.values_at[key]
+
+    def copied_from(self, file: SourceFile) -> Fields:
+        """Return a shallow copy whose entries keep their positions in any file. `file` is the file of the mapping."""
+        copy = Fields()
+        copy.update(self)
+        copy.keys_at, copy.values_at = dict(self.keys_at), dict(self.values_at)
+        copy.files = dict.fromkeys(self, file) | (self.files or {})
+        copy.is_open = self.is_open
+        return copy
+
     def entries(self, file: SourceFile) -> list[Entry]:
         """Return the key, value, file and spans of each entry. `file` is the file of the mapping."""
         files, keys, values = self.files or {}, self.keys_at, self.values_at

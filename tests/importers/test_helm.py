@@ -7,6 +7,9 @@ from pathlib import Path
 import pytest
 import yaml
 
+from archlint.importers.expanders.helm.budget import Budget
+from archlint.importers.expanders.helm.functions import call
+from archlint.importers.expanders.helm.gotpl_library import PURE
 from archlint.importers.expanders.helm.release import Release
 from archlint.importers.reading.expanded import placed
 from archlint.production.charts import RELEASE
@@ -87,6 +90,11 @@ def test_what_is_missing_costs_one_value(tmp_path, action):
     assert rendered["ConfigMap", "settings"]["data"].value == {"result": UNKNOWN, "other": 1}
     stops = any(words in action for words in ("required", "database", "include"))
     assert [entry.is_refused for entry in rendered.repository.inventory.of("unread")] == [True] * stops
+
+
+def test_the_short_way_to_quote_gives_what_the_library_gives():
+    for values in (*([f"a{chr(code)}"] for code in range(300)), [""], [1], ["a", "b"]):
+        assert call("quote", values, Budget()) == PURE["quote"](*values)
 
 
 def test_fail_does_not_stop_a_template(tmp_path):

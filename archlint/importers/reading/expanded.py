@@ -84,14 +84,12 @@ def merged(base: Part, override: Part) -> Part:
     """
     if not (base.is_mapping and override.is_mapping):
         return override
-    fields = Fields()
-    fields.is_open = base.value.is_open
-    for key, part in base.items():
-        if key not in override.value:
-            fields.put(key, part)
-        elif override[key]:
-            fields.put(key, merged(part, override[key]))
+    fields = base.value.copied_from(base.file)
     for key, part in override.items():
-        if key not in base.value:
+        if key not in fields:
             fields.put(key, part)
+        elif part:
+            fields.put(key, merged(base[key], part))
+        else:
+            fields.delete(key)
     return override.with_value(fields)

@@ -52,6 +52,8 @@ _WALKING = frozenset(
 )
 """Functions whose result is unknown if their first argument is unknown as a whole."""
 _WILDCARD = re.compile(r"(?<=\d)(?:\.[xX*])+")
+_NEEDS_NO_ESCAPE = re.compile(r"[ !#-\[\]-~]*")
+"""Printable ASCII, except the double quote and the backslash."""
 _TYPES = {"map": "map[string]interface {}", "slice": "[]interface {}", "invalid": "<nil>"}
 
 
@@ -84,6 +86,13 @@ def _printf(layout: str, *values: object) -> str:
     if any(value is None or is_unknown(value) for value in values):
         layout, values = layout.replace("%d", "%v"), tuple(MISSING if value is None else value for value in values)
     return sprintf(layout, *map(_untraced, values))
+
+
+def _quote(*values: object) -> object:
+    """Return the values in double quotes, as Sprig's `quote` does."""
+    if len(values) == 1 and isinstance(text := values[0], str) and _NEEDS_NO_ESCAPE.fullmatch(text):
+        return f'"{text}"'  # as most are; Go's way looks at each character
+    return PURE["quote"](*values)
 
 
 def entry_of(mapping: dict[str, object], key: str) -> object:
@@ -283,6 +292,7 @@ _COMPUTING: Mapping[str, Callable[..., object]] = {
     "print": _print,
     "println": lambda *values: " ".join(map(printed, values)) + "\n",
     "printf": _printf,
+    "quote": _quote,
     "urlquery": lambda *values: quote_plus(_print(*values)),
     "semver": _version,
     "semverCompare": lambda constraint, version: PURE["semverCompare"](_WILDCARD.sub("", constraint), version),
