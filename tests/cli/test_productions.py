@@ -201,6 +201,39 @@ def test_an_edit_that_is_equal_in_two_productions_may_harm_only_the_second(gate)
     assert finding["message"].endswith("keeps 4 of 4 replicas, so none of their nodes can be drained (in prod-us)")
 
 
+def sites(applications: dict[str, str]) -> dict[str, str]:
+    """A chart that installs one application in each site, and a chart that all sites run."""
+    files = CHART | {"root/Chart.yaml": "apiVersion: v2\nname: root\nversion: 1.0.0\n", "root/values.yaml": "name: a\n"}
+    for site, name in applications.items():
+        application = APPLICATION.replace("chart, helm: {valueFiles: [NAME.yaml]}", "apps/NAME").replace("NAME", name)
+        files[f"root/templates/{name}.yaml"] = f'{{{{ if eq .Values.name "{site}" }}}}\n{application}{{{{ end }}}}\n'
+        files[f"root/values-{site}prod.yaml"] = f"name: {site}\n"
+        files[f"chart/values-{site}prod.yaml"] = "replicaCount: 6\n"
+        files |= {path.replace("chart/", f"apps/{name}/"): text.replace("web", name) for path, text in CHART.items()}
+    return files
+
+
+def test_a_further_production_does_not_get_the_release_of_a_third(gate):
+    commit(sites({"bern": "cart", "oslo": "mail", "rome": "till"}))
+    edit("apps/till/values.yaml", ": 6", ": 1")
+    (finding,) = gate(*FILES)
+    assert "values-romeprod)" in finding["message"]
+    assert "oslo" not in finding["message"]
+
+
+@pytest.mark.parametrize("file", ["values-prod-eu.yaml", "values-mail-prod.yaml"])
+def test_a_chart_without_values_for_a_further_production_keeps_those_that_it_has(gate, file):
+    mail = {path.replace("chart/", "mail/"): text.replace("web", "mail") for path, text in CHART.items()}
+    commit(CHART | VALUES | mail | {f"mail/{file}": "replicaCount: 4\n"})
+    edit("mail/values.yaml", ": 6", ": 1")
+    assert gate(*FILES) == []
+
+
+def test_a_starter_chart_is_no_production(archlint):
+    write(CHART | {path.replace("chart/", "starters/web/"): text for path, text in CHART.items()})
+    assert deployed(archlint) == ["chart"]
+
+
 def test_an_equal_finding_stands_once_and_names_its_productions(gate):
     commit(CHART | dict.fromkeys(VALUES, "image: shop/web:2\n"))
     edit("chart/values.yaml", ": 6", ": 1")

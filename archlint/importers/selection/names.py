@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 
 from archlint.importers.selection.candidates import Candidates, Condition, Found, each
 from archlint.importers.selection.environments import PRODUCTION, is_holder, kind_of, read_path
-from archlint.importers.selection.evidence import Named, Root, Template
+from archlint.importers.selection.evidence import Named, ReleaseValues, Root, Template
 from archlint.importers.selection.layout import Layout
 from archlint.importers.selection.purposes import purpose_of
 from archlint.importers.selection.record import Role
@@ -51,6 +51,16 @@ def other_production(layout: Layout, *paths: str) -> str | None:
     if any(map(layout.is_of_chosen_production, paths)):
         return None
     return next(filter(None, map(layout.production_of, paths)), None)
+
+
+def releases_of_other_productions(candidates: Candidates[ReleaseValues]) -> Found[ReleaseValues]:
+    """Return the releases of a chart that are for other productions, unless the chart has no further release.
+
+    Its defaults alone would be a worse guess. A release for plain `prod` may run in every production.
+    """
+    owners = ((file, other_production(candidates.layout, file.path)) for file in candidates.left)
+    others = [(file, owner) for file, owner in owners if owner and not kind_of(owner)]
+    return others if len(others) < len(candidates.left) else ()
 
 
 def other_cluster(layout: Layout, path: str) -> str | None:

@@ -67,6 +67,7 @@ RULES = (
     Rule(OTHER_PRODUCTION, "name", _OTHER, "The gate reads each production alone, and this is of another one",
          finds=each(str, names.other_production)
          | each(seen.LooseValues, lambda layout, file: names.other_production(layout, file.path))
+         | among(seen.ReleaseValues, names.releases_of_other_productions)
          | each(seen.Deployer, lambda layout, deployer: names.other_production(layout, *deployer.folders))),
     Rule("other-cluster", "name", _OTHER,
          "A folder in `clusters`, `envs` or `overlays`, next to the one that is read. Where none has a usual name, "
