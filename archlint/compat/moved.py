@@ -242,7 +242,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "provider_fails_over": "archlint.analysis.replication.failover.provider_fails_over",
         "fails_over_itself": "archlint.analysis.replication.failover.fails_over_itself",
         "elects_itself": "archlint.compat.unused.elects_itself",
-        "stand_ins": "archlint.analysis.replication.failover.failover_targets",
+        "stand_ins": "archlint.analysis.requests.standbys.failover_targets",
         "least_instances": "archlint.analysis.replication.counts.least_instances",
         "COPIES_OF_A_QUORUM_QUEUE": "archlint.analysis.replication.redundancy.COPIES_OF_A_QUORUM_QUEUE",
         "Redundancy": "archlint.analysis.replication.redundancy.Redundancy",

@@ -22,8 +22,9 @@ from archlint.analysis.outages.contention import Contention
 from archlint.analysis.outages.loss import guests_of, loses_instances, partly_lost
 from archlint.analysis.outages.occupancy import hold_time
 from archlint.analysis.outages.poolers import poolers_used
-from archlint.analysis.replication.failover import failover_targets, spreads_itself
+from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.replication.rotation import is_unprobed
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import is_proxy
 from archlint.analysis.timing.balancers import as_balancer, balancers_before
 from archlint.analysis.unhandled_messages import Unhandled

@@ -10,9 +10,9 @@ from archlint.analysis.operations.outage_timeline import Event, Moment
 from archlint.analysis.outages.cascade import Cascade
 from archlint.analysis.outages.paths import SLIGHT
 from archlint.analysis.outages.workers import Needed
-from archlint.analysis.replication.failover import failover_targets
 from archlint.analysis.replication.recovery import RecoveryTime, failover_time, recovery_time, restore_time
 from archlint.analysis.requests.paths import Entry
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.phrases import listed
 from archlint.plugin import show
 from archlint.queries.impact_flows import FAILING, QUIET, STATES, Affected

@@ -11,9 +11,10 @@ from archlint.analysis.operations.outage_timeline import Event, Timeline
 from archlint.analysis.outages.cascade import Cascade, answers_after, overloaded_in
 from archlint.analysis.outages.workers import Needed
 from archlint.analysis.primitives.cold_caches import cold_reads
-from archlint.analysis.replication.failover import failover_controllers, failover_targets, is_automatic
+from archlint.analysis.replication.failover import is_automatic
 from archlint.analysis.replication.recovery import failover_time, restore_time
 from archlint.analysis.requests.paths import Entry
+from archlint.analysis.requests.standbys import failover_controllers, failover_targets
 from archlint.manifest.formatting import rounded_down
 from archlint.plugin import show
 from archlint.queries.slot_advice import slot_advice

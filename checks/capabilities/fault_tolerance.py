@@ -10,8 +10,8 @@ from archlint.analysis.capabilities.requirements import Requirement
 from archlint.analysis.limits.partitioned_logs import acks, copies, least_in_sync
 from archlint.analysis.load.instances import fewest, instances_field
 from archlint.analysis.replication.counts import replication_of
-from archlint.analysis.replication.failover import failover_targets
 from archlint.analysis.replication.writes import has_one_writer
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import does
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open
 from archlint.checks.counts import edit_count

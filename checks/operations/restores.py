@@ -11,8 +11,8 @@ from archlint.analysis.formulas.thresholds import exceeds, round_down, round_up
 from archlint.analysis.operations.backups import backup_of, copy_time, returns_without_restore
 from archlint.analysis.operations.derived_data import has_a_source
 from archlint.analysis.operations.recovery_times import has_copy_far_away
-from archlint.analysis.replication.failover import failover_targets
 from archlint.analysis.replication.recovery import restore_time
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import does, runs_itself
 from archlint.plugin import (
     ERROR,

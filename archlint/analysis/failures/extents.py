@@ -12,9 +12,9 @@ from functools import cache
 
 from archlint.analysis.formulas.closures.widest import Closures, Edges
 from archlint.analysis.formulas.graph import postorder
-from archlint.analysis.replication.failover import failover_targets
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.analysis.requests.paths import Entry, alternatives, full_alternatives, passed_by, providers
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.records import dataclass
 from archlint.system.elements import Component, Dependency, Flow
 

@@ -20,7 +20,7 @@ from archlint.analysis.failures.survival import (
 )
 from archlint.analysis.formulas.requirements import Group, Requirements, all_of
 from archlint.analysis.replication.counts import least_instances
-from archlint.analysis.replication.failover import failover_targets, provider_fails_over, spreads_itself
+from archlint.analysis.replication.failover import provider_fails_over, spreads_itself
 from archlint.analysis.replication.leaders import StoreLeader, needs_leader, replicas_serve_reads
 from archlint.analysis.replication.redundancy import Redundancy, redundancy
 from archlint.analysis.requests.covers import Outage, covers_of
@@ -35,6 +35,7 @@ from archlint.analysis.requests.paths import (
     passed_by,
     reliance_on,
 )
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import behaves, known_technology, runs_itself
 from archlint.analysis.values import Known, Unknown
 from archlint.records import dataclass, replace

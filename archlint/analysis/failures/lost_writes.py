@@ -6,8 +6,9 @@ from typing import TYPE_CHECKING, Any, TypeAlias
 
 from archlint.analysis.failures.survival import REACH
 from archlint.analysis.replication.counts import copies_of
-from archlint.analysis.replication.failover import failover_targets, fails_over_itself, provider_fails_over
+from archlint.analysis.replication.failover import fails_over_itself, provider_fails_over
 from archlint.analysis.replication.members import replication_mode, writes_ask_a_majority
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, stated

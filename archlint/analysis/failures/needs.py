@@ -16,10 +16,11 @@ from archlint.analysis.failures.losses import Instance, Losses, Undecided, bridg
 from archlint.analysis.failures.parts import Brief, Failing, FalliblePart, Idle, Leader, Own, Parts, Retried, Switched
 from archlint.analysis.formulas.requirements import Group, all_of
 from archlint.analysis.load.mitigations import repaired_share
-from archlint.analysis.replication.failover import failover_targets, spreads_itself
+from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.replication.leaders import StoreLeader
 from archlint.analysis.replication.recovery import failover_time, repair_of
 from archlint.analysis.requests.paths import needing_share, passed_by, share_of
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.values import Known
 from archlint.records import dataclass
 from archlint.system.elements import Component, Dependency, External, Flow, Outside, Topic

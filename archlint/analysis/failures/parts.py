@@ -24,9 +24,10 @@ from archlint.analysis.failures.survival import is_own
 from archlint.analysis.formulas.reliability import Placement, redundant
 from archlint.analysis.memo import once
 from archlint.analysis.replication.counts import least_instances
-from archlint.analysis.replication.failover import failover_targets, spreads_itself
+from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.replication.recovery import repair_of
 from archlint.analysis.replication.redundancy import Redundancy
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.timing.proxies import has_standby
 from archlint.analysis.values import Known
 from archlint.records import dataclass, replace

@@ -9,10 +9,11 @@ import math
 
 from archlint.analysis.failures.domains import SOFTWARE, Domain, Share, Topologies, primary_stands_in
 from archlint.analysis.replication.counts import least_instances
-from archlint.analysis.replication.failover import failover_controllers, failover_targets, provider_fails_over
+from archlint.analysis.replication.failover import provider_fails_over
 from archlint.analysis.replication.redundancy import Redundancy, redundancy
 from archlint.analysis.requests.covers import REACH as REACH
 from archlint.analysis.requests.covers import Outage, cover_of_failover, cover_of_takeover, falls_short
+from archlint.analysis.requests.standbys import failover_controllers, failover_targets
 from archlint.analysis.technology import server_of
 from archlint.analysis.values import Known, Unknown
 from archlint.records import dataclass

@@ -11,9 +11,10 @@ from archlint.analysis.outages.answers import entries_last
 from archlint.analysis.outages.cascade import Cascade, Loss, OutageModel, cascade
 from archlint.analysis.outages.loss import partly_lost, with_guests
 from archlint.analysis.outages.transitions import cached_for, failing_over, scaling_up
-from archlint.analysis.replication.failover import failover_controllers, failover_targets, is_automatic
+from archlint.analysis.replication.failover import is_automatic
 from archlint.analysis.replication.recovery import failover_time, response_time
 from archlint.analysis.replication.rotation import dead_share, is_unprobed, removal_of
+from archlint.analysis.requests.standbys import failover_controllers, failover_targets
 from archlint.analysis.values import Known
 from archlint.records import dataclass, replace
 from archlint.system.elements import Cache, Component, stated

@@ -17,10 +17,10 @@ from archlint.analysis.failures.parts import Idle, Parts
 from archlint.analysis.formulas.chances import Chances, Effort
 from archlint.analysis.formulas.requirements import Group, all_of
 from archlint.analysis.outages.limits import lost_shards
-from archlint.analysis.replication.failover import failover_controllers, failover_targets
 from archlint.analysis.replication.leaders import StoreLeader
 from archlint.analysis.requests.covers import entries_last as entries_last
 from archlint.analysis.requests.paths import needing_share, passed_by, share_of, with_callers
+from archlint.analysis.requests.standbys import failover_controllers, failover_targets
 from archlint.records import dataclass
 from archlint.system.elements import Cache, Call, Component, Dependency, Flow, Send, given
 

@@ -16,8 +16,8 @@ from archlint.analysis.failures.parts import Copies, Own
 from archlint.analysis.outages.cascade import OutageModel
 from archlint.analysis.outages.lost_time import all_lost, stated_common_cause, time_lost
 from archlint.analysis.outages.stopping import Element
-from archlint.analysis.replication.failover import failover_targets
 from archlint.analysis.requests.paths import alternatives, is_on_path, share_of
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.system.elements import Component, Dependency, Flow
 
 

@@ -10,7 +10,7 @@ from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.propagation import Amount, RunningSum
 from archlint.analysis.load.traffic import is_off_peak
 from archlint.analysis.outages.limits import Use, serves_under_overload, use_of, without_access
-from archlint.analysis.replication.failover import failover_targets
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.values import Known
 from archlint.records import dataclass, field
 from archlint.system.elements import Cache, Call, Component

@@ -15,8 +15,8 @@ from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.propagation import Amount, Solution, solve
 from archlint.analysis.load.traffic import TrafficMap, is_off_peak
 from archlint.analysis.outages.fallback_load import TakenOver, taken_over, taking
-from archlint.analysis.replication.failover import failover_targets
 from archlint.analysis.requests.paths import alternatives, with_callers
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.records import replace
 from archlint.system.elements import Cache, Call, Component, Service, System
 

@@ -29,9 +29,9 @@ from archlint.analysis.outages.stopping import SharedFate as SharedFate
 from archlint.analysis.outages.stopping import Stopping
 from archlint.analysis.outages.transitions import failing_over
 from archlint.analysis.outages.workers import start_of
-from archlint.analysis.replication.failover import failover_targets
 from archlint.analysis.requests.graph import reach
 from archlint.analysis.requests.paths import Entry, share_of
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.records import NamedTuple, dataclass, replace
 from archlint.system.elements import Cache, Component, Flow, Outside, stated
 

@@ -18,8 +18,8 @@ from archlint.analysis.load.mitigations import limit_in_flight, limits_calls
 from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.waiting import requests_making
 from archlint.analysis.memo import once
-from archlint.analysis.replication.failover import failover_targets
 from archlint.analysis.requests.kinds import in_sequence
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.timing.retry_policy import request_limit
 from archlint.analysis.timing.usual_times import slot_time_field, time_by_operations, usual_time
 from archlint.analysis.values import Known

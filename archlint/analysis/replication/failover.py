@@ -42,17 +42,3 @@ def is_automatic(component: Component) -> bool | None:
         return False
     automatic: bool | None = stated(component.spec, "failover.automatic")
     return True if automatic is None and fails_over_itself(component) else automatic
-
-
-def failover_targets(component: Component) -> tuple[Component, ...]:
-    """Return the components that take over when this one is lost as a whole."""
-    return _targets_of_edges(component, "failover_to")
-
-
-def failover_controllers(component: Component) -> tuple[Component, ...]:
-    """Return the components that decide on this one's failover, and execute it."""
-    return _targets_of_edges(component, "failover_controller")
-
-
-def _targets_of_edges(component: Component, kind: str) -> tuple[Component, ...]:
-    return tuple([edge.targets[0] for edge in component.outgoing if edge.kind == kind])

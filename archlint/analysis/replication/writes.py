@@ -5,8 +5,9 @@ from __future__ import annotations
 from archlint.analysis.formulas.quorums import majority
 from archlint.analysis.replication.consistency_levels import level_of, stated_levels
 from archlint.analysis.replication.counts import is_sharded, replication_of
-from archlint.analysis.replication.failover import failover_targets, provider_fails_over, spreads_itself
+from archlint.analysis.replication.failover import provider_fails_over, spreads_itself
 from archlint.analysis.replication.members import commits_by_majority, replication_mode
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.settings.configuration import flag, named_setting
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.technology import behaves, does, mode_of, reached_by, running, runs, served_at

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.memo import once
 from archlint.analysis.protections import single_points as gaps
 from archlint.analysis.protections.model import Shortfall
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import behaves, mode_of, runs, runs_itself
 from archlint.manifest.units import format_duration, format_quantity
 from archlint.records import dataclass, replace
@@ -245,15 +246,11 @@ def cover_of_failover(component: Component) -> Cover:
     )
 
 
-def _standbys(component: Component) -> list[Component]:
-    return [edge.targets[0] for edge in component.outgoing if edge.kind == "failover_to"]
-
-
 def cover_of_takeover(component: Component) -> Cover:
     """Return what the component's `failover` covers when none of its own copies is left."""
     cover = cover_of_failover(component)
     # A service can be started by the failover. A store without a node has no data, unless its volume outlives them.
-    for standby in _standbys(component):
+    for standby in failover_targets(component):
         if not isinstance(standby, Service) and runs_nothing(standby) and not behaves(standby, "shares-its-storage"):
             return replace(cover, flaw=gaps.STORE_HAS_NO_NODE.shortfall(standby=standby.label))
     return cover
@@ -261,7 +258,7 @@ def cover_of_takeover(component: Component) -> Cover:
 
 def _lost_majority(store: Component) -> Shortfall | None:
     """Return the shortfall that those who elect a new leader of Redis have no majority without the old one, or None."""
-    if not runs(store, "redis", "valkey") or not runs_itself(store) or _standbys(store):
+    if not runs(store, "redis", "valkey") or not runs_itself(store) or failover_targets(store):
         return None
     # A draft names the engine of a managed service too, and does not count the sentinels that run apart.
     if store.system.drafted:
@@ -280,7 +277,7 @@ def _refused_promotion(store: Component) -> Shortfall | None:
     allowed = _shortest(stated(store.spec, "failover.max_lag"))
     if allowed == math.inf:
         return None
-    lag = min(map(_least_lag, _standbys(store) or [store]))
+    lag = min(map(_least_lag, failover_targets(store) or [store]))
     if lag > allowed:
         return gaps.NO_PROMOTION.shortfall(lag=format_duration(lag), allowed=format_duration(allowed))
     return None

@@ -5,8 +5,9 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import zones as zones_of
 from archlint.analysis.replication.counts import DATA_SECTIONS, copies_of, keeps_data, least_instances
-from archlint.analysis.replication.failover import coordinates, failover_targets, spreads_itself
+from archlint.analysis.replication.failover import coordinates, spreads_itself
 from archlint.analysis.replication.partitions import STRONG, isolated_copies_reject, may_accept_conflicting_writes
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import behaves, slug_of
 from archlint.plugin import (
     ERROR,

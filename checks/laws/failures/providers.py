@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.analysis.replication.failover import failover_targets, spreads_itself
+from archlint.analysis.replication.failover import spreads_itself
+from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import known_technology
 from archlint.plugin import NONE, Cache, Component, External, Network, stated
 

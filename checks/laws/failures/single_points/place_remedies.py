@@ -8,8 +8,9 @@ from archlint.analysis.failures.cuts import SinglePoint
 from archlint.analysis.failures.domains import HOST, Domain
 from archlint.analysis.load.instances import zones
 from archlint.analysis.replication.counts import keeps_data, least_instances
-from archlint.analysis.replication.failover import failover_controllers, provider_fails_over
+from archlint.analysis.replication.failover import provider_fails_over
 from archlint.analysis.replication.redundancy import redundancy
+from archlint.analysis.requests.standbys import failover_controllers
 from archlint.checks.alternatives import accept_risk, quoted_on_each, with_edits_of
 from archlint.checks.laws.failures.single_points.causes import has_one_instance
 from archlint.checks.laws.failures.single_points.phrases import listed
