@@ -11,7 +11,6 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.failures.availability import TIGHT, Contribution, FlowAvailability
 from archlint.analysis.failures.changes import Change
 from archlint.analysis.failures.domains import Domain
-from archlint.analysis.failures.downtime import YEAR
 from archlint.analysis.failures.losses import Instance
 from archlint.analysis.failures.measurements import measured_availability
 from archlint.analysis.failures.misses import bounded_range
@@ -21,6 +20,7 @@ from archlint.analysis.formulas.windows import Failing, chance_kept
 from archlint.analysis.outages.stopping import Element, SharedFate
 from archlint.records import NamedTuple, dataclass, replace
 from archlint.system.elements import Component
+from archlint.time_units import YEAR
 
 SHARED_BY_MANY = 0.1
 """The smallest share of a joint outage that is charged to a redundant part, if rounding leaves it none."""

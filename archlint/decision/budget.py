@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from archlint.analysis.costs.usage import MONTH
 from archlint.decision.plan import Plan
 from archlint.decision.quantities import money
+from archlint.time_units import MONTH
 
 LOG_LINE = 500
 """Bytes that are assumed to be logged for each request."""

@@ -7,7 +7,6 @@ import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.downtime import YEAR
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.decision.capabilities import why_not_provided
 from archlint.decision.clouds import MEMORYDB
@@ -22,6 +21,7 @@ from archlint.decision.writing import manifest_text
 from archlint.manifest.loading import load
 from archlint.records import dataclass, replace
 from archlint.system.workspace import link
+from archlint.time_units import YEAR
 
 ONE_ZONE_SLA, FUNCTIONS_SLA = 0.999, 0.9995
 """The highest availability that a provider promises for anything in one zone, and for functions."""

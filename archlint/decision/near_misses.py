@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.analysis.failures.downtime import YEAR
 from archlint.decision.judging import Miss, misses_from_analysis, misses_without_analysis
 from archlint.decision.quantities import exact, rounded_duration, written
 from archlint.decision.search import ScoredPlan, Search
 from archlint.decision.workload import objective_of
+from archlint.time_units import YEAR
 
 MAX_MISS_RATIO = 1.5
 """A multiple of the allowed downtime or latency. Published failure rates and latencies differ by more than this."""

@@ -7,7 +7,6 @@ from bisect import bisect_left
 from collections.abc import Iterator
 from functools import cache
 
-from archlint.analysis.costs.usage import MONTH
 from archlint.decision.choices import Choice, Layout
 from archlint.decision.clouds import Cloud
 from archlint.decision.consumers import CATCHING_UP, ConsumerGroup
@@ -31,6 +30,7 @@ from archlint.decision.workload import Workload
 from archlint.knowledge.planning.latency import Latency
 from archlint.knowledge.planning.regions import factor_of
 from archlint.records import dataclass, replace
+from archlint.time_units import MONTH
 
 QUERIES_STAFF, REGION_STAFF, CACHE_STAFF, HOMES_STAFF = 0.5, 0.1, 0.1, 0.2
 """The engineers that each of these takes.

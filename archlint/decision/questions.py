@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.analysis.costs.usage import MONTH
 from archlint.decision.drafting.messages import partitions
 from archlint.decision.judging import misses_without_analysis
 from archlint.decision.measurements import MEASUREMENTS
@@ -14,6 +13,7 @@ from archlint.decision.reasons import parts_of
 from archlint.decision.requirements import Requirements
 from archlint.decision.workload import GROWTH_MONTHS, KNOWN_DOMAINS, Assumption, Workload, objective_of, workload_of
 from archlint.records import dataclass, replace
+from archlint.time_units import MONTH
 
 
 @dataclass(frozen=True, slots=True)

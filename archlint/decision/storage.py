@@ -6,7 +6,6 @@ import math
 from collections.abc import Iterable, Iterator
 from functools import lru_cache, partial
 
-from archlint.analysis.costs.usage import MONTH
 from archlint.decision.choices import Choice, Layout, request_units
 from archlint.decision.clouds import MEMORYDB, RDS_CLUSTER, Broker, Store
 from archlint.decision.offers import Offers
@@ -29,6 +28,7 @@ from archlint.decision.workload import COMPRESSION, Workload
 from archlint.knowledge.planning.latency import Latency
 from archlint.knowledge.planning.rates import STATEMENTS, is_burstable, led_rates
 from archlint.records import replace
+from archlint.time_units import DAY, MONTH
 
 OPERATOR_COST = 12_000.0
 """USD a month of one person who operates systems: Distributed systems framework, 2025."""
@@ -324,7 +324,7 @@ def size_log(
 ) -> StoreSize:
     """Return the cheapest Kafka brokers for this many messages a second at peak, and this many partitions."""
     rate = (offers.rates("kafka").bytes or 1.0) / load.record
-    retained_bytes = messages * load.grown * load.record * retention_days(load) * 86400
+    retained_bytes = messages * load.grown * load.record * retention_days(load) * DAY
     spread = Spread(layout.groups, 3 * len(layout.regions), 3)
     demand = Demand(messages * load.most, 0.0, retained_bytes, 0.0)
     by_rate = sizes_without_leader(demand, (rate, rate), offers.machines(broker.seller, *broker.machines), spread)

@@ -6,6 +6,7 @@ from typing import Literal, get_args
 
 from archlint.knowledge.source import Confidence, Provenance, Source
 from archlint.records import dataclass
+from archlint.time_units import YEAR
 
 Element = Literal[
     "instance", "host", "disk", "rack", "power", "cooling", "building", "zone", "region", "provider",
@@ -73,8 +74,5 @@ class FailureRate:
         """Return the expected share of time down, from the typical figures; None if the recovery time is unknown."""
         if self.recovery is None:
             return None
-        mean_between = _YEAR / self.failures_per_year.typical
+        mean_between = YEAR / self.failures_per_year.typical
         return self.recovery.typical / (mean_between + self.recovery.typical)
-
-
-_YEAR = 365.25 * 86400

@@ -10,6 +10,7 @@ from types import MappingProxyType
 from typing import Literal
 
 from archlint.records import NamedTuple, dataclass
+from archlint.time_units import DAY, HOUR, MINUTE, MONTH, WEEK, YEAR
 
 Dimension = Literal[
     "duration",
@@ -26,10 +27,6 @@ Dimension = Literal[
     "growth",
 ]
 
-MINUTE, HOUR, DAY = 60.0, 3600.0, 86400.0
-WEEK = 7 * DAY
-MONTH = 30.4375 * DAY
-YEAR = 12 * MONTH
 
 SCALES: Mapping[str, float] = MappingProxyType({"": 1.0, "k": 1e3, "M": 1e6, "G": 1e9, "T": 1e12})
 DURATIONS = {"us": 1e-6, "ms": 1e-3, "s": 1.0, "m": MINUTE, "h": HOUR, "d": DAY, "w": WEEK}

@@ -15,7 +15,6 @@ from archlint.manifest.formatting import format_duration, format_quantity
 from archlint.manifest.grammar import (
     ALIASES,
     GRAMMARS,
-    MONTH,
     NOT_THINGS,
     SCALES,
     Dimension,
@@ -26,6 +25,7 @@ from archlint.manifest.grammar import (
     noun,
     pattern,
 )
+from archlint.time_units import MONTH
 
 __all__ = [
     "MONTH",

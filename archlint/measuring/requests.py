@@ -7,7 +7,6 @@ import statistics
 from collections.abc import Iterator, Mapping, Sequence
 
 from archlint.analysis.failures.measurements import strictest_objective
-from archlint.manifest.grammar import MONTH
 from archlint.measuring.figures import TOLERANCE, Figure, manifest_value, may_be_chance
 from archlint.measuring.history import DAY, HOUR, History
 from archlint.measuring.matching import Matching, setting_line
@@ -31,6 +30,7 @@ from archlint.queries.monitoring.promql import with_matchers
 from archlint.queries.monitoring.series import Requests
 from archlint.records import replace
 from archlint.system.elements import NONE, Call, Component, Element, External, Flow, Service, System, stated
+from archlint.time_units import MONTH
 
 MANY_FAILURES = 0.03
 """Above this share of failures, retries change a rate by more than the uncertainty of its measurement."""

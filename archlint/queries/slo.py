@@ -13,7 +13,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.failures.availability import Availability, FlowAvailability
 from archlint.analysis.failures.budget_owners import spent, surely_kept
-from archlint.analysis.failures.downtime import YEAR
 from archlint.analysis.failures.measurements import has_too_few_requests
 from archlint.analysis.failures.misses import Estimate, availability_range, bounded_range, estimate_behind_miss, is_met
 from archlint.analysis.operations.allowances import allowance_of
@@ -27,6 +26,7 @@ from archlint.analysis.uncounted_risks import Overloading, Saturated, UncountedR
 from archlint.queries.latency import Latency, latency
 from archlint.records import dataclass
 from archlint.system.elements import Flow, given
+from archlint.time_units import YEAR
 
 LARGE = 500
 WORK_OF_ONE = 30

@@ -25,11 +25,12 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.time_units import DAY
 
 _SERVER_TLS_SETTINGS = ("ssl", "sslmode", "tls", "TransitEncryptionEnabled")
 _DRIVER_TLS_SETTINGS = ("sslmode", "PGSSLMODE")
 _DISK_ENCRYPTION_SETTINGS = ("StorageEncrypted", "AtRestEncryptionEnabled")
-YEAR = 365 * 86400.0
+AUDIT_RETENTION = 365 * DAY
 """The shortest time, in seconds, for which PCI DSS 4.0 (10.5.1) requires an audit trail to be kept."""
 
 
@@ -67,7 +68,7 @@ def _why_history_is_lost(place: Component) -> tuple[str, str] | None:
         if is_compacted(place):
             return "settings", "keeps the last message of each key (`cleanup.policy`)"
         retention = setting.value if (setting := retention_of(place)) else place.spec.retention
-        if isinstance(retention, int | float) and retention < YEAR:
+        if isinstance(retention, int | float) and retention < AUDIT_RETENTION:
             return "retention", f"keeps messages for {show(retention, 's')}"
     elif isinstance(place, Datastore) and stated(place.spec, "delete.mode") == "hard":
         return "delete.mode", "removes deleted records permanently (`mode: hard`)"

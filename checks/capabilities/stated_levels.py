@@ -12,7 +12,7 @@ from archlint.analysis.load.scaling import has_cells
 from archlint.analysis.primitives.admitted_load import is_limited_by_tenant
 from archlint.analysis.technology import does
 from archlint.checks.capabilities.breaches import Hop, Kept, Open
-from archlint.checks.capabilities.records import YEAR
+from archlint.checks.capabilities.records import AUDIT_RETENTION
 from archlint.checks.capabilities.service_levels import HIGH_AVAILABILITY, has_trace_signal, monitoring_of
 from archlint.plugin import Cache, Datastore, Element, Service, show, stated
 
@@ -96,7 +96,7 @@ def _prove_audit_trail(journey: Journey, analyses: Analyses) -> Iterator[Hop]:
     logs = [topic for topic in journey.topics if topic not in analyses.dead_letters.topics]
     for topic in logs:
         retention = setting.value if (setting := retention_of(topic)) else topic.spec.retention
-        if retention == "unlimited" or (isinstance(retention, int | float) and retention >= YEAR):
+        if retention == "unlimited" or (isinstance(retention, int | float) and retention >= AUDIT_RETENTION):
             yield Kept(topic, "it keeps messages for a year or more")
             return
     unstated = [topic for topic in logs if topic.spec.retention is None]

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.counters import CounterRange, counts_only_signed, range_of, returns_by_vacuum
-from archlint.analysis.limits.growth import MONTH, after, figures_date
+from archlint.analysis.limits.growth import after, figures_date
 from archlint.checks.harms import OUTAGE
 from archlint.plugin import (
     ERROR,
@@ -25,11 +25,12 @@ from archlint.plugin import (
     show,
 )
 from archlint.records import dataclass
+from archlint.time_units import DAY, MONTH
 
 NEAR = 0.8
 """Share of the range from which a counter is reported, whatever its rate."""
 
-_DAY_IN_MONTHS = 86400 / MONTH
+_DAY_IN_MONTHS = DAY / MONTH
 """The end of a counter does not have to be known more exactly than this."""
 
 

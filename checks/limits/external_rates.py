@@ -5,7 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.thresholds import Threshold, at_least, exceeds, round_down
-from archlint.analysis.limits.quotas import MINUTE, Quota, let_through, mean_requests, quota_of
+from archlint.analysis.limits.quotas import Quota, let_through, mean_requests, quota_of
 from archlint.analysis.timing.retry_policy import gets_rare, retried_on
 from archlint.analysis.values import Known
 from archlint.plugin import (
@@ -27,6 +27,7 @@ from archlint.plugin import (
 )
 from archlint.records import replace
 from archlint.system.elements import Dependency, Job
+from archlint.time_units import MINUTE
 
 NEAR = 0.8
 """The share of the allowed rate above which a peak that is higher than the measured ones is refused."""

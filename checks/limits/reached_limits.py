@@ -230,8 +230,8 @@ def _describe_limit_kind(breach: Breach) -> str:
 
 def _growth_clears(breach: Breach, growth: Growth, months_ahead: float) -> Iterator[Clear]:
     """Yield a growth that reaches the limit only after the horizon, and a limit that is high enough until then."""
-    from archlint.analysis.limits.growth import MONTH
     from archlint.checks.limits.limit_findings import clear_by_raising
+    from archlint.time_units import MONTH
 
     component, factor = breach.subject.component, 1 / breach.exposure
     if growth.compound:

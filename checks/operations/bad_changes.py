@@ -15,7 +15,6 @@ from archlint.analysis.failures.changes import (
     is_of_database,
     time_to_restore,
 )
-from archlint.analysis.failures.downtime import YEAR
 from archlint.analysis.formulas.thresholds import at_most, exceeds
 from archlint.analysis.operations.allowances import Allowance, allowance_of
 from archlint.analysis.operations.buffers import manual_recovery
@@ -47,6 +46,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.time_units import YEAR
 
 if TYPE_CHECKING:
     from archlint.system.sections import ChangeSpec

@@ -21,8 +21,8 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.time_units import DAY
 
-DAY = 86400.0
 RENEWAL_DAYS = 30.0
 """Days before the expiry at which programs renew a certificate, and people still have time to renew it."""
 URGENT_DAYS = 7

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds, round_down, round_up
 from archlint.analysis.limits.disks import disk_of, disk_use, is_enlarged, share_of_a_node
-from archlint.analysis.limits.growth import MONTH, after, figures_date, month_name
+from archlint.analysis.limits.growth import after, figures_date, month_name
 from archlint.analysis.settings.meanings import bytes_in, setting_for
 from archlint.analysis.technology import runs
 from archlint.checks.harms import OUTAGE
@@ -36,6 +36,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import dataclass
+from archlint.time_units import DAY, MONTH
 
 COUNTED_DAYS = 90
 """Up to this many days ahead, a message counts the days. Beyond that, it names the month."""
@@ -43,7 +44,6 @@ URGENT_MONTHS = 1.0
 """Months. Less than this is too short for a change that moves data."""
 MONTHS_AHEAD = 24.0
 """A disk without an alert is reported if it is full within these months: by then, those who knew have moved on."""
-DAY = 86400.0
 YEAR_IN_MONTHS = 12.0
 ROOMY_USE = 0.7
 """The use of an enlarged disk, which is well below its alert."""

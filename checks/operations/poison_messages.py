@@ -40,8 +40,9 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.time_units import DAY
 
-WEEKEND = 2 * 86400.0
+WEEKEND = 2 * DAY
 """Seconds. Dead letters that are kept for less can be gone before anybody looks."""
 SHORT_RETENTION = 900.0
 """Seconds. A team that keeps messages no longer than this has chosen to lose those that are not handled at once."""

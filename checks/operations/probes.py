@@ -48,6 +48,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.time_units import DAY, MONTH
 
 MONTHLY_RESTARTS = 1.0
 """The number of restarts of healthy instances in a month from which on a finding appears."""
@@ -411,5 +412,5 @@ def _slow_request_restart_finding(service: Service, slow: Slow, instances: int) 
 def _frequency_text(per_month: float) -> str:
     """Return a phrase such as "about 3 times a month", or "a day" for a high frequency."""
     if per_month >= 60:
-        return f"about {show(round(per_month / 30.4375))} times a day"
+        return f"about {show(round(per_month / (MONTH / DAY)))} times a day"
     return f"about {show(round(per_month))} times a month" if round(per_month) > 1 else "about once a month"

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds, round_up
-from archlint.analysis.limits.growth import MONTH
 from archlint.analysis.limits.kept_data import grows_by
 from archlint.analysis.limits.partitioned_logs import SettingValue
 from archlint.analysis.limits.retention import retention_of
@@ -34,6 +33,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.time_units import DAY, MONTH
 
 HORIZON = 6.0
 """Months. This is as far ahead as the disks of stores are judged."""
@@ -225,7 +225,7 @@ def infinite_retention(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
     rate, room = need(topic, growth), float(disk_size) * nodes
     if not rate or exceeds(room / rate, HORIZON * MONTH):
         return
-    enough, days = at_least(rate * HORIZON * MONTH / nodes, "B"), show(int(room / rate / 86400), "days")
+    enough, days = at_least(rate * HORIZON * MONTH / nodes, "B"), show(int(room / rate / DAY), "days")
     yield Finding(
         at=retention.at,
         field=retention.field,

@@ -25,9 +25,7 @@ from archlint.plugin import (
     show,
     stated,
 )
-
-MONTH = 30.4375 * 86400
-"""Seconds."""
+from archlint.time_units import MONTH
 
 
 @check("PRF040", "test-pyramid-inverted", severity=INFO, default=False, harm=1, when=3)

@@ -36,8 +36,6 @@ from archlint.plugin import (
     stated,
 )
 
-DAY = 86400.0
-
 _WATCHED = {
     "monitoring": quoted_edit("monitoring: {signals: [errors, latency]}"),
     "alerts": quoted_edit("alerts: {slo_burn: true}"),

@@ -14,12 +14,12 @@ from hypothesis import strategies as st
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.failures.availability import FlowAvailability
-from archlint.analysis.failures.downtime import YEAR
 from archlint.analysis.formulas import structure
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.system.workspace import link
 from archlint.testing import lint
+from archlint.time_units import YEAR
 
 KNOWLEDGE = Catalogue()
 Data = dict[str, Any]

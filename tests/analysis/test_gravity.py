@@ -9,14 +9,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from archlint.analysis.geography.gravity import (
-    GB,
-    MONTH,
-    Geography,
-    commit_time,
-    sequential_time,
-    transfer_cost,
-)
+from archlint.analysis.geography.gravity import GB, Geography, commit_time, sequential_time, transfer_cost
 from archlint.analysis.geography.transfer import Transfers
 from archlint.analysis.load.offered_load import Load
 from archlint.analysis.values import Known
@@ -24,6 +17,7 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.system.elements import System
 from archlint.system.workspace import link
+from archlint.time_units import MONTH
 
 WORLD = """
 topology:

@@ -10,7 +10,6 @@ from pathlib import Path
 
 import pytest
 
-from archlint.analysis.failures.downtime import YEAR
 from archlint.analysis.outages.minimal_sets import loss_of
 from archlint.analysis.outages.stopping import SharedFate
 from archlint.cli.main import main
@@ -29,6 +28,7 @@ from archlint.queries.slo import objectives
 from archlint.report.answers.headroom_text import headroom_text
 from archlint.report.answers.impact_text import ranking_text
 from archlint.testing import TODAY, lint, whole
+from archlint.time_units import YEAR
 
 FIXTURES = Path(__file__).resolve().parents[2] / "fixtures"
 FILES = [

@@ -12,7 +12,6 @@ from archlint.analysis.costs.charges import Charge, ComponentCost, Unpriced
 from archlint.analysis.costs.components import cost_of
 from archlint.analysis.costs.providers import provider_of_system, region_of_system
 from archlint.analysis.costs.tariff import Tariff
-from archlint.analysis.costs.usage import MONTH
 from archlint.analysis.geography.transfer import Moved, Transfers
 from archlint.analysis.load.known_load import AssumedLoad, with_defaults
 from archlint.analysis.load.offered_load import Load
@@ -21,6 +20,7 @@ from archlint.knowledge.planning.regions import regions
 from archlint.phrases import listed
 from archlint.records import dataclass
 from archlint.system.elements import Component, Flow, System
+from archlint.time_units import MONTH
 
 if TYPE_CHECKING:
     from archlint.analysis.costs.flows import FlowShares

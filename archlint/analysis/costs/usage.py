@@ -18,12 +18,11 @@ from archlint.analysis.technology import runs
 from archlint.analysis.values import Known, Unknown
 from archlint.compat.keywords import old_keyword
 from archlint.system.elements import Broker, Cache, Component, Datastore, given, stated
+from archlint.time_units import MONTH
 
 if TYPE_CHECKING:
     from archlint.knowledge.planning.price import Price
 
-MONTH = 30.4375 * 86400
-"""Seconds."""
 
 _MEMORY, _CPU = "memory.limit", "scheduling.requests.cpu"
 _SLOTS = "capacity.concurrency"

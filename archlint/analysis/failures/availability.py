@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.failures.changes import Change, change, classes_of
 from archlint.analysis.failures.domains import Domain
-from archlint.analysis.failures.downtime import YEAR, Budget
+from archlint.analysis.failures.downtime import Budget
 from archlint.analysis.failures.element_availability import ElementAvailabilities, View
 from archlint.analysis.failures.extents import Extents
 from archlint.analysis.failures.losses import Instance, Losses, Undecided
@@ -31,6 +31,7 @@ from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.values import Unknown
 from archlint.records import dataclass
 from archlint.system.elements import Client, Component, Flow, Job
+from archlint.time_units import YEAR
 
 if TYPE_CHECKING:
     from archlint.analysis.formulas.structure import StructureFunction

@@ -14,7 +14,7 @@ from archlint.analysis.failures.availability import TIGHT, Availability, FlowAva
 from archlint.analysis.failures.changes import Change
 from archlint.analysis.failures.cuts import SingleFailures
 from archlint.analysis.failures.domains import WIDE, Domain
-from archlint.analysis.failures.downtime import YEAR, Budget
+from archlint.analysis.failures.downtime import Budget
 from archlint.analysis.failures.element_availability import Basis
 from archlint.analysis.failures.losses import Instance, Undecided
 from archlint.analysis.failures.parts import FalliblePart, Own
@@ -23,6 +23,7 @@ from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.requests.paths import passed_by, with_callers
 from archlint.records import dataclass
 from archlint.system.elements import Component, Flow, Service, System, stated
+from archlint.time_units import YEAR
 
 PARTS = 1_000
 """The most parts of one flow that are examined. With more parts, an objective is never missed narrowly."""

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from archlint.analysis.failures.downtime import YEAR
 from archlint.analysis.load.instances import fewest, zones
 from archlint.analysis.values import Known, Unknown
 from archlint.records import dataclass
 from archlint.system.elements import NONE, Component, System, stated
+from archlint.time_units import YEAR
 
 if TYPE_CHECKING:
     from archlint.manifest.models.changes import ChangeSpec

@@ -20,12 +20,10 @@ from archlint.analysis.technology import logical_stores
 from archlint.analysis.values import Known
 from archlint.records import dataclass, replace
 from archlint.system.elements import NONE, Component, Flow, stated
+from archlint.time_units import YEAR
 
 if TYPE_CHECKING:
     from archlint.knowledge.catalogue import Catalogue
-
-YEAR = 365.25 * 86400
-"""Seconds."""
 
 
 @dataclass(frozen=True, slots=True)

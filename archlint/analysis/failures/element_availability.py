@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Literal, TypeAlias
 
 from archlint.analysis.failures.changes import Change
 from archlint.analysis.failures.domains import Domain, Topologies
-from archlint.analysis.failures.downtime import YEAR
 from archlint.analysis.failures.measurements import (
     FIELD,
     availability_bound,
@@ -25,6 +24,7 @@ from archlint.analysis.replication.rotation import dead_share, is_unprobed, remo
 from archlint.analysis.values import Known
 from archlint.records import dataclass, replace
 from archlint.system.elements import Component, Service, System, Topic, stated
+from archlint.time_units import YEAR
 
 if TYPE_CHECKING:
     from archlint.knowledge.catalogue import Catalogue

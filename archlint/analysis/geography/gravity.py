@@ -35,9 +35,7 @@ from archlint.system.elements import (
     given,
     stated,
 )
-
-MONTH = 30.4375 * 86400
-"""Seconds."""
+from archlint.time_units import MONTH
 
 GB = 1e9
 

@@ -6,14 +6,12 @@ import math
 import re
 from typing import Any
 
-from archlint.analysis.limits.growth import MONTH
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.technology import is_postgresql, runs, technology_of
 from archlint.analysis.values import Unknown
 from archlint.records import NamedTuple
 from archlint.system.elements import Component
-
-DAY = 86400
+from archlint.time_units import DAY, MONTH
 
 XID = frozenset(
     {"xid", "txid", "transactionid", "transactionids", "datfrozenxid", "relfrozenxid", "maximumusedtransactionids"}

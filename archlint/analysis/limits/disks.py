@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import math
 
-from archlint.analysis.limits.growth import MONTH
 from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.settings.meanings import bytes_in, seconds_in, setting_for, switch_for
 from archlint.analysis.technology import does
 from archlint.analysis.values import Known, Unknown
 from archlint.records import dataclass
 from archlint.system.elements import Datastore, stated
+from archlint.time_units import MONTH
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,9 +9,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.values import Unknown
 from archlint.records import NamedTuple
 from archlint.system.elements import NONE, Component, Datastore, stated
-
-MONTH = 30.4375 * 86400
-"""Seconds."""
+from archlint.time_units import MONTH
 
 SOON = 3.0
 """Months. A limit that is reached later than this is less urgent than one that fails today."""

@@ -11,19 +11,16 @@ from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.values import Known, Unknown
 from archlint.records import NamedTuple
 from archlint.system.elements import Call, Element, External, stated
+from archlint.time_units import DAY, HOUR, MINUTE, MONTH, WEEK, YEAR
 
 _RATE_UNIT = re.compile(r"/\s*([a-zA-Z]+)\s*$")
 _PERIODS: Mapping[str, tuple[str, float]] = {
-    "m": ("minute", 60.0), "min": ("minute", 60.0), "minute": ("minute", 60.0),
-    "h": ("hour", 3600.0), "hour": ("hour", 3600.0),
-    "d": ("day", 86400.0), "day": ("day", 86400.0), "week": ("week", 604800.0),
-    "month": ("month", 2629800.0), "year": ("year", 31557600.0),
+    "m": ("minute", MINUTE), "min": ("minute", MINUTE), "minute": ("minute", MINUTE),
+    "h": ("hour", HOUR), "hour": ("hour", HOUR),
+    "d": ("day", DAY), "day": ("day", DAY), "week": ("week", WEEK),
+    "month": ("month", MONTH), "year": ("year", YEAR),
 }  # fmt: skip
 """The periods in which a manifest writes a quota. Quotas of a second or a minute are compared with the peak."""
-
-MINUTE = 60.0
-DAY = 86400.0
-"""From this period on, the mean rate decides: one busy minute does not use up the quota of a day."""
 
 
 class Quota(NamedTuple):
@@ -37,6 +34,7 @@ class Quota(NamedTuple):
     @property
     def counts_mean(self) -> bool:
         """Return whether the period is so long that the mean rate decides, and not the peak."""
+        # From a day on, the mean rate decides: one busy minute does not use up the quota.
         return self.seconds >= DAY
 
 

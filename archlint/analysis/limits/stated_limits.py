@@ -7,13 +7,14 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
-from archlint.analysis.limits.quotas import DAY, MINUTE, written_period
+from archlint.analysis.limits.quotas import written_period
 from archlint.analysis.settings.configuration import MACHINE_KEYS, named_setting, size, time
 from archlint.analysis.timing.proxies import annotation
 from archlint.analysis.values import Unknown
 from archlint.manifest.units import Dimension, UnitError, parse_quantity
 from archlint.records import NamedTuple
 from archlint.system.elements import NONE, Call, Component, Element, Network, Topic, stated
+from archlint.time_units import DAY, MINUTE
 
 if TYPE_CHECKING:
     from archlint.analysis.limits.figures import Figure, Subject

@@ -8,8 +8,9 @@ from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.traffic import Run, periodic_rate, run_of
 from archlint.analysis.values import Known
 from archlint.system.elements import Consume, Topic, stated
+from archlint.time_units import HOUR
 
-BUSY_HOUR = 3600.0
+BUSY_HOUR = HOUR
 """How long a daily peak lasts, in seconds: networks are sized for the busy hour (ITU-T E.600)."""
 
 

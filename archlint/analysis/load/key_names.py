@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 
 from archlint.system.elements import NONE, stated
+from archlint.time_units import DAY, HOUR, MINUTE, WEEK
 
-_DAY = 86_400.0
 _PERIODS = {
-    "minute": 60.0, "hour": 3600.0, "day": _DAY, "date": _DAY, "week": 7 * _DAY, "month": 30 * _DAY,
-    "year": 365 * _DAY,
+    "minute": MINUTE, "hour": HOUR, "day": DAY, "date": DAY, "week": WEEK, "month": 30 * DAY,
+    "year": 365 * DAY,
 }  # fmt: skip
 _OF_TIME = frozenset({*_PERIODS, "at", "bucket", "created", "of", "period", "time", "timestamp", "ts", "utc", "window"})
 _OWNERS = frozenset(

@@ -5,8 +5,7 @@ from __future__ import annotations
 from archlint.analysis.failures.downtime import Budget
 from archlint.records import dataclass
 from archlint.system.elements import Flow
-
-THIRTY_DAYS = 30 * 86400.0
+from archlint.time_units import THIRTY_DAYS
 
 
 @dataclass(frozen=True, slots=True)

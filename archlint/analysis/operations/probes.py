@@ -13,9 +13,7 @@ from archlint.analysis.technology import runs
 from archlint.analysis.values import Known, Unknown
 from archlint.records import dataclass
 from archlint.system.elements import Component, stated
-
-MONTH = 30.4375 * 86400
-"""Seconds."""
+from archlint.time_units import MONTH
 
 INTERVAL, FAILURES, TIMEOUT = 10.0, 3, 1.0
 """What Kubernetes does where a probe states nothing: every 10s, three failures in a row, 1s each."""

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.analysis.failures.downtime import YEAR
 from archlint.decision.drafting.fields import (
     MEASURE,
     Fields,
@@ -20,6 +19,7 @@ from archlint.decision.quantities import written
 from archlint.decision.sizing import ceil_to_multiple
 from archlint.decision.storage import HIT_RATIO
 from archlint.decision.writing import Assumed
+from archlint.time_units import YEAR
 
 PREFIX_WRITE_RATE = 700.0
 """Writes a second, or five times as many reads, for one prefix: 70% of Cloud Storage's initial limit."""

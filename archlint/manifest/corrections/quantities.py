@@ -5,9 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.manifest.grammar import ALIASES, DAY, DURATIONS, GRAMMARS, PERIODS, Dimension, decimal
+from archlint.manifest.grammar import ALIASES, DURATIONS, GRAMMARS, PERIODS, Dimension, decimal
 from archlint.manifest.text.slips import without_comma
 from archlint.manifest.units import meant_unit
+from archlint.time_units import DAY
 
 _FIGURE = re.compile(r"(?<![A-Za-z0-9.])([0-9][0-9,]*(?:\.[0-9]+)?) *([^0-9]*)")
 _RANGE = re.compile(r"([0-9.]+[A-Za-z]*) *(?:-|to) *([0-9].*)")

@@ -16,8 +16,8 @@ from archlint.queries.monitoring.objectives import Objective, distinct_names, du
 from archlint.queries.monitoring.series import Series, first_of, zero_if_only_probes
 from archlint.records import dataclass
 from archlint.system.elements import Component, Flow, stated
+from archlint.time_units import HOUR
 
-HOUR = 3600.0
 SHORTEST = 300.0
 """The window of the recorded rates; all longer ones are their sums."""
 BURNS = (("page", 0.02, HOUR), ("page", 0.05, 6 * HOUR), ("ticket", 0.1, 24 * HOUR), ("ticket", 0.1, 72 * HOUR))

@@ -12,11 +12,11 @@ from archlint.plugin import show
 from archlint.queries.latency import Latency
 from archlint.queries.slo import Objectives, Promised
 from archlint.report.answers.words import rough_time, wrapped
+from archlint.time_units import THIRTY_DAYS
 
 LINES = 19
 """The most lines for flows that are shown in full. The remaining flows take up to four more."""
 SPENDERS = 3
-MONTH = 30 * 86400.0
 VERDICTS = {True: "Met", False: "Missed", None: "Not known yet"}
 _SHORT_VERDICTS = {
     False: ("misses its target", "miss their targets"),
@@ -207,7 +207,7 @@ def _window_facts(flow: Promised) -> Iterator[str]:
     low, high = (min(99, round(100 * end)) for end in flow.kept)
     has_only_upper_end = not flow.expected[0] or low == 0 < high
     count = f"at most {round(100 * flow.kept[1])}" if has_only_upper_end else _format_range(map(str, (low, high)))
-    windows = "months" if abs(flow.window / MONTH - 1) < 0.05 else f"windows of {rough_time(flow.window)}"
+    windows = "months" if abs(flow.window / THIRTY_DAYS - 1) < 0.05 else f"windows of {rough_time(flow.window)}"
     start = "Apart from that, the" if any(_not_counted_facts(flow)) else "The"
     yield f"{start} target is met in {'over 99' if flow.kept[0] > 0.995 else count} of 100 {windows}."
 

@@ -11,7 +11,8 @@ from archlint.queries.slo import Promised
 from archlint.report.answers.slo_text import facts
 from archlint.report.answers.words import rough_time
 from archlint.report.html.markup import Html, join_html, tag
-from archlint.report.html.words import MONTH, YEAR, section, with_code
+from archlint.report.html.words import section, with_code
+from archlint.time_units import THIRTY_DAYS, YEAR
 
 SPENDERS = 8
 OPEN = 4
@@ -41,13 +42,13 @@ def _flow_block(flow: Promised, owners: Mapping[str, str]) -> Html:
 def _waterfall_chart(flow: Promised, owners: Mapping[str, str]) -> Html:
     """Return a chart of the seconds that each part loses in 30 days, compared with the allowed downtime."""
     assert flow.availability is not None
-    allowed = (1 - flow.availability) * MONTH
+    allowed = (1 - flow.availability) * THIRTY_DAYS
     spenders = [part for part in flow.spenders if part.share >= 0.005]
     shown, others = spenders[:SPENDERS], spenders[SPENDERS:]
-    lost = [(_label(part, owners), part.downtime / YEAR * MONTH) for part in shown]
+    lost = [(_label(part, owners), part.downtime / YEAR * THIRTY_DAYS) for part in shown]
     if others:
-        lost.append((f"{len(others)} more", sum(part.downtime for part in others) / YEAR * MONTH))
-    total = sum(part.downtime for part in flow.spenders) / YEAR * MONTH
+        lost.append((f"{len(others)} more", sum(part.downtime for part in others) / YEAR * THIRTY_DAYS))
+    total = sum(part.downtime for part in flow.spenders) / YEAR * THIRTY_DAYS
     scale = 1.12 * max(total, allowed, 1e-9)
     rows, offset = list[Html](), 0.0
     for name, seconds in lost:

@@ -9,9 +9,6 @@ from collections.abc import Container, Iterable
 from archlint.plugin import ERROR, WARNING, Severity
 from archlint.report.html.markup import Html, Inside, join_html, tag
 
-MINUTE, MONTH = 60.0, 30 * 86400.0
-YEAR = 365.25 * 86400.0
-
 _LONG_NAME = re.compile(r"[^\s-]{16}")
 
 SIGNS = {

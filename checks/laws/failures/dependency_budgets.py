@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.failures.budget_owners import DependencyLimit, over
-from archlint.analysis.failures.downtime import YEAR
 from archlint.analysis.failures.losses import bridge_of
 from archlint.analysis.failures.service_levels import service_level
 from archlint.analysis.formulas.thresholds import exceeds
@@ -35,6 +34,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import Dependency
+from archlint.time_units import YEAR
 
 FACTUAL_BASES = ("measured", "stated")
 """The bases of an availability figure that describe what happens, unlike a contract or a promise."""

@@ -10,7 +10,7 @@ from archlint.analysis.failures.budget_owners import DependencyLimit, kept_in_li
 from archlint.analysis.failures.budget_owners import surely_kept as _surely_kept
 from archlint.analysis.failures.changes import Change
 from archlint.analysis.failures.domains import Domain
-from archlint.analysis.failures.downtime import YEAR, Budget
+from archlint.analysis.failures.downtime import Budget
 from archlint.analysis.failures.misses import (
     SURELY_MISSED,
     depends_on_published_slas,
@@ -50,6 +50,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import dataclass, replace
+from archlint.time_units import YEAR
 
 NAMED = 3
 """How many parts the evidence shows with their downtime."""

@@ -9,7 +9,6 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.failures.availability import FlowAvailability
 from archlint.analysis.failures.budget_owners import spent
 from archlint.analysis.failures.changes import QUANTITIES, Change, classes_of, detection_time
-from archlint.analysis.failures.downtime import YEAR
 from archlint.analysis.failures.parts import Leader, Own
 from archlint.analysis.formulas.thresholds import at_most, exceeds
 from archlint.analysis.replication.failover import fails_over_itself
@@ -39,6 +38,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import dataclass
+from archlint.time_units import YEAR
 
 if TYPE_CHECKING:
     from archlint.system.sections import ChangeSpec

@@ -32,12 +32,12 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import NamedTuple
+from archlint.time_units import DAY
 
 NEAR = 0.8
 """The share of the disk above which no broker has room for the partitions of another broker."""
 
 DATA = "broker_data_per_node"
-DAY = 86_400.0
 
 
 class _RetainedData(NamedTuple):

@@ -9,7 +9,6 @@ from typing import Any
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.counters import (
-    DAY,
     LAST,
     WARNED,
     allowed_age,
@@ -36,6 +35,7 @@ from archlint.plugin import (
     show,
 )
 from archlint.records import dataclass, replace
+from archlint.time_units import DAY
 
 
 @dataclass(frozen=True, slots=True)

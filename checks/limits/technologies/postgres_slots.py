@@ -24,11 +24,12 @@ from archlint.plugin import (
     show,
 )
 from archlint.records import replace
+from archlint.time_units import MINUTE
 
 FORGOTTEN = "idle_replication_slot_timeout"
 
-MINUTE, MEBIBYTE = 60.0, 2.0**20
-"""Units of bare numbers in the server's configuration."""
+MEBIBYTE = 2.0**20
+"""The unit of bare sizes in the server's configuration."""
 
 
 @check("LIM121", "postgres-slots", severity=WARNING, applies=is_postgresql, harm=4, when=2)

@@ -11,8 +11,9 @@ from archlint.analysis.values import Known
 from archlint.manifest.units import format_duration
 from archlint.records import NamedTuple
 from archlint.system.elements import Component, stated
+from archlint.time_units import DAY
 
-YEAR = 365 * 86_400.0
+LONGEST_GROWTH = 365 * DAY
 """The seconds for which a partition is followed, if neither its key nor a retention ends its growth sooner."""
 
 
@@ -64,7 +65,7 @@ def _time_of_growth(store: Component) -> float | None:
 def _retention(store: Component) -> float:
     """Return the seconds after which the store deletes data, at most a year. 0 and -1 switch that off."""
     seconds = seconds_in(setting_for("data-retention", store)) or 0.0
-    return seconds if 0 < seconds < YEAR else YEAR
+    return seconds if 0 < seconds < LONGEST_GROWTH else LONGEST_GROWTH
 
 
 def _inflow(subject: Subject) -> _Inflow | None:

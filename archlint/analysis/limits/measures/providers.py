@@ -8,10 +8,11 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.limits.figures import Figure, Found, MeasureFunction, MeasureTable, Subject, Term, missing_if
-from archlint.analysis.limits.quotas import DAY, MINUTE, let_through, quota_of
+from archlint.analysis.limits.quotas import let_through, quota_of
 from archlint.analysis.limits.slow_answers import slowest_answer
 from archlint.analysis.values import Unknown
 from archlint.system.elements import Call, External, stated
+from archlint.time_units import DAY, MINUTE
 
 
 def _provider(subject: Subject) -> External:

@@ -8,7 +8,7 @@ from typing import assert_never
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.failures.cuts import SinglePoint, is_wide
 from archlint.analysis.failures.domains import Domain
-from archlint.analysis.failures.downtime import YEAR, Failure, share_of_one_node
+from archlint.analysis.failures.downtime import Failure, share_of_one_node
 from archlint.analysis.failures.measurements import availability_bound, own_availability
 from archlint.analysis.other_instances import DespiteCopies
 from archlint.analysis.primitives.lag import AllowedLag
@@ -77,6 +77,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import replace
+from archlint.time_units import YEAR
 
 _WITHOUT_OBJECTIVE = "an outage is acceptable; this is information only because no `slo` says otherwise"
 
