@@ -228,3 +228,19 @@ def test_what_the_rows_rest_on(tmp_path: Path, web: str, said: str) -> None:
 def test_a_quota_is_moved_by_its_own_field(tmp_path: Path) -> None:
     (wall,) = walls_of(tmp_path, "services: {fn: {technology: lambda, load: {peak: 500/s}, latency: {mean: 1s}}}")
     assert (wall.at, how_to_raise(wall)) == (pytest.approx(2), "limits.concurrent_executions")
+
+
+def test_a_pool_is_named_after_the_target_of_its_call(tmp_path: Path) -> None:
+    text = """
+services:
+  web:
+    replicas: 2
+    calls:
+      - {to: db, pool: {size: 2, hold: 20ms}}
+      - {to: db, pool: {size: 3, hold: 20ms}}
+      - {any_of: [east, west], pool: {size: 4, hold: 20ms}}
+datastores: {db: {}, east: {}, west: {}}
+flows: {buy: {entry: web, peak: 100/s}}
+"""
+    names = [wall.resource_name for wall in walls_of(tmp_path, text)]
+    assert names == ["pool for db", "pool for db#2", "pool for east or west"]

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime
 import math
-import re
 from typing import TypeAlias
 
 from archlint.analysis.analyses import Analyses
@@ -14,7 +13,7 @@ from archlint.engine.places import route_of
 from archlint.engine.running.subsumption import Place
 from archlint.queries.walls.probes import Multiple
 from archlint.records import dataclass
-from archlint.system.elements import Element
+from archlint.system.elements import Call, Element
 
 MAX_MONTHS = 1200
 
@@ -52,6 +51,8 @@ class CapacityLimit:
     by_load: bool = True
     estimated: bool = False
     quota: str = ""
+    _target: str = ""
+    """What the call goes to, if the resource belongs to a call."""
 
     @property
     def resource_name(self) -> str:
@@ -59,8 +60,8 @@ class CapacityLimit:
 
         A bulkhead or pool has the target of its call.
         """
-        if self.resource in ("bulkhead", "pool") and (call := re.search(r"\.calls\[([^][]+)\]", self.field)):
-            return f"{self.resource} for {call[1]}"
+        if self.resource in ("bulkhead", "pool") and self._target:
+            return f"{self.resource} for {self._target}"
         return self.resource.rpartition("/")[2].replace("_", " ")
 
 
@@ -90,7 +91,17 @@ class WallMaker:
             stops=self.flows.needing(element),
             note=f"The figures are of {since}: by the stated growth, {name} is full by now" if is_past else "",
             by_load=start.by_load,
+            _target=_target_in_words(element) if isinstance(element, Call) else "",
         )
+
+
+def _target_in_words(call: Call) -> str:
+    """Return "db", "db#2" for the second call to db in one list, or "a or b" for alternatives."""
+    if not call.name:
+        return " or ".join(call.spec.any_of or ())
+    twins = (other for other in call.caller.calls if other.name == call.name and other.path[:-1] == call.path[:-1])
+    number = 1 + sum(twin.path < call.path for twin in twins)
+    return call.name if number == 1 else f"{call.name}#{number}"
 
 
 def keep_first(walls: dict[Resource, CapacityLimit], key: Resource, wall: CapacityLimit) -> None:

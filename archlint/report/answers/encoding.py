@@ -87,7 +87,8 @@ def _fields_by_name(record: Any) -> dict[str, Any]:
 
 @cache
 def _field_names(record: type) -> tuple[str, ...]:
-    return tuple(field.name for field in fields(record))
+    """Return the fields that are keys of the JSON: all but the private ones."""
+    return tuple(field.name for field in fields(record) if not field.name.startswith("_"))
 
 
 def schema_of(kinds: dict[str, type]) -> dict[str, Any]:
@@ -110,7 +111,7 @@ def _document_schema(kind: str, record: type) -> dict[str, Any]:
 
 def _record_schema(record: type) -> dict[str, Any]:
     hints = get_type_hints(record)
-    names = [field.name for field in fields(record)]
+    names = list(_field_names(record))
     return {
         "type": "object",
         "description": " ".join((record.__doc__ or "").split()),
