@@ -318,6 +318,7 @@ class Finding:
     as one.
     `stands_in` means that the field is only the nearest line, so the finding shares no cause with the others there.
     `loses_store` means that all data of a store is at risk. At equal priority it comes before lost last writes.
+    `lost` has the labels of the components or failure domains whose outage the finding is about.
     `rule` is one of the `rules` of its check.
     """
 
@@ -352,6 +353,7 @@ class Finding:
     rule: str = ""
     also_assumes: tuple[str, ...] = ()
     source: Citation | None = None
+    lost: tuple[str, ...] = ()
 
     def __post_init__(self) -> None:
         if not isinstance(self.at, Element):

@@ -281,6 +281,7 @@ def _to_reported_finding(raised: Raised) -> ReportedFinding:
         is_consequence=finding.caused_by is not None,
         covers=finding.covers,
         loses_store=finding.loses_store,
+        lost=finding.lost,
         dependants=raised.dependants,
         priority=priority(harm, check.when if finding.when is None else finding.when, raised.reach),
     )

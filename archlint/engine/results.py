@@ -228,6 +228,8 @@ class ReportedFinding:
     """Sentences that follow the message, without their periods: a doubt, or what else has the same cause."""
     missing_fields: tuple[MissingFields, ...] = ()
     """For an `unproven` finding: where to state its `needs`."""
+    lost: tuple[str, ...] = ()
+    """The labels of the components or failure domains whose outage it is about."""
 
     @property
     def advised(self) -> tuple[AdvisedValue, ...]:

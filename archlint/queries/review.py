@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
@@ -28,9 +27,6 @@ if TYPE_CHECKING:
     from archlint.manifest.models.waivers import WaiverSpec
 
 WORST = 30
-
-LOSS_CHECKS = frozenset({"LAW100", "LAW102", "LAW103", "LAW120", "LAW121", "LAW122", "LAW123", "LAW124", "LAW125"})
-"""The checks that report a single failure which stops a flow, or uses its error budget."""
 
 WORK = 62_500
 """The most component visits for the outages of related systems. In large ones, only the worst outages are computed."""
@@ -76,15 +72,6 @@ class Review:
         """Return the single failure that `impact` ranks first with its outage, or None if none stops a flow."""
         outages = {outage.name: outage for outage in self.outages}
         return next(((loss, outages[loss.lost[0]]) for loss in self.ranking.singles if loss.lost[0] in outages), None)
-
-    def is_about_loss(self, finding: ReportedFinding, name: str) -> bool:
-        """Return whether a finding reports what the loss of a component or domain does to a flow."""
-        if finding.code not in LOSS_CHECKS:
-            return False
-        # The message on a domain also names the components in it. That on a missed objective names its causes.
-        text = finding.summary if name in self.names and finding.code != "LAW100" else finding.message
-        is_named = re.search(rf"(?<![\w-]){re.escape(name)}(?![\w-])", text) is not None
-        return is_named or (finding.code in ("LAW120", "LAW123") and self.part_of(finding) == name)
 
     def part_of(self, finding: ReportedFinding) -> str:
         """Return the name of the graph part that a finding is about."""

@@ -202,3 +202,16 @@ def test_the_objective_of_a_service_gets_no_all_clear_from_a_ranking_of_flows(re
     text = page(reviewed(ROOT / "fixtures" / "systems" / "parcels.archlint.yaml"))
     assert "not ranked: a service" in text
     assert "no single part" not in text
+
+
+def test_a_finding_that_only_names_the_worst_loss_is_no_fix_for_it(tmp_path: Path, reviewed: Reviewed) -> None:
+    """The flow has the name of the service that costs most. The only finding on a loss is about the store."""
+    text = """
+flows: {web: {entry: web, peak: 100/s, slo: {availability: 99%}}}
+services: {web: {replicas: 2, own: {availability: 99.9%}, calls: [sessions]}}
+datastores: {sessions: {nodes: 1}}
+"""
+    column = fix_first(text, tmp_path, reviewed)
+    assert "sessions" in column
+    assert "For the worst loss" not in column
+    assert "No open finding is about the worst loss, web" in column

@@ -136,7 +136,7 @@ def _finding_of_worst_loss(review: Review, findings: list[ReportedFinding]) -> R
         return None
     name = review.worst_loss[1].name
     for finding in findings:
-        if any(review.is_about_loss(named, name) for named in (finding, *finding.repeats)):
+        if any(name in named.lost for named in (finding, *finding.repeats)):
             return finding
     return None
 

@@ -286,6 +286,7 @@ def _limit_finding(
         remedy=remedy,
         related=tuple(Related(limit.flow, "waits for it", "slo.availability") for limit in limits[:MAX_NAMED]),
         concerns=(worst.dependency, *explained_flows),
+        lost=(worst.dependency.host.label,),
     )
 
 

@@ -224,6 +224,7 @@ def _below_slo_finding(
         clears=clears,
         remedy=_availability_remedy(flow, largest_causes, usual.low),
         related=tuple(_related_components(largest_causes)),
+        lost=tuple(map(_label_of_loss, largest_causes[:1])),
         caused_by=_root_cause(flow, largest_causes[0]) if largest_causes else None,
         shares=tuple(_shared_cause_key(flow, contribution) for contribution in largest_causes[:1]),
     )
@@ -308,6 +309,7 @@ def _above_promises_finding(flow: Flow, budget: Budget, limits: list[DependencyL
             for limit in limits[:NAMED]
         ),
         shares=(f"objective of {names[0]}",),
+        lost=tuple(names),
     )
 
 
@@ -393,6 +395,12 @@ def _remedy_of_managed_service(service: Component, flow: Flow, promise_less: Rem
         + f"), if {flow.name} can answer without it"
     )
     return either(optional, measure_instead_of_sla(service.label))
+
+
+def _label_of_loss(cause: Contribution) -> str:
+    """Return the label of what fails. A topic fails with its broker."""
+    component = getattr(cause.part, "of", None)
+    return component.host.label if isinstance(component, Component) else cause.label
 
 
 def _related_components(largest_causes: list[Contribution]) -> Iterator[Related]:

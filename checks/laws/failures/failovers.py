@@ -239,7 +239,7 @@ def failover_manual_or_unproven(component: Component, analyses: Analyses) -> Ite
         flows:
           buy: {entry: checkout, slo: {availability: 99.9%, window: 30d}}
     """
-    findings = _failover_findings(component, analyses)
+    findings = (replace(finding, lost=(component.label,)) for finding in _failover_findings(component, analyses))
     # Without its second provider or region, the loss of the first is information. With it, that is no worse.
     is_extra = is_run_by_a_provider(component) and _budgets_allow_region_loss(component, analyses)
     is_extra = is_extra and not any(stated(component.spec, field) for field in ("failover.failed", "rto"))

@@ -55,6 +55,7 @@ def second_region(component: Component, analyses: Analyses) -> Iterator[Finding]
         key=f"region {region.name}",
         mistake=True,
         covers=True,
+        lost=(region.label,),
     )
 
 

@@ -22,6 +22,7 @@ from archlint.checks.laws.failures.single_points.messages import (
 from archlint.checks.laws.failures.single_points.place_remedies import remedy_for_domain, remedy_for_zone
 from archlint.checks.laws.failures.single_points.severities import grade_of, is_reported, severity_of
 from archlint.plugin import ERROR, INFO, Component, External, Finding, Iterator, NotApplicable, Topic, Unknown, check
+from archlint.records import replace
 
 
 @check(
@@ -104,7 +105,7 @@ def single_point_of_failure(component: Component, analyses: Analyses) -> Iterato
     """
     loss = max(losses_of(component, analyses), key=lambda loss: grade_of(loss).severity, default=None)
     if loss is not None:
-        yield finding_of(loss, grade_of(loss))
+        yield replace(finding_of(loss, grade_of(loss)), lost=(component.host.label,))
     if loss is None or grade_of(loss).severity is INFO:
         _ask_for_protections(component, "instance", analyses)
     if loss is None and not analyses.single_failures.is_used(component):

@@ -156,6 +156,7 @@ def _zone_loss_finding(loss: ZoneLoss, analyses: Analyses, *, known: bool) -> Fi
         formula="capacity left = (replicas at peak - replicas in the fullest zone) x rate of one replica",
         clears=tuple(replace(clear, severity=severity) for clear in _zone_loss_clears(loss)) if known else (),
         remedy=_zone_loss_remedy(loss),
+        lost=(name,),
     )
 
 

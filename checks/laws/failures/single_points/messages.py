@@ -249,6 +249,7 @@ def _delayed_by_zone_finding(loss: DelaysWork, zone: Domain, severity: Severity)
         related=(Related(lag.at, "promises this time", lag.field),),
         key=f"{zone.kind} {zone.name}",
         shares=(f"work in {zone.label}",),
+        lost=(zone.label,),
     )
 
 
@@ -424,6 +425,7 @@ def domain_finding(
         shares=() if is_wide(domain) else (f"places of {point.place.label}",),
         assumes=guess_in_words(point),
         also_assumes=_default_recovery_assumption(shown, bridged),
+        lost=tuple(lost.label for lost in (domain, *point.others)),
     )
 
 
