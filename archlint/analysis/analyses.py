@@ -98,9 +98,9 @@ class Analyses:
     @cached_property
     def load(self) -> Load:
         """Return the analysis of the stated and derived load of every component."""
-        from archlint.analysis.load.offered_load import Load
+        from archlint.analysis.load.offered_load import load_of
 
-        return Load(self.systems)
+        return load_of(self.systems)
 
     @cached_property
     def capacity(self) -> Capacity:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.load.callers import calls_to
 from archlint.analysis.load.key_names import name_of_key, without_spelling
-from archlint.analysis.load.offered_load import Load, states_peak
+from archlint.analysis.load.offered_load import Load, load_of, states_peak
 from archlint.analysis.load.traffic import gets_requests
 from archlint.analysis.memo import once
 from archlint.analysis.values import Known
@@ -72,7 +72,7 @@ def _share_of_load(component: Component, shares: dict[Component, float]) -> floa
     is_entry = isinstance(component, Caller) and bool(component.entered_by)
     if {*by_send.values(), *by_topic.values()} == {1.0} and not is_entry:
         return 1.0  # whatever the rates are
-    load = _load_of_run(_first_system(component))
+    load = load_of(component.system.workspace)
     caused = sum(share * _rate(send, load) for send, share in by_send.items())
     caused += sum(share * load.at_least(topic) for topic, share in by_topic.items())
     total = _whole_load(component, topics, load)
@@ -110,8 +110,3 @@ def _rate(send: Call | Publish, load: Load) -> float:
 def _first_system(component: Component) -> System:
     """Return the system under which the facts of the whole run are cached."""
     return next(iter(component.system.workspace.values()), component.system)
-
-
-@once
-def _load_of_run(first_system: System) -> Load:
-    return Load(first_system.workspace)

@@ -310,6 +310,19 @@ class Load:
         return solve(self.new_traffic(on_average=True).collect(), self._handle_on_average, states_mean)
 
 
+def load_of(systems: Mapping[str, System]) -> Load:
+    """Return the load of the systems. Checks that run together share that of a whole workspace."""
+    first_system = next(iter(systems.values()), None)
+    if first_system is None or first_system.workspace is not systems:
+        return Load(systems)
+    return _load_of_workspace(first_system)
+
+
+@once
+def _load_of_workspace(first_system: System) -> Load:
+    return Load(first_system.workspace)
+
+
 STORES = (Datastore, Cache)
 
 MORE = 1.2
