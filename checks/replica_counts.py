@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.formulas.thresholds import at_least, fewest
 from archlint.analysis.load.consumers import consumers, parallelism
-from archlint.analysis.load.instances import fullest_zone, greatest, is_function, most_runs, placement
+from archlint.analysis.load.instances import fullest_zone, greatest, instances_field, is_function, most_runs, placement
 from archlint.analysis.load.slots import field_of_runs
 from archlint.analysis.technology import is_log
 from archlint.analysis.values import Known
@@ -86,3 +86,11 @@ def add_consumers(consume: Consume, needed: int) -> Remedy:
             field_of_runs(service), needed, service
         )
     return advice
+
+
+def replica_count_field(component: Component) -> str:
+    """Return the field that states the most replicas of the component, or "zones" if there is none."""
+    name = instances_field(component)
+    if stated(component.spec, name) is None:
+        return "zones"
+    return name if isinstance(stated(component.spec, name), int) else f"{name}.max"

@@ -12,7 +12,12 @@ from archlint.analysis.load.storms import MUCH, Hit, judge
 from archlint.analysis.memo import once
 from archlint.analysis.timing.balancers import assumed_of, balancer_of, most_behind, tries_on_the_path
 from archlint.analysis.timing.retry_policy import attempts, backs_off, is_retried, retries_errors
-from archlint.checks.primitives.retries import is_patient, may_retry_forever, severity_of_unlimited
+from archlint.checks.primitives.retries import (
+    is_patient,
+    is_retried_at_run_time,
+    may_retry_forever,
+    severity_of_unlimited,
+)
 from archlint.fix import joined
 from archlint.plugin import (
     ERROR,
@@ -43,13 +48,9 @@ USUAL_TRIES = 6
 """Tries of one layer with backoff and jitter that are common practice: five retries."""
 
 
-def _is_retried_at_run_time(call: Call) -> bool:
-    return is_retried(call) and call.spec.phase == "runtime"
-
-
 def _may_multiply(call_or_flow: Call | Flow) -> bool:
     """Return whether the call is retried at run time, or a balancer on the way retries timeouts or 5xx errors."""
-    if isinstance(call_or_flow, Call) and _is_retried_at_run_time(call_or_flow):
+    if isinstance(call_or_flow, Call) and is_retried_at_run_time(call_or_flow):
         return True
     balancer = balancer_of(call_or_flow)
     return balancer is not None and (balancer.retries_on("timeout") or balancer.retries_on("5xx"))
@@ -353,7 +354,7 @@ def _clears(call: Call, hit: Hit, overload: Overload | None, amplification: Ampl
 
 def _has_no_budget(call: Call) -> bool:
     """Return whether the call is retried at run time without a retry budget."""
-    return _is_retried_at_run_time(call) and stated(call.spec, "retries.budget") in (None, "none")
+    return is_retried_at_run_time(call) and stated(call.spec, "retries.budget") in (None, "none")
 
 
 @check(

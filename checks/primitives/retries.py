@@ -285,7 +285,7 @@ def _caller_instances(call: Call) -> float | None:
     return stated(call.caller.spec, "replicas") or 1
 
 
-def _is_retried_at_run_time(call: Call) -> bool:
+def is_retried_at_run_time(call: Call) -> bool:
     return is_retried(call) and call.spec.phase == "runtime"
 
 
@@ -294,7 +294,7 @@ def _is_retried_at_run_time(call: Call) -> bool:
     "unbounded-retry",
     severity=ERROR,
     states=("retries",),
-    applies=_is_retried_at_run_time,
+    applies=is_retried_at_run_time,
     harm=4,
     when=2,
     causes=("call.retries", "call.timeout", "target.retries"),

@@ -120,7 +120,7 @@ def merge_by_date(walls: Sequence[CapacityLimit], disks: Sequence[Filling]) -> I
 def _table_row(limit: CapacityLimit | Filling) -> tuple[str, ...]:
     """Return the cells for a capacity limit, or for a disk that fills up."""
     if isinstance(limit, Filling):
-        return "", f"{limit.component} disk", _format_percent(limit.used), _format_month(limit.month), "disk.size"
+        return "", f"{limit.component} disk", _format_percent(limit.used), format_month(limit.month), "disk.size"
     return (
         full_at_text(limit),
         f"{limit.component} {limit.resource_name}",
@@ -200,7 +200,7 @@ def _format_percent(used: float) -> str:
     return f"{100 * used:.0f}%"
 
 
-def _format_month(text: str) -> str:
+def format_month(text: str) -> str:
     """Return "2027-03" as "Mar 2027"."""
     return datetime.date.fromisoformat(f"{text}-01").strftime("%b %Y")
 
@@ -209,7 +209,7 @@ def _when_full(wall: CapacityLimit) -> str:
     """Return "over today", "full today", the month in which the limit is reached, or "" if not known."""
     if wall.at <= 1:
         return "over today" if wall.at < 1 else "full today"
-    return "" if wall.month is None else _format_month(wall.month)
+    return "" if wall.month is None else format_month(wall.month)
 
 
 def how_to_raise(wall: CapacityLimit) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime
 import math
 from collections.abc import Iterator
 
@@ -10,7 +9,14 @@ from archlint.plugin import show
 from archlint.queries.headroom import MAX_MULTIPLE, Filling
 from archlint.queries.review import Review
 from archlint.queries.walls import CapacityLimit
-from archlint.report.answers.headroom_text import full_at_text, how_to_raise, merge_by_date, usage_text, wall_notes
+from archlint.report.answers.headroom_text import (
+    format_month,
+    full_at_text,
+    how_to_raise,
+    merge_by_date,
+    usage_text,
+    wall_notes,
+)
 from archlint.report.html.markup import Html, tag
 from archlint.report.html.words import section, table, with_code
 
@@ -67,7 +73,7 @@ def _limit_cells(wall: CapacityLimit) -> Iterator[Html]:
     yield tag("td", bar, class_="bar", style=f"--one:{_position(1):.2f}%")
     yield tag("td", usage_text(wall), class_="why")
     yield tag("td", tag("code", how_to_raise(wall), title=wall.field), class_="why")
-    when = "over today" if past else "" if wall.month is None else _format_month(wall.month)
+    when = "over today" if past else "" if wall.month is None else format_month(wall.month)
     yield tag("td", when, class_="bad" if past else None)
 
 
@@ -78,13 +84,8 @@ def _disk_cells(disk: Filling) -> Iterator[Html]:
     yield tag("td", class_="bar", style=f"--one:{_position(1):.2f}%")
     yield tag("td", _format_share(disk.used), class_="why")
     yield tag("td", tag("code", "disk.size"), class_="why")
-    yield tag("td", _format_month(disk.month))
+    yield tag("td", format_month(disk.month))
 
 
 def _format_share(used: float) -> str:
     return show(float(f"{used:.2g}"), "fraction")
-
-
-def _format_month(text: str) -> str:
-    """Return "2027-03" as "Mar 2027"."""
-    return datetime.date.fromisoformat(f"{text}-01").strftime("%b %Y")

@@ -25,7 +25,7 @@ from archlint.analysis.requests.slo_scope import USUAL_WINDOW
 from archlint.analysis.timing.proxies import has_standby
 from archlint.checks.laws.failures.failover_remedies import advise_a_test, advise_automation, remedy_for_region
 from archlint.checks.laws.failures.providers import is_run_by_a_provider
-from archlint.checks.laws.failures.second_regions import second_region
+from archlint.checks.laws.failures.second_regions import regions_of, second_region
 from archlint.checks.laws.failures.single_points.causes import is_run_here
 from archlint.checks.laws.failures.single_points.messages import domain_finding
 from archlint.checks.laws.failures.single_points.remedies import AUTOMATIC_FAILOVER
@@ -127,7 +127,7 @@ def single_region_for_the_promise(component: Component, analyses: Analyses) -> I
     second_region_findings = list(second_region(component, analyses)) if is_run_here(component) else []
     yield from second_region_findings
     points = analyses.single_failures.regions(component)
-    is_placed = bool(_regions_of(component, analyses)) or spreads_itself(component)
+    is_placed = bool(regions_of(component, analyses)) or spreads_itself(component)
     if isinstance(points, Unknown) or not (points or is_placed):
         if _budgets_allow_region_loss(component, analyses):
             return
@@ -141,14 +141,10 @@ def single_region_for_the_promise(component: Component, analyses: Analyses) -> I
             yield replace(finding, covers=True)  # it is in other zones too
 
 
-def _regions_of(component: Component, analyses: Analyses) -> list[Domain]:
-    return [domain for domain in analyses.single_failures.losses.shares(component) if domain.kind == "region"]
-
-
 def _budgets_allow_region_loss(component: Component, analyses: Analyses) -> bool:
     """Return whether every error budget allows the loss of any region that the component may be in."""
     failures = analyses.single_failures.failures
-    regions = _regions_of(component, analyses) or [Domain("region", "")]
+    regions = regions_of(component, analyses) or [Domain("region", "")]
     losses = [failure for region in regions if (failure := failures.of_domain(region)) is not None]
     budget = Budget.of(analyses.promises.around(component.system).strictest)
     return budget is None or not any(exceeds(budget.spent(failure), 1.0) for failure in losses)

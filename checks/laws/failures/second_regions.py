@@ -19,7 +19,7 @@ def second_region(component: Component, analyses: Analyses) -> Iterator[Finding]
     """Yield a finding if flows that run in one region need this component in another region."""
     region = _only_region(component, analyses)
     # Report at the component that is called from outside its region, not at what it needs in turn.
-    crossing_edges = [edge for edge in component.incoming if region not in _regions_of(edge.source, analyses)]
+    crossing_edges = [edge for edge in component.incoming if region not in regions_of(edge.source, analyses)]
     if region is None or not crossing_edges:
         return
     losses = analyses.single_failures.losses
@@ -80,7 +80,7 @@ def _flows_from_other_regions(
     """Yield each flow that stops with the component, and the other region where it enters and has its data."""
     failures = analyses.single_failures
     for hit in failures.hits(component):
-        entry_regions = _regions_of(hit.entry, analyses)
+        entry_regions = regions_of(hit.entry, analyses)
         # An entry without data is only near its users. The flow then runs in the component's region.
         homes = [home for home in failures.regions_with_data.get(hit.flow, ()) if home in entry_regions]
         if hit.flow is not None and homes and region not in entry_regions:
@@ -88,9 +88,9 @@ def _flows_from_other_regions(
 
 
 def _only_region(component: Component, analyses: Analyses) -> Domain | None:
-    regions = _regions_of(component, analyses)
+    regions = regions_of(component, analyses)
     return regions[0] if len(regions) == 1 else None
 
 
-def _regions_of(component: Component, analyses: Analyses) -> list[Domain]:
+def regions_of(component: Component, analyses: Analyses) -> list[Domain]:
     return [domain for domain in analyses.single_failures.losses.shares(component) if domain.kind == "region"]

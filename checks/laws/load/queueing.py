@@ -9,7 +9,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.relief import parts_needed, share_to_answer
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_up
 from archlint.analysis.formulas.utilisation import BUSY, Station
-from archlint.analysis.load.instances import greatest, instances_field, measured_rate, scale, servers, shared_capacities
+from archlint.analysis.load.instances import greatest, measured_rate, scale, servers, shared_capacities
 from archlint.analysis.load.slots import field_of_runs, is_switched_off
 from archlint.analysis.timing.balancers import method_before
 from archlint.checks.harms import overload_harm
@@ -20,7 +20,7 @@ from archlint.checks.laws.load.broker_load import (
     serves_nothing,
     states_capacity,
 )
-from archlint.checks.replica_counts import run_replicas
+from archlint.checks.replica_counts import replica_count_field, run_replicas
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -147,7 +147,7 @@ def _store_findings(store: Component, analyses: Analyses) -> Iterator[Finding]:
 def _service_findings(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if the service is overloaded at peak, or so busy that requests wait too long."""
     if is_switched_off(service) and (arriving := analyses.load.at_least(service)):
-        field = field_of_runs(service) if service.spec.replicas is None else _replica_count_field(service)
+        field = field_of_runs(service) if service.spec.replicas is None else replica_count_field(service)
         yield serves_nothing(service, field, Evidence("load.peak", arriving, "/s"))
         return
     if analyses.load.only_consumes(service):
@@ -160,7 +160,7 @@ def _service_findings(service: Service, analyses: Analyses) -> Iterator[Finding]
         if not offered:
             raise NotApplicable
         size_fields = ("capacity.per_replica", "capacity.concurrency")
-        field = next((name for name in size_fields if stated(service.spec, name) == 0), _replica_count_field(service))
+        field = next((name for name in size_fields if stated(service.spec, name) == 0), replica_count_field(service))
         yield serves_nothing(service, field, Evidence("load.peak", offered, "/s"))
         return
     objective = analyses.capacity.latency_objective(service)
@@ -208,7 +208,7 @@ def _overload_finding(service: Service, station: Station, count: int, is_load_kn
     busy = station.utilisation(count)
     return Finding(
         at=service,
-        field=_replica_count_field(service),
+        field=replica_count_field(service),
         severity=ERROR,
         summary=f"{service.label} is {show(busy, 'fraction')} busy at peak",
         message=(
@@ -241,7 +241,7 @@ def _strain_finding(service: Service, station: Station, count: int) -> Finding:
         wait_evidence = (Evidence("p99 wait", wait, "s"), Evidence("slack", station.slack, "s"))
     return Finding(
         at=service,
-        field=_replica_count_field(service),
+        field=replica_count_field(service),
         severity=WARNING,
         summary=f"{service.label} is {show(busy, 'fraction')} busy at peak",
         message=f"{service.label} is {show(busy, 'fraction')} busy at peak ({show(count, 'replicas')}); {effect}",
@@ -272,14 +272,6 @@ def _utilisation_evidence(station: Station, count: int) -> tuple[Evidence, ...]:
         Evidence("rate of one", station.rate_of_one, "/s"),
         Evidence("utilisation", station.utilisation(count), "fraction"),
     )
-
-
-def _replica_count_field(service: Service) -> str:
-    """Return the field that states the service's number of replicas, or "zones" if there is none."""
-    name = instances_field(service)
-    if stated(service.spec, name) is None:
-        return "zones"
-    return name if isinstance(stated(service.spec, name), int) else f"{name}.max"
 
 
 def _utilisation_clears(service: Service, station: Station, count: int, severity: Severity) -> Iterator[Clear]:

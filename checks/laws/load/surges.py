@@ -14,7 +14,6 @@ from archlint.analysis.limits.quotas import quota_of
 from archlint.analysis.load.instances import (
     estimated_rate,
     greatest,
-    instances_field,
     is_estimated,
     longest_in_queue,
     rate_of_one,
@@ -28,7 +27,7 @@ from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.timing.balancers import method_before
 from archlint.checks.alternatives import SHED_LOAD, listed_changes
 from archlint.checks.laws.load.broker_load import bytes_through
-from archlint.checks.replica_counts import edit_instances, scale_to
+from archlint.checks.replica_counts import edit_instances, replica_count_field, scale_to
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -189,7 +188,7 @@ def _queue_wait_finding(
         more_replicas = "Run " + edit_instances(service, "replicas", enough, "replicas")
     return Finding(
         at=service,
-        field=_replica_count_field(service),
+        field=replica_count_field(service),
         severity=ERROR if is_certain else WARNING,
         summary=f"{service.label}: {limit.name} wait is {show(wait, 's')}, {show(slack, 's')} allowed",
         message=(
@@ -230,13 +229,6 @@ def _replica_clears(
     )
     if needed is not None:
         yield Clear("replicas", needed, str(needed), ERROR)
-
-
-def _replica_count_field(component: Component) -> str:
-    name = instances_field(component)
-    if stated(component.spec, name) is None:
-        return "zones"
-    return name if isinstance(stated(component.spec, name), int) else f"{name}.max"
 
 
 def _total_rate_limit(component: Component) -> tuple[str, float] | None:
@@ -406,7 +398,7 @@ _Busy = tuple[float, tuple[Evidence, ...], tuple[str, ...]]
 def _usage_by_limit(component: Component, analyses: Analyses) -> Iterator[tuple[str, _Busy]]:
     """Yield the field of each limit of the component, with the share of that limit that the peak uses."""
     if isinstance(component, Service):
-        yield _replica_count_field(component), _service_usage(component, analyses)
+        yield replica_count_field(component), _service_usage(component, analyses)
     elif isinstance(component, Datastore | Cache):
         yield _fullest_capacity_field(component, analyses), _store_usage(component, analyses)
     if (limit := _total_rate_limit(component)) is not None:
@@ -489,11 +481,11 @@ def _surge_replica_clears(component: Component, factor: float, analyses: Analyse
 
     size, rate, load = scale(component), estimated_rate(component), analyses.load.requests(component)
     is_known = isinstance(size, Known) and isinstance(rate, Known) and isinstance(load, Known)
-    if not isinstance(component, Service) or not is_known or "replicas" not in _replica_count_field(component):
+    if not isinstance(component, Service) or not is_known or "replicas" not in replica_count_field(component):
         return
     if scales_below_linear(component):
         return  # more replicas may never be enough
     assert isinstance(rate, Known)
     assert isinstance(load, Known)
     needed = at_least(load.value * factor / rate.value)
-    yield Clear(_replica_count_field(component), needed.value, needed.text, WARNING)
+    yield Clear(replica_count_field(component), needed.value, needed.text, WARNING)
