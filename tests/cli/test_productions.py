@@ -221,6 +221,21 @@ def test_a_further_production_does_not_get_the_release_of_a_third(gate):
     assert "oslo" not in finding["message"]
 
 
+@pytest.mark.parametrize(
+    ("files", "first"),
+    [
+        ("values-prod-bern.yaml values-prod-oslo.yaml", "values-prod-bern"),
+        ("values-prod.yaml values-prod-oslo.yaml", "prod"),
+    ],
+)
+def test_the_first_production_is_named_like_the_others(gate, files, first):
+    commit(CHART | {f"chart/{name}": "image: shop/web:2\n" for name in files.split()})
+    edit("chart/values.yaml", ": 6", ": 1")
+    (finding,) = gate(*FILES)
+    assert f"(in {first}, values-prod-oslo)" in finding["message"]
+    assert codes(gate(*FILES, "--env", first)) == ["LAW120"]
+
+
 @pytest.mark.parametrize("file", ["values-prod-eu.yaml", "values-mail-prod.yaml"])
 def test_a_chart_without_values_for_a_further_production_keeps_those_that_it_has(gate, file):
     mail = {path.replace("chart/", "mail/"): text.replace("web", "mail") for path, text in CHART.items()}

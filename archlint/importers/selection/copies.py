@@ -4,14 +4,11 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Iterable, Sequence
-from typing import TypeVar
 
 from archlint.importers.selection.candidates import Candidates, Found
 from archlint.importers.selection.environments import is_shared, read_path
 from archlint.importers.selection.evidence import Application, Built, PlainFile, ReleaseValues, RootModule, Workload
 from archlint.importers.selection.layout import Layout
-
-A = TypeVar("A", bound=Application)
 
 
 def copied_roots(candidates: Candidates[str]) -> Found[str]:
@@ -58,15 +55,25 @@ def same_applications(candidates: Candidates[str]) -> Found[str]:
             deployed.add(applications[path])
 
 
-def second_files(candidates: Candidates[A]) -> Found[A]:
+def second_files(candidates: Candidates[Application]) -> Found[Application]:
     """Yield all but the first file of each application. The likeliest file must come first."""
     first: dict[object, Application] = {}
     return ((file, "") for file in candidates.left if first.setdefault(file.name, file) is not file)
 
 
 def second_releases(candidates: Candidates[ReleaseValues]) -> Found[ReleaseValues]:
-    """Yield all but the first values file of each release, with the file's stem."""
-    return ((file, posixpath.basename(file.path).rpartition(".")[0]) for file, _ in second_files(candidates))
+    """Yield all but the first values file of each release, with the file's stem as the name of its production.
+
+    The first is named in the same way, unless its name says no more than `values-prod.yaml`.
+    """
+    firsts: dict[object, ReleaseValues] = {}
+    for file in candidates.left:
+        first = firsts.setdefault(file.name, file)
+        if first is file:
+            continue
+        if first.subject and first.stem != file.stem:
+            candidates.environments[first] = first.stem
+        yield file, file.stem
 
 
 def planned_roots(candidates: Candidates[RootModule]) -> Found[RootModule]:

@@ -5,6 +5,7 @@ A file or folder that deploys on its own needs no record: `Repository.select` ta
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence, Set
 from typing import Literal
 
@@ -200,7 +201,13 @@ class LooseValues(Candidate):
 
 @dataclass(frozen=True, eq=False)
 class ReleaseValues(Application):
-    """The main values file of a release."""
+    """The main values file of a release. `subject` are the words of its path that tell it from others."""
+
+    subject: tuple[str, ...] = ()
+
+    @property
+    def stem(self) -> str:
+        return posixpath.basename(self.path).rpartition(".")[0]
 
 
 @dataclass(frozen=True, eq=False)

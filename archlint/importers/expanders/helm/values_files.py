@@ -75,7 +75,9 @@ class ValuesFiles:
         is_stated, rank = self._repository.is_stated, self._repository.wanted.rank
         chosen.sort(key=lambda file: (not is_stated(file.path), bool(file.subject), rank(file.path)))
         chosen.sort(key=lambda file: not self._repository.is_of_chosen_production(file.path))
-        mains = {ReleaseValues(main.path, VALUES, _identity(main.values)): main for main in chosen}
+        mains = {
+            ReleaseValues(main.path, VALUES, _identity(main.values), subject=main.subject): main for main in chosen
+        }
         rejected = self._repository.judge(mains)
         distinct = [main for release, main in mains.items() if release not in rejected]
         if not distinct:
