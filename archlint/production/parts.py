@@ -36,6 +36,7 @@ class Unknown:
 UNKNOWN = Unknown()
 UNKNOWN_TEXT = "x0unknown0x"
 """The marker for an unknown piece inside a text. It is a valid name, so it passes through templates and YAML."""
+_NOT_STATED = " is not stated"
 
 
 class SourceError(Exception):
@@ -123,12 +124,16 @@ class Origin:
 
     def without(self, key: str) -> Origin:
         """Return an origin at this place for a fact that follows from `key` not being stated."""
-        return Origin(self.file, self.start, self.end, f"{key} is not stated", self.basis, is_absent=True)
+        return self.lacking(f"{key}{_NOT_STATED}")
+
+    def lacking(self, note: str) -> Origin:
+        """Return an origin at this place for a fact that follows from something missing. `note` says what."""
+        return Origin(self.file, self.start, self.end, note, self.basis, is_absent=True)
 
     @property
     def absent_key(self) -> str:
         """Return the key that was passed to `without`, or "" for another origin."""
-        return self.note.removesuffix(" is not stated") if self.is_absent else ""
+        return self.note.removesuffix(_NOT_STATED) if self.is_absent and self.note.endswith(_NOT_STATED) else ""
 
     def based_on(self, basis: str) -> Origin:
         """Return an origin at this place for a fact with this basis, such as "default of Kubernetes"."""

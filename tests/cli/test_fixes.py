@@ -293,6 +293,16 @@ def test_a_fix_fits_the_technology_and_the_file(risks, code: str, files: dict[st
     assert re.search(expected, finding["remedy"]), finding["remedy"]
 
 
+def test_the_fix_of_a_missing_probe_names_no_value_that_shares_the_line_of_the_container(risks) -> None:
+    service = "{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {type: LoadBalancer, selector: {app: web}}}"
+    web = WEB.replace("  template:\n", "  replicas: 3\n  template:\n    metadata: {labels: {app: web}}\n")
+    web = web.replace("shop/web:1", "{{ .Values.image }}")
+    chart = {"chart/Chart.yaml": CHART["chart/Chart.yaml"], "chart/values.yaml": "image: shop/web:1\n"}
+    write({"archlint.yaml": LIVE, **chart, "chart/templates/web.yaml": f"{web}---\n{service}\n"})
+    (finding,) = risks("--select", "OPS026")
+    assert finding["remedy"] == "Let web-balancer probe each replica (`readinessProbe`)."
+
+
 @pytest.mark.parametrize("had_a_probe", [False, True])
 def test_a_second_replica_passes_the_gate_unless_the_readiness_probe_goes_with_it(risks, had_a_probe: bool) -> None:
     service = "{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {type: NodePort, selector: {app: web}}}\n"

@@ -68,7 +68,7 @@ def _state_probes(component: Component, workload: Workload) -> None:
     if (liveness := workload.main["livenessProbe"]).is_mapping and workload.section == "services":
         _state_probe_target(component.item("health_check", "liveness", liveness.origin), liveness, workload.main)
     if not any(probes.values()):
-        component.state("health_check", "none", workload.main.origin.noted("no probe"))
+        component.state("health_check", "none", workload.main.origin.lacking("no probe"))
 
 
 def _is_named_server(workload: Workload) -> bool:
