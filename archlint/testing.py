@@ -53,7 +53,7 @@ from archlint.engine.manifest_errors import MANIFEST_ERRORS, ManifestError
 from archlint.engine.registration import load_registry
 from archlint.engine.registry import Registry
 from archlint.engine.results import Report, ReportedFinding
-from archlint.engine.selection import Layer, selected
+from archlint.engine.selection import ALL, Layer, selected
 from archlint.engine.session import Request, check_side, check_sources
 from archlint.files.discovery import Source
 from archlint.files.overlay import File, Folder, Node, Overlay
@@ -180,7 +180,7 @@ def lint(
     content = text.encode() if isinstance(text, str) else text
     source, tree, before = _split_off_files(Source(name, content))
     request = Request(today=today, tree=tree, before=before)
-    checks = selected(registry, [Layer(select=select)])
+    checks = registry.checks if select == (ALL,) else selected(registry, [Layer(select=select)])
     settings_of = uniform_settings(checks, profile)
     if before is None:
         return check_sources([source], request, settings_of, registry)

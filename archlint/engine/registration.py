@@ -30,12 +30,20 @@ def load_registry(
     built-in check is imported when a run first needs it. `rules` are the paths of rule files, which are read from
     `source`. Raises UsageError if a rule file is invalid.
     """
-    registry = _load_plugins(tuple(entry_points) if entry_points is not None else find_entry_points(), deferred)
+    entries = tuple(entry_points) if entry_points is not None else find_entry_points()
+    has_plugins = any(entry.distribution != BUILT_IN for entry in entries)
+    registry = _load_plugins(entries, deferred) if has_plugins else _built_in_registry(entries, deferred)
     if not rules:
         return registry
     from archlint.engine.rule_files.file import with_rules
 
     return with_rules(registry, rules, source)
+
+
+@cache
+def _built_in_registry(entry_points: tuple[EntryPoint, ...], deferred: bool) -> Registry:
+    """Return the registry of a process without plug-ins, which is the same for all its runs."""
+    return _load_plugins(entry_points, deferred)
 
 
 def _load_plugins(entry_points: tuple[EntryPoint, ...], deferred: bool) -> Registry:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from functools import partial
 
+from archlint.engine.lazy_rows import LazyRows
 from archlint.engine.manifest_errors import MANIFEST_ERRORS, ManifestError
 from archlint.engine.plugins import BUILT_IN, EntryPoint
 from archlint.engine.results import Fault, Rule
@@ -46,16 +48,20 @@ class Registry:
 
     @property
     def distributions(self) -> dict[str, str]:
-        """Return the name and version of each check's plug-in, by the code of the check."""
-        return {check.code: self.owners[check.code].label for check in self.checks if check.code in self.owners}
+        """Return the name and version of the plug-in behind each code and slug that is not built in."""
+        return {key: owner.label for key, owner in self.owners.items() if owner.distribution != BUILT_IN}
 
-    def rules(self, checks: Iterable[Check]) -> tuple[Rule, ...]:
+    def rules(self, checks: Collection[Check]) -> Sequence[Rule]:
         """Return a Rule for each of the checks and for each manifest error (MAN001 to MAN006), sorted by code."""
+        # Few formats show them, and no trial of a Fix.
+        return LazyRows(partial(self._sorted_rules, checks))
+
+    def _sorted_rules(self, checks: Iterable[Check]) -> list[Rule]:
         rules = [Rule(error) for error in MANIFEST_ERRORS.values()]
         for check in checks:
             owner = self.owners.get(check.code)
             rules.append(Rule(check, owner.distribution, owner.version) if owner else Rule(check))
-        return tuple(sorted(rules, key=lambda rule: rule.definition.code))
+        return sorted(rules, key=lambda rule: rule.definition.code)
 
     def extended(self, checks: Iterable[Check], owner: EntryPoint) -> Registry:
         """Return a copy of the registry with more checks. Their codes and slugs must not be taken."""

@@ -62,7 +62,7 @@ class Checked:
     checks: Sequence[Check]
     today: datetime.date
     assumptions: tuple[str, ...] = ()
-    rules: tuple[Rule, ...] = ()
+    rules: Sequence[Rule] = ()
     settings_of: SettingsOf | None = None
 
     def codes_of(self, name: str) -> frozenset[str]:

@@ -442,7 +442,7 @@ class Report:
     assumptions: tuple[str, ...] = ()
     faults: tuple[Fault, ...] = ()
     sources: Mapping[str, str] = field(default_factory=dict)
-    rules: tuple[Rule, ...] = ()
+    rules: Sequence[Rule] = ()
     locations: Mapping[str, str] = field(default_factory=dict)
     scope: Scope = field(default_factory=Scope)
     questions: Sequence[Question] = ()

@@ -112,11 +112,13 @@ def mentioned_near(systems: Iterable[System], words: set[str]) -> dict[System, s
     return words_by_system
 
 
+@cache
 def is_subject(kinds: str) -> bool:
     """Return whether the text names kinds of elements that a check can visit, such as "Call | Publish"."""
     return SUBJECTS.keys() >= set(kinds.split(" | "))
 
 
+@cache
 def is_file_subject(kinds: str) -> bool:
     """Return whether a check of these kinds visits deployment files, and not the elements of a system."""
     return kinds in CHANGE_SUBJECTS or set(kinds.split(" | ")) <= set(PRODUCTION_SUBJECTS)
