@@ -200,6 +200,18 @@ def test_a_limit_that_was_swallowed_has_passed_all_the_same() -> None:
     run_with_time_limit(30, lambda: None)
 
 
+def test_code_that_swallows_the_limit_is_interrupted_again(monkeypatch: pytest.MonkeyPatch) -> None:
+    def swallow_twice() -> None:
+        for _ in range(2):  # once for each timer
+            with suppress(TimedOut):
+                count()
+        count()
+
+    monkeypatch.setattr("archlint.engine.running.time_limit._REPEAT_SECONDS", 0.05)
+    with pytest.raises(TimedOut):
+        run_with_time_limit(0.05, swallow_twice)
+
+
 def test_no_limit_lets_everything_end() -> None:
     done: list[int] = []
     run_with_time_limit(0, lambda: done.append(1))

@@ -144,6 +144,8 @@ def _context(environment: Environment) -> Any:
 
 def _pulse() -> bool:
     """Return True. CEL calls this for each list item, so that Python code runs and a timeout can stop the rule."""
+    if has_timed_out():  # `|| true` swallows the first exception, and the next subject would run until the next signal
+        raise TimedOut
     return True
 
 
