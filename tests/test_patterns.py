@@ -136,7 +136,10 @@ def attacks(pattern: re.Pattern[Any], length: int) -> set[str]:
 
 def takes_long(pattern: re.Pattern[Any], methods: set[str], seconds: float) -> bool:
     """A tenth of the length is tried first: where steps grow with the square, it takes a hundredth of the time."""
-    return is_ended(pattern, methods, LENGTH // 10, seconds / 400) and is_ended(pattern, methods, LENGTH, seconds)
+    if not is_ended(pattern, methods, LENGTH // 10, seconds / 400):
+        return False
+    # Some searches notice the limit only at their end, so the whole length comes last.
+    return any(is_ended(pattern, methods, length, seconds) for length in (LENGTH // 4, LENGTH))
 
 
 def is_ended(pattern: re.Pattern[Any], methods: set[str], length: int, seconds: float) -> bool:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import random
 import re
+from collections import defaultdict
 from functools import cache
 from pathlib import Path
 
@@ -42,15 +43,24 @@ def lint(*texts: str) -> Report:
     return report
 
 
-def said_of(system: str, report: Report) -> tuple[list[object], set[object]]:
-    """Its findings in full, and what could not be judged of it."""
-    unjudged = {
-        (code, fields, element.path)
-        for (code, fields), elements in report.scope.unevaluated.items()
-        for element in elements
-        if element.system.name == system
-    }
-    return [finding for finding in report.findings if finding.system == system], unjudged
+Said = tuple[list[object], set[object]]
+"""The findings of a system in full, and what could not be judged of it."""
+
+
+def said_by_system(report: Report) -> defaultdict[str, Said]:
+    said: defaultdict[str, Said] = defaultdict(lambda: ([], set()))
+    for finding in report.findings:
+        findings, _ = said[finding.system]
+        findings.append(finding)
+    for (code, fields), elements in report.scope.unevaluated.items():
+        for element in elements:
+            _, unjudged = said[element.system.name]
+            unjudged.add((code, fields, element.path))
+    return said
+
+
+def said_of(system: str, report: Report) -> Said:
+    return said_by_system(report)[system]
 
 
 @cache
@@ -84,8 +94,8 @@ flows: {buy: {entry: web, peak: 10/s, slo: 99.9999%}, use: {entry: web, peak: 10
 def test_fixtures_get_the_same_findings_alone_and_side_by_side(size: int | None) -> None:
     without_topology = sorted(name for name, text in fixtures().items() if "topology:" not in text)
     names = random.Random(1).sample(without_topology, size or len(without_topology))
-    together = lint(FAR_AWAY, *(fixtures()[name] for name in names))
-    assert [name for name in names if said_of(name, together) != said_of(name, lint(fixtures()[name], NOBODY))] == []
+    together = said_by_system(lint(FAR_AWAY, *(fixtures()[name] for name in names)))
+    assert [name for name in names if together[name] != said_of(name, lint(fixtures()[name], NOBODY))] == []
 
 
 @pytest.mark.parametrize("size", [15, pytest.param(None, marks=pytest.mark.long)])
