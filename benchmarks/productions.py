@@ -13,7 +13,7 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from benchmarks.gate import GATE, SOURCES, edit
+from benchmarks.gate import GATE, ROUNDS, SOURCES, edit
 from benchmarks.repository import chart_files
 from benchmarks.waiting import check
 
@@ -49,7 +49,8 @@ def write_repository(folder: Path, charts: int, environments: int) -> None:
 
 def rows(folder: Path) -> Iterator[tuple[str, float, float | None]]:
     """Yield the title, the seconds and the aim of each run. The first is the cold one."""
-    yield "`check --no-cache`", check(folder, *SOURCES, "--no-cache").processor, None
+    # All ratios rest on it, and the first reading of new files is slow.
+    yield "`check --no-cache`", min(check(folder, *SOURCES, "--no-cache").processor for _ in range(ROUNDS)), None
     for index, (title, name, old, new, aim) in enumerate(CHANGES):
         file = f"charts/shop0/{name}"
         assert old in (folder / file).read_text("utf-8")
