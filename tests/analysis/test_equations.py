@@ -65,6 +65,18 @@ def test_only_the_senders_of_a_component_are_solved():
     assert solved == {"web", "api"}
 
 
+def test_a_component_outside_the_run_has_no_ceiling_and_may_have_no_terms():
+    text = """
+flows: {buy: {entry: web, peak: 100/s, surge: 3x}}
+services: {web: {rate_limit: 200/s, calls: [bank/ledger, {to: bank/keys, phase: startup}]}}
+"""
+    analyses = load_workspace(request_for(whole(text))).analyses
+    (system,) = analyses.systems.values()
+    ledger, keys = (call.targets[0] for call in system.calls)
+    assert analyses.surges.at(ledger) == 2
+    assert LoadEquations(TrafficMap(analyses.systems), states_peak).upstream_of([keys]) == [keys]
+
+
 def test_headroom_collects_the_load_no_more_often_for_more_walls_behind_rate_limits(monkeypatch):
     collect = TrafficMap.collect
     calls = []

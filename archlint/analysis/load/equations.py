@@ -51,4 +51,5 @@ class LoadEquations:
         return Solution(arrivals, LazyMapping(arrivals, lambda component: handled(component, arrivals[component])))
 
     def _senders(self, target: Component) -> list[Component]:
-        return [inflow.source for inflow in self._terms[target].inflows]
+        """Return the components that send load to a target. A target outside the run may have no terms."""
+        return [inflow.source for inflow in self._terms[target].inflows] if target in self._terms else []

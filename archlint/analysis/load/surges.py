@@ -30,6 +30,7 @@ from archlint.system.elements import (
     External,
     Flow,
     Network,
+    Outside,
     Service,
     System,
     Topic,
@@ -103,8 +104,10 @@ class Surges:
     def _ceiling(self, component: Component) -> float:
         """Return the highest surge factor that the limits before a component let through.
 
-        Inside a cycle, no limit counts.
+        No limit counts inside a cycle, or for a component outside the run.
         """
+        if isinstance(component, Outside):
+            return math.inf
         if component not in self._ceilings:
             for target in postorder([component], self._senders_without_ceiling):
                 edges = () if target.entered_by else request_edges(target)
