@@ -206,9 +206,13 @@ def format_month(text: str) -> str:
 
 
 def _when_full(wall: CapacityLimit) -> str:
-    """Return "over today", "full today", the month in which the limit is reached, or "" if not known."""
-    if wall.at <= 1:
-        return "over today" if wall.at < 1 else "full today"
+    return "full today" if wall.at == 1 else when_passed(wall)
+
+
+def when_passed(wall: CapacityLimit) -> str:
+    """Return "over today", the month in which the load passes the limit, or "" if that is not known."""
+    if wall.at < 1:
+        return "over today"
     return "" if wall.month is None else format_month(wall.month)
 
 

@@ -16,6 +16,7 @@ from archlint.report.answers.headroom_text import (
     merge_by_date,
     usage_text,
     wall_notes,
+    when_passed,
 )
 from archlint.report.html.markup import Html, tag
 from archlint.report.html.words import section, table, with_code
@@ -73,8 +74,7 @@ def _limit_cells(wall: CapacityLimit) -> Iterator[Html]:
     yield tag("td", bar, class_="bar", style=f"--one:{_position(1):.2f}%")
     yield tag("td", usage_text(wall), class_="why")
     yield tag("td", tag("code", how_to_raise(wall), title=wall.field), class_="why")
-    when = "over today" if past else "" if wall.month is None else format_month(wall.month)
-    yield tag("td", when, class_="bad" if past else None)
+    yield tag("td", when_passed(wall), class_="bad" if past else None)
 
 
 def _disk_cells(disk: Filling) -> Iterator[Html]:
