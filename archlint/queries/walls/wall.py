@@ -11,6 +11,7 @@ from archlint.analysis.limits.growth import Growth, after, figures_date, month_n
 from archlint.analysis.outages.flow_sets import FlowSets
 from archlint.engine.places import route_of
 from archlint.engine.running.subsumption import Place
+from archlint.manifest.routes import parse_route
 from archlint.queries.walls.probes import Multiple
 from archlint.records import dataclass
 from archlint.system.elements import Call, Element
@@ -99,8 +100,7 @@ def _target_in_words(call: Call) -> str:
     """Return "db", "db#2" for the second call to db in one list, or "a or b" for alternatives."""
     if not call.name:
         return " or ".join(call.spec.any_of or ())
-    twins = (other for other in call.caller.calls if other.name == call.name and other.path[:-1] == call.path[:-1])
-    number = 1 + sum(twin.path < call.path for twin in twins)
+    number = parse_route(route_of(call))[-1].twin
     return call.name if number == 1 else f"{call.name}#{number}"
 
 
