@@ -10,6 +10,7 @@ from archlint.analysis.formulas.thresholds import exceeds, round_up
 from archlint.analysis.load.instances import is_estimated
 from archlint.analysis.load.mitigations import limits_calls, overrun, refuses_excess
 from archlint.analysis.load.rate_limits import rate_limit
+from archlint.analysis.load.surge_paths import request_edges
 from archlint.analysis.load.surges import STARTING, Herd, Reached, herds_of, needed_by, reached_by
 from archlint.analysis.timing.retry_policy import thins_out, try_limit
 from archlint.plugin import (
@@ -152,7 +153,7 @@ def _is_held_back(reached: Reached, herds: dict[Call, Herd]) -> bool:
 
 def _is_shielded(reached: Reached, herds: dict[Call, Herd]) -> bool:
     """Return whether every caller of the reached component limits its calls in flight to what it can serve."""
-    uses = [edge.item for edge in reached.component.incoming if edge.kind in ("call", "backed_by", "through")]
+    uses = [edge.item for edge in request_edges(reached.component)]
     # A limit in each member of the herd does not limit their sum.
     limited_calls = [call for call in uses if isinstance(call, Call) and call not in herds and limits_calls(call)]
     return bool(uses) and len(limited_calls) == len(uses) and not overrun(limited_calls, reached.most)
