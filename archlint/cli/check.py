@@ -240,7 +240,7 @@ def command(
         tries_fixes=True,
         cache=not no_cache,
         shows_only_new=new_since is not None and not show_unknown and _WITH_OLD_FINDINGS.isdisjoint(formats),
-        skips_unaffected=_WITH_ALL_PRODUCTIONS.isdisjoint(formats),
+        spares_productions=_WITH_ALL_PRODUCTIONS.isdisjoint(formats),
         cores=None,
     )
     if show_settings or show_files:

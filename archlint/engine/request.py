@@ -101,8 +101,8 @@ class Request:
     cache: bool = False
     shows_only_new: bool = False
     """Whether the output omits the old findings and the questions. They may then come from an earlier day."""
-    skips_unaffected: bool = False
-    """Whether the gate may leave out the productions whose objects stay the same, and so count fewer files."""
+    spares_productions: bool = False
+    """Whether the gate may skip the draft of a production whose objects stay the same, or are those of another."""
     cores: int | None = 1
 
 

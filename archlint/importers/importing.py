@@ -215,7 +215,7 @@ def _import(requests: Sequence[Asked], search: Search, draft: Draft, flows: bool
     """Expand and draft all sources in order, read the applications, and finish the manifest."""
     draft.is_whole = flows
     draft.stated_calls = search.inventory.choice.calls
-    pairs = _sources_in_order(requests)
+    pairs = sources_in_order(requests)
     for source, ask in pairs:
         search.expand(importer_of(source), ask.paths, ask.source == AUTO)
     search.record_unreadable()
@@ -355,7 +355,7 @@ def _draft_source(source: str, ask: Asked, draft: Draft, search: Search) -> list
     return [file.name for file in sources.files]
 
 
-def _sources_in_order(requests: Sequence[Asked]) -> list[tuple[str, Asked]]:
+def sources_in_order(requests: Sequence[Asked]) -> list[tuple[str, Asked]]:
     """Return each source with its request, in the given order. Sources that only refine calls come last."""
     pairs = [(source, ask) for ask in requests for source in (all_sources() if ask.source == AUTO else (ask.source,))]
     return sorted(pairs, key=lambda pair: importer_of(pair[0]).of_calls)

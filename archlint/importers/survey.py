@@ -1,18 +1,25 @@
-"""Finds what a production reads and installs, faster than an import: it drafts nothing, and renders few charts."""
+"""Finds what a production reads and installs, faster than an import: it drafts nothing."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Sequence, Set
 
 from archlint.files.inventory import Contents
 from archlint.files.reads import Recording
 from archlint.files.tree import Tree
-from archlint.importers.importing import Imported, importer_of
+from archlint.importers.drafting.draft import Draft
+from archlint.importers.drafting.gathering import Search
+from archlint.importers.importing import AUTO, Imported, importer_of, sources_in_order
+from archlint.importers.reading.files import ParsedFile
 from archlint.importers.selection.files import Files
 from archlint.importers.selection.productions import choose_production
 from archlint.importers.selection.record import Inventory
 from archlint.importers.selection.repository import Repository
+from archlint.importers.spelling import spell_values, spell_without_name
+from archlint.production.parts import Origin
 from archlint.records import dataclass
+
+_SOURCES_OF_OBJECTS = frozenset({"kubernetes", "helm", "kustomize", "istio"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -21,6 +28,8 @@ class Surveyed:
 
     contents: Contents
     deployed: tuple[str, ...]
+    has_other_formats: bool
+    """Whether it also deploys what is not spelled out, such as the resources of Terraform."""
 
 
 def reads_charts_as_releases(imported: Imported) -> bool:
@@ -32,25 +41,48 @@ def reads_charts_as_releases(imported: Imported) -> bool:
     return has_only_folders and all(expand_charts in repository.expanded for repository in imported.repositories)
 
 
+def reads_only_objects(imported: Imported) -> bool:
+    """Return whether the import has found only Kubernetes objects. Other sources compute values while they draft."""
+    return imported.sources.keys() <= _SOURCES_OF_OBJECTS and reads_charts_as_releases(imported)
+
+
 class Survey:
-    """Surveys the other productions in the folders that an import has searched, at the revision `tree`."""
+    """Surveys the productions in the folders that an import has searched, at the revision `tree`."""
 
     def __init__(self, imported: Imported, tree: Tree) -> None:
         assert imported.question is not None
-        _, self._choice = imported.question
+        self._asked, self._choice = imported.question
         self._repositories = imported.repositories
         self._opened = Files(None, Recording(tree), imported.memory, imported.files)
 
-    def of(self, name: str, names: Sequence[str]) -> Surveyed:
-        """Return what the releases, overlays and root modules of one of the productions read and install."""
+    def of(self, name: str, names: Sequence[str], rendered_files: Set[str]) -> Surveyed:
+        """Return what the releases, overlays and root modules of one of the productions read and install.
+
+        A release is rendered only if it may deploy others, or reads one of the `rendered_files`.
+        """
         deployed: list[str] = []
+        has_other_formats = False
         inventory = Inventory(choose_production(self._choice, name, names))
         for searched in self._repositories:
             repository = Repository(searched.named_as, self._opened, inventory, searched.exclude)
-            repository.is_surveyed = True
+            repository.rendered_files = rendered_files
             for expander in searched.expanded:
                 files = repository.expand(expander)
                 if expander is importer_of("helm").expand:
-                    deployed += (repr(document.value) for file in files for document in file.documents)
-            deployed += (repr((inputs.address, inputs.values.value)) for inputs in repository.production.inputs)
-        return Surveyed(inventory.contents(has_deployment=True, decided={}), tuple(deployed))
+                    deployed += spell_values(files, repository.production)
+                elif files:
+                    has_other_formats = True
+        return Surveyed(inventory.contents(has_deployment=True, decided={}), tuple(deployed), has_other_formats)
+
+    def without_name(self, name: str, names: Sequence[str]) -> tuple[str, ...]:
+        """Return all that the importers get for one of the productions, with its name blanked. All is rendered."""
+        inventory = Inventory(choose_production(self._choice, name, names))
+        unused_draft = Draft(Origin(ParsedFile("", ""), 0, 0))
+        search = Search(unused_draft, inventory, self._opened, self._repositories[0].exclude)
+        steps = [(importer_of(source), ask.paths, ask.source == AUTO) for source, ask in sources_in_order(self._asked)]
+        for step in steps:
+            search.expand(*step)
+        files = dict.fromkeys(file for step in steps for file in search.gather(*step, "deploys").files)
+        contents = inventory.contents(has_deployment=True, decided={})
+        productions = [repository.production for repository in search.repositories]
+        return spell_without_name(list(files), productions, contents, name)

@@ -64,6 +64,8 @@ class Production:
     resources: list[Resource] = field(default_factory=list)
     programs: list[Program] = field(default_factory=list)
     """What the workloads of all formats run; of several for one component, the first counts."""
+    built_here: set[str] = field(default_factory=set)
+    """The components whose program has its source in the repository."""
     monitoring: list[Monitoring[Resource]] = field(default_factory=list)
     """The alarms of each source that has any."""
     alarms: dict[str, Address] = field(default_factory=dict)

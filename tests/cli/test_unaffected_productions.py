@@ -10,7 +10,7 @@ import pytest
 
 from archlint.engine.live import comparable
 from tests.cli import test_gate
-from tests.cli.test_gate import CHART, FILES, commit, edit, git, write
+from tests.cli.test_gate import CHART, FILES, SOUND, commit, edit, git, write
 
 repository = test_gate.repository
 
@@ -89,6 +89,34 @@ def test_a_production_is_drafted_if_a_release_of_it_reads_an_edit(hook, file, ol
     assert hook() == (code, drafted)
 
 
+def overriding(*sites: str) -> dict[str, str]:
+    return STANDALONE | {f"apps/web/values-{site}.yaml": "replicaCount: 4\n" for site in sites}
+
+
+@pytest.mark.parametrize(("sites", "code", "drafted"), [(BOTH, 0, []), (["prod-eu"], 1, ["prod-us"])])
+def test_a_production_that_overrides_an_edited_default_is_not_drafted(hook, sites, code, drafted):
+    commit(overriding(*sites))
+    edit("apps/web/values.yaml", ": 6", ": 1")
+    assert hook() == (code, drafted)
+
+
+@pytest.mark.parametrize(("banner", "code", "drafted"), [("Bye", 0, []), ("Hello", 1, BOTH)])
+def test_an_edit_of_a_template_counts_where_it_is_printed(hook, banner, code, drafted):
+    count = "{{ if eq .Values.banner BANNER }}COUNT{{ else }}{{ .Values.replicaCount }}{{ end }}"
+    write(WITH_ARGO)
+    edit("apps/web/templates/web.yaml", "{{ .Values.replicaCount }}", count.replace("BANNER", f'"{banner}"'))
+    edit("apps/web/templates/web.yaml", "COUNT", "5")
+    commit({})
+    edit("apps/web/templates/web.yaml", "}}5{{", "}}1{{")
+    assert hook() == (code, drafted)
+
+
+def test_an_overridden_default_counts_where_terraform_may_read_it(hook):
+    commit(overriding(*BOTH) | {f"envs/{site}/main.tf": SOUND for site in ("prod-ap", "prod-us")})
+    edit("apps/web/values.yaml", ": 6", ": 1")
+    assert hook() == (0, ["prod-us"])
+
+
 def test_a_deleted_ignore_is_more_than_a_comment(hook):
     ignore = "  # archlint: ignore[LAW120] it has no users yet"
     commit(WITH_ARGO)
@@ -145,6 +173,8 @@ EDITS = [
     ("values*.yaml", "replicaCount", "replicas"),
     ("values.yaml", ": 6", ": 1"),
     ("values.yaml", "image", "# The image.\nimage"),
+    ("values.yaml", "replicaCount: 6\n", ""),
+    ("web.yaml", "spec:\n", "spec:\n{{- if .Values.isDebug }}\n  paused: true\n{{- end }}\n"),
     ("Chart.yaml", "1.0.0", "1.0.1"),
     ("Chart.yaml", "version", "type: library\nversion"),
     ("web.yaml", "{{ .Values.replicaCount }}", "1"),

@@ -59,7 +59,7 @@ def check_change(
     if request.revision.commit and any(map(is_live, (*default_comparison.before.sources, *sources))):
         from archlint.engine.comparing.productions.judging import check_deployments
 
-        report = check_deployments(default_comparison, sources, request, compare)
+        report = check_deployments(default_comparison, sources, request, compare, settings_of)
     else:
         report = add_uncompared(report, request.revision, request)
     return replace(report, notes=(*gate_notes(request.revision, sources, request, report), *report.notes))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import posixpath
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from contextlib import contextmanager
 from functools import cached_property
 from typing import Any, TypeVar
@@ -49,8 +49,8 @@ class Repository(Layout):
         self._opens_inputs = False
         self.expanded: dict[Callable[[Repository], Iterable[SourceFile]], list[SourceFile]] = {}
         """What each expander has given."""
-        self.is_surveyed = False
-        """Whether only the inputs are asked for, so that a chart needs no rendering unless it deploys others."""
+        self.rendered_files: Set[str] | None = None
+        """In a survey, a release is rendered only if it reads one of these files, or deploys others. None means all."""
         if inventory.choice.manifest_folder is not None:
             self._skip_folders_of_other_manifests(inventory.choice.manifest_folder)
 

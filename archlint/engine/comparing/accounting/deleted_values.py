@@ -58,6 +58,10 @@ def unread_deletions(comparisons: Sequence[Compared], report: Report, revision: 
     return tuple(edits.values())
 
 
+def deletes_values(path: str, revision: Revision) -> bool:
+    return any(_deleted_values({path: ChangedFile(path, revision.tree, revision.now)}))
+
+
 def _passing_files(report: Report) -> list[str]:
     """Return the compared files without a new warning or error. The others get a review anyway."""
     assert report.since is not None

@@ -21,16 +21,19 @@ def undecided_files(comparisons: Iterable[Compared], verdicts: Mapping[str, File
     """
     undecided = {}
     for comparison in comparisons:
-        for doubt in (
-            *_lost_verdicts(comparison.report),
-            *_unknown_values(comparison.after.report),
-            *_unevaluated_cuts(comparison.report),
-        ):
+        for doubt in doubts_of(comparison):
             stating_path = os.path.realpath(doubt.file)
             for path in [stating_path] if stating_path in verdicts else verdicts:
                 if verdicts[path].status == "compared":
                     undecided[path] = replace(doubt, file=verdicts[path].file)
     return undecided
+
+
+def doubts_of(comparison: Compared) -> Iterator[FileVerdict]:
+    """Yield "not judged" for each value on which a check has no verdict, with the file that states it."""
+    yield from _lost_verdicts(comparison.report)
+    yield from _unknown_values(comparison.after.report)
+    yield from _unevaluated_cuts(comparison.report)
 
 
 def _lost_verdicts(report: Report) -> Iterator[FileVerdict]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import partial
 
 from archlint.engine.comparing.accounting.changed_files import ChangedFileVerdicts
 from archlint.engine.comparing.accounting.deleted_values import unread_deletions
@@ -14,9 +15,11 @@ from archlint.engine.comparing.accounting.missing_history import (
 from archlint.engine.comparing.accounting.notes import vanished_manifests
 from archlint.engine.comparing.accounting.partial_clones import account_for_partial_clone
 from archlint.engine.comparing.deciding.change import Compared
+from archlint.engine.comparing.productions.alike import AlikeProductions
 from archlint.engine.comparing.productions.merging import FurtherComparison, merge_productions
 from archlint.engine.comparing.productions.pairing import is_touched, pair_productions
 from archlint.engine.comparing.productions.unaffected import UnaffectedProductions
+from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.live.other_production import states_load
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.request import Request
@@ -33,7 +36,9 @@ from archlint.records import replace
 Compare = Callable[[Sequence[Source], Sequence[ProductionPair]], Compared]
 
 
-def check_deployments(default: Compared, sources: Sequence[Source], request: Request, compare: Compare) -> Report:
+def check_deployments(
+    default: Compared, sources: Sequence[Source], request: Request, compare: Compare, settings_of: SettingsOf
+) -> Report:
     """Return one report for all productions that the change touches, with a verdict on each changed file.
 
     In the `default` comparison, each side has read the production that a run without `--new-since` reads.
@@ -45,8 +50,12 @@ def check_deployments(default: Compared, sources: Sequence[Source], request: Req
     first = compare(sources, displaced) if displaced else default
     verdicts = ChangedFileVerdicts(revision, default, [first], request).verdicts() if pairs else {}
     further = [pair for pair in pairs if not pair.is_first and is_touched(pair, revision, verdicts)]
-    unaffected = UnaffectedProductions(first, revision, verdicts) if request.skips_unaffected else None
-    others = _compare_further(further, unaffected, sources, compare)
+    compare_one = partial(_compare_one, compare, sources)
+    if request.spares_productions:
+        alike = AlikeProductions(compare_one, revision, settings_of)
+        others = _compare_further(further, alike.compare, UnaffectedProductions(first, revision, verdicts))
+    else:
+        others = _compare_further(further, compare_one, None)
     if request.stand_in is None:
         others += _deleted_systems(vanished_manifests(revision, sources, request, first.report), revision, compare)
     others = [(pair, other) for pair, other in others if _has_verdict(other)]
@@ -63,11 +72,14 @@ def check_deployments(default: Compared, sources: Sequence[Source], request: Req
     return account_for_partial_clone(_add_file_verdicts(report, default, comparisons, request), default, revision)
 
 
+def _compare_one(compare: Compare, sources: Sequence[Source], pair: ProductionPair) -> Compared:
+    return compare([source for source in sources if source.name in pair.manifests], [pair])
+
+
 def _compare_further(
     pairs: Sequence[ProductionPair],
+    compare: Callable[[ProductionPair], Compared],
     unaffected: UnaffectedProductions | None,
-    sources: Sequence[Source],
-    compare: Compare,
 ) -> list[FurtherComparison]:
     """Compare each production after the first, except the `unaffected`, and tell the progress line which one it is."""
     comparisons = []
@@ -77,8 +89,7 @@ def _compare_further(
             if unaffected is not None and unaffected.includes(pair):
                 debug("production %s is not drafted: the change leaves its objects as they are", pair.name)
                 continue
-            manifests = [source for source in sources if source.name in pair.manifests]
-            comparisons.append((pair, compare(manifests, [pair])))
+            comparisons.append((pair, compare(pair)))
     finally:
         Activity.step = ""
     return comparisons

@@ -34,6 +34,15 @@ def merge_productions(first: Compared, name: str, others: Sequence[FurtherCompar
     return replace(report, findings=tuple(findings), summary=recount_findings(report.summary, findings))
 
 
+def results_of_further(report: Report) -> list[object]:
+    """Return what the report of a further production adds to the merged one, as far as that tells results apart."""
+    since = report.since
+    assert since is not None
+    findings = (*report.unsuppressed, *report.newly_accepted, *since.fixed, *since.revealed, *since.accepted_worse)
+    notes = (note for note in report.notes if note not in since.older_notes)
+    return [*map(_equality_key, findings), *notes, *report.faults, *report.source_errors]
+
+
 def _findings_of_first(
     report: Report, name: str, others: Sequence[FurtherComparison]
 ) -> Iterator[tuple[str, ReportedFinding]]:

@@ -1,8 +1,7 @@
 """Proves, without a draft, that a change leaves the objects of a production as they are.
 
-That holds if each changed file is a document, differs only in comments, or is a file of a chart that no release of the
-production reads. In any doubt the production is drafted. So are all productions that differ in the same way: what an
-edit does depends on the rest of each system.
+That holds if each changed file is a document, differs only in comments, or is a file of a chart whose releases in that
+production get the same values and give the same objects. In any doubt the production is drafted.
 """
 
 from __future__ import annotations
@@ -20,8 +19,10 @@ from archlint.files.inventory import Contents, ProductionPair, Role
 from archlint.files.revision import Revision
 from archlint.importers.selection.environments import read_path
 from archlint.importers.selection.rules import UNNAMED
-from archlint.importers.survey import Survey, reads_charts_as_releases
+from archlint.importers.survey import Survey, Surveyed, reads_charts_as_releases
 from archlint.knowledge.words import word_list
+from archlint.manifest.text.comments import may_have_directives
+from archlint.manifest.text.decoding import decode_text
 
 _FILES_OF_CHART = ("Chart.yaml", "values", f"templates{os.sep}")
 """How the paths in a chart begin that only releases read."""
@@ -46,13 +47,13 @@ class UnaffectedProductions:
         if surveys is None:
             return False
         older, newer = surveys
-        before = older.of(pair.name, pair.names)
-        if self._is_about_edits(before.contents, self._first.before):
+        before = older.of(pair.name, pair.names, self._idle_files)
+        if self._is_about_edits(before, self._first.before):
             return False
-        after = newer.of(pair.name, pair.names)
+        after = newer.of(pair.name, pair.names, self._idle_files)
         # An edit can reach a release in other ways: as a value of a helmfile, or by which chart a values file fits.
         is_same = after.deployed == before.deployed and after.contents.inputs == before.contents.inputs
-        return is_same and not self._is_about_edits(after.contents, self._first.after)
+        return is_same and not self._is_about_edits(after, self._first.after)
 
     @cached_property
     def _edited_files(self) -> set[str]:
@@ -61,14 +62,29 @@ class UnaffectedProductions:
         # A file that the first production does not read needs another one for its verdict, even for a comment.
         return paths - {path for path in paths & self._compared if changes_only_comments(path, self._revision)}
 
-    def _is_about_edits(self, surveyed: Contents, first: Side) -> bool:
-        """Return whether a production reads an edited file, or may give it another verdict than the first has."""
-        read = {*surveyed.inputs, *(unread.path for unread in surveyed.unread_inputs)}
-        if not read.isdisjoint(self._edited_files):
+    @cached_property
+    def _idle_files(self) -> set[str]:
+        """Return the edited files that the first production reads without any effect, such as an overridden default.
+
+        Only their releases are rendered. Where the first differs, the others mostly do too, and are drafted at once.
+        """
+        if _deployed_by(self._first.before) != _deployed_by(self._first.after):
+            return set()
+        return {path for path in self._edited_files & self._compared if not _may_accept_findings(path, self._revision)}
+
+    def _is_about_edits(self, surveyed: Surveyed, first: Side) -> bool:
+        """Return whether an edited file may reach what is not surveyed, or get another verdict than the first has."""
+        contents = surveyed.contents
+        rendered = set() if surveyed.has_other_formats else self._idle_files
+        if not (self._edited_files - rendered).isdisjoint(contents.inputs):
+            return True
+        unread = {unread.path for unread in contents.unread_inputs}
+        read = self._edited_files.intersection(contents.inputs)
+        if not unread.isdisjoint((*self._edited_files, *(place for path in read for place in with_folders(path)))):
             return True
         # The verdict on a file that no production reads follows from the roles of the file and of its folders.
         places = {shown_path(place) for path in self._edited_files - self._compared for place in with_folders(path)}
-        return not _roles_at(places, surveyed) <= _roles_at(places, first.report.inventory or Contents())
+        return not _roles_at(places, contents) <= _roles_at(places, first.report.inventory or Contents())
 
     def _surveys_of(self, old_manifest: str, new_manifest: str) -> tuple[Survey, Survey] | None:
         """Return a survey of each revision for one system, or None if surveys cannot decide."""
@@ -78,7 +94,7 @@ class UnaffectedProductions:
             return None
         if not all(_is_edit_of_chart(path, self._revision) for path in self._edited_files):
             return None
-        if any(map(self._is_for_all_productions, self._edited_files & self._compared)):
+        if any(map(self._is_for_all_productions, self._edited_files & self._compared - self._idle_files)):
             return None
         return Survey(old.imported, self._revision.tree), Survey(new.imported, self._revision.now)
 
@@ -88,6 +104,19 @@ class UnaffectedProductions:
         unchosen = {entry.path for entry in inventory.of("deploys") if entry.rule == UNNAMED}
         is_shared = read_path(self._revision.from_root(path)).label is None
         return is_shared and not unchosen.isdisjoint(map(shown_path, with_folders(path)))
+
+
+def _deployed_by(side: Side) -> list[object]:
+    """Return the objects of a side, and the values of its releases."""
+    productions = [draft.production for draft in side.drafts.values()]
+    objects = (item.part.value for production in productions for item in production.objects)
+    return [*objects, *(inputs.values.value for production in productions for inputs in production.inputs)]
+
+
+def _may_accept_findings(path: str, revision: Revision) -> bool:
+    """Return whether a file may have a comment for archlint in one of the revisions."""
+    contents = (tree.content(path) for tree in (revision.tree, revision.now))
+    return any(may_have_directives(decode_text(content)[0]) for content in contents)
 
 
 def _roles_at(places: Container[str], contents: Contents) -> set[tuple[str, Role, str]]:

@@ -94,7 +94,7 @@ class Cluster:
             release = replace(release, chart_name=release.name)
         build = Build(is_partial=release.chart is None)
         charts = self.workspace.charts
-        if not (self.workspace.repository.is_surveyed and charts.survey(release, build.inputs)):
+        if not charts.survey(release, build.inputs):
             build.resources += map(Resource, charts.render(release, build.inputs))
         self.values_files.update(self.path_of(values) for values in release.values if values.file.path)
         build.paths.update(dict.fromkeys([] if release.chart is None else [release.chart]))

@@ -118,17 +118,20 @@ class Charts:
     def survey(self, release: Release, inputs: list[Inputs]) -> bool:
         """Record the files of a release, and add its layers of values to `inputs`, without rendering it.
 
-        Return False if only rendering shows all that the release leads to.
+        Return False if it must be rendered: in an import, if the survey asks for that, or if it may deploy others.
         """
-        chart = self._chart_of(release)
-        if chart is None:
+        rendered_files = self._repository.rendered_files
+        if rendered_files is None or (chart := self._chart_of(release)) is None:
             return False
         values = [*release.values, *self._cli_values_for(chart)]
         values_paths = [self._repository.path_of(part.file) for part in values if part.file.path]
+        paths = (*values_paths, *files_read(chart))
+        if not rendered_files.isdisjoint(map(self._repository.location, paths)):
+            return False
         self._used.add(chart.path)
         self._repository.claim(values_paths)
         self._repository.deploys(chart.path, CHART)
-        self._repository.add_inputs((*values_paths, *files_read(chart)))
+        self._repository.add_inputs(paths)
         inputs += (_inputs(release, layer) for layer in (chart.values, *values))
         return not may_deploy_others(chart, values)
 

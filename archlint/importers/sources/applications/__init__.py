@@ -98,6 +98,8 @@ def state_applications(draft: Draft, repositories: Sequence[Repository]) -> None
         folders, files = Folders(repository, services or programs_here), Files(repository)
         for program in programs_here:
             application = Application(program, folders.of(program), files)
+            if application.source is not None:
+                draft.production.built_here.add(program.component)
             component = draft.component("services", program.component, program.origin)
             if component.section == "services" and component.name not in draft.tools:
                 state_runtime_of(component, application, repository)

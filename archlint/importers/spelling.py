@@ -1,0 +1,121 @@
+"""Spells out what a production deploys as texts. Where two spellings are equal, the importers get the same."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+
+from archlint.files.inventory import Contents
+from archlint.importers.reading.expanded import Applied, ExpandedFile
+from archlint.importers.selection.environments import cluster_in, is_place, kind_of, words_of
+from archlint.production.charts import RenderedChart
+from archlint.production.model import Production
+from archlint.production.objects import Target
+from archlint.production.parts import Entry, Fields, Items, Part, SourceFile
+
+_BLANK = "\0"
+
+
+def name_pattern(name: str) -> re.Pattern[str]:
+    """Return a pattern for the name of a production as a whole word: `prod-1` is not in `prod-10`."""
+    return re.compile(rf"{re.escape(name)}(?<![A-Za-z0-9]{re.escape(name)})(?![A-Za-z0-9])")
+
+
+def without_name(text: str, name: str) -> str:
+    """Return a text with the name of a production blanked, if that name can mean nothing else there.
+
+    `prod-eu` cannot. `production`, `kafka` and `2` can. The blank keeps the length, because lengths have limits.
+    """
+    words = words_of(name)
+    has_only_labels = all(kind_of(word) or is_place(word) for word in words)
+    is_only_a_name = has_only_labels and len(words) > 1 and any(map(kind_of, words))
+    return name_pattern(name).sub(_BLANK * len(name), text) if is_only_a_name else text
+
+
+def may_act_on_name(production: Production, name: str) -> bool:
+    """Return whether the name of a production may decide which code a draft reads, or what that code does."""
+    for program in production.programs:
+        words = (*(program.entrypoint or ()), *(program.command or ()))
+        texts = [program.component, program.image, *(word.text for word in words)]
+        texts += (repr(mount.source.value) for mount in program.mounts if isinstance(mount.source, Part))
+        # Only the application's source and a shell script can take a variable apart.
+        if program.component in production.built_here or any("$" in text for text in texts):
+            texts += (value.text for value in program.environment.variables.values())
+        if any(name in text for text in texts):
+            return True
+    return False
+
+
+def spell_values(files: Iterable[SourceFile], production: Production) -> Iterator[str]:
+    """Yield the objects and the values of releases without their positions, to compare two revisions."""
+    for part in _parts_of(files, production):
+        for name, value, file, _, (start, end) in _walk(part):
+            written = "" if isinstance(value, Fields | Items) else file.text[start:end]
+            yield repr((name, _shape(value), file.name, written))
+    yield from (repr(inputs.address) for inputs in production.inputs)
+    yield from map(_spell_chart, production.charts.values())
+
+
+def spell_without_name(
+    files: Sequence[SourceFile], productions: Sequence[Production], contents: Contents, name: str
+) -> tuple[str, ...]:
+    """Return the files, objects and values of a production with their positions, to compare two productions.
+
+    Its name is blanked. The texts of the files are there too, because their comments can accept a finding.
+    """
+    numbers = {file: number for number, file in enumerate(files)}
+    expanded = [file for file in files if isinstance(file, ExpandedFile)]
+    parts = [part for file in expanded for part in file.documents]
+    parts += (part for production in productions for part in _parts_of((), production))
+    values = [
+        (key, _shape(value), numbers.setdefault(file, len(numbers)), spans)
+        for part in parts
+        for key, value, file, *spans in _walk(part)
+    ]
+    charts = [_spell_chart(chart) for production in productions for chart in production.charts.values()]
+    targets = [file.target for file in files if isinstance(file, Applied)]
+    targets += (twin.target for production in productions for twin in production.twins)
+    texts = (repr(values), *(file.text for file in numbers))
+    in_order = (*(file.name for file in numbers), *(_spell_target(target, name) for target in targets), *charts)
+    listed = (*contents.inputs, *map(repr, contents.unread_inputs), *(entry.path for entry in contents.of("unread")))
+    pattern = name_pattern(name)
+    return (
+        *(without_name(text, name) for text in texts),
+        *(pattern.sub(_BLANK, path) for path in in_order),
+        *sorted(pattern.sub(_BLANK, path) for path in listed),
+    )
+
+
+def _parts_of(files: Iterable[SourceFile], production: Production) -> Iterator[Part]:
+    yield from (document for file in files for document in file.documents)
+    yield from (twin.part for twin in production.twins)
+    yield from (inputs.values for inputs in production.inputs)
+    yield from production.unrendered
+
+
+def _walk(part: Part) -> list[Entry]:
+    """Return the part and all that it contains, level by level."""
+    entries = [part.entry]
+    for _, value, file, _, _ in entries:
+        if isinstance(value, Fields | Items):
+            entries += value.entries(file)
+    return entries
+
+
+def _shape(value: object) -> object:
+    """Return a scalar as it is, and of a mapping or a list all but its entries."""
+    if isinstance(value, Fields):
+        return "mapping", len(value), value.is_open, value.repeated
+    return ("list", len(value)) if isinstance(value, Items) else value
+
+
+def _spell_chart(chart: RenderedChart) -> str:
+    """Return which keys a chart reads, and which it is given. An unread key counts even where it is overridden."""
+    stated = [(value.origin.file.name, value.path, value.read) for value in chart.stated_values()]
+    unread = [layer.at(*path).value for _, path, read in stated if read == "nothing" for layer in chart.layers]
+    return repr((sorted(chart.read), sorted(chart.passed_on), stated, unread))
+
+
+def _spell_target(target: Target, name: str) -> str:
+    """Return a target, with a blank for the cluster that is named after the production."""
+    return repr((target.roots, _BLANK if target.cluster and target.cluster == cluster_in(name) else target.cluster))
