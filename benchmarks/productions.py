@@ -1,7 +1,8 @@
 """How long the hook takes with many charts and environments: `python -m benchmarks.productions [CHARTS ENVIRONMENTS]`.
 
 Whole processes, against one cold `check`. Each chart has a values file for each environment, and a third of the
-environments are productions. Each change meets the cache that the run before it has left, as in a series of commits.
+environments are productions. They are alike but for their names, until the last change. Each change meets the cache
+that the run before it has left, as in a series of commits.
 """
 
 from __future__ import annotations
@@ -21,6 +22,7 @@ STAGES = ("prod", "staging", "dev")
 CHANGES = (
     ("a comment in one chart's values", "values.yaml", "web:", "# The shop.\nweb:", 1.5),
     ("an edit for one production", "values-prod-1.yaml", "host: ", "host: www.", None),
+    ("a default that all productions override", "values.yaml", "host: ", "host: www.", None),
     ("an edit that reaches all productions", "values.yaml", "replicaCount: 3", "replicaCount: 1", 4),
     ("the next such edit, with all productions in the cache", "values.yaml", "replicaCount: 1", "replicaCount: 2", 4),
 )
@@ -33,7 +35,7 @@ def deployment_files(charts: int, environments: int) -> Iterator[tuple[str, str]
         folder = f"charts/shop{number}"
         files = dict(chart_files())
         files["Chart.yaml"] = f"apiVersion: v2\nname: shop{number}\nversion: 1.0.0\n"
-        files["values.yaml"] = files["values.yaml"].replace("replicaCount: 1", "replicaCount: 3")
+        files["values.yaml"] = files["values.yaml"].replace("replicaCount: 1", "replicaCount: 3") + "host: localhost\n"
         # Folders with workloads of the same name would count as copies of each other.
         files["templates/web.yaml"] = re.sub(r"(?<=: )(web|bookshop)\b", f"shop{number}", files["templates/web.yaml"])
         for name in names:
@@ -58,6 +60,10 @@ def rows(folder: Path) -> Iterator[tuple[str, float, float | None]]:
         if index == 0:
             yield f"{title}, empty cache", check(folder, *GATE).processor, None
         yield title, check(folder, *GATE).processor, aim
+    for number, path in enumerate(sorted(folder.glob("charts/shop0/values-prod-*.yaml"))):
+        path.write_text(f"host: shop-{number}.example\n", encoding="utf-8")
+    edit(folder, "charts/shop0/values.yaml", "replicaCount: 2", "replicaCount: 1")
+    yield "such an edit, where no two productions are alike", check(folder, *GATE).processor, 4
 
 
 def main() -> int:

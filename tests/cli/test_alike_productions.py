@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from archlint.importers.spelling import without_name
+from archlint.importers.survey import Survey
 from tests.cli import test_gate, test_unaffected_productions
 from tests.cli.test_gate import CHART, commit, edit, git, write
 from tests.cli.test_productions import APPLICATION, BASE, DISRUPTION_BUDGET, STACK, WEB
@@ -111,6 +112,21 @@ def test_a_template_that_takes_the_name_apart_is_seen(same_as_drafting_all):
     edit("chart/values.yaml", ": 6", ": 5")
     edit("chart/templates/web.yaml", "{{ .Values.replicaCount }}", ONE_IN_US)
     assert same_as_drafting_all() == (1, ["prod-eu", "prod-us"])
+
+
+def test_surveys_stop_when_a_template_has_told_two_names_apart(hook, monkeypatch):
+    surveyed = []
+    original = Survey.without_name
+
+    def noting(survey, name, names):
+        surveyed.append(name)
+        return original(survey, name, names)
+
+    monkeypatch.setattr(Survey, "without_name", noting)
+    commit(HELM | {"chart/templates/ingress.yaml": INGRESS.replace("HOST", "{{ upper .Values.host }}")})
+    edit("chart/values.yaml", ": 6", ": 1")
+    assert hook() == (1, FURTHER)
+    assert set(surveyed) == {"prod-eu", "prod-sa"}
 
 
 def test_productions_that_become_alike_are_not_alike(same_as_drafting_all):

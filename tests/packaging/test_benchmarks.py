@@ -54,7 +54,7 @@ def test_the_ordinary_manifest_has_findings_of_the_three_risks() -> None:
 def test_the_edit_of_a_chart_reaches_all_productions_of_the_benchmark(tmp_path: Path) -> None:
     folder = tmp_path / "repository"
     productions.write_repository(folder, charts=2, environments=6)
-    _, name, old, new, _ = productions.CHANGES[2]
+    _, name, old, new, _ = productions.CHANGES[3]
     edit(folder, f"charts/shop0/{name}", old, new)
     report = json.loads(check(folder, *GATE, "--format", "json").output)
     new_findings = [finding for finding in report["findings"] if not finding["suppressed"]]

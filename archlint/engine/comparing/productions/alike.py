@@ -39,14 +39,16 @@ class AlikeProductions:
         self._revision = revision
         self._settings_of = settings_of
         self._originals: list[_Original] = []
+        self._has_failed = False
 
     def compare(self, pair: ProductionPair) -> Compared:
-        if pair.before != pair.after:
+        if pair.before != pair.after or self._has_failed:
             return self._compare(pair)
         original = next((original for original in self._originals if original.may_be_like(pair)), None)
         if original is not None and original.has_objects_of(pair):
             debug("production %s is not drafted: it has the objects of %s", pair.name, original.pair.name)
             return original.comparison_for(pair)
+        self._has_failed = original is not None  # templates that tell two names apart would waste each further survey
         comparison = self._compare(pair)
         self._originals.append(_Original(pair, comparison, self._revision, self._settings_of))
         return comparison
@@ -62,11 +64,10 @@ class _Original:
         self._settings_of = settings_of
         self._sides = (comparison.before, comparison.after)
         self._trees = (revision.tree, revision.now)
-        self._has_failed = False
 
     def may_be_like(self, copy: ProductionPair) -> bool:
         """Return whether only a survey is missing to show that both productions get the same results."""
-        if self._has_failed or copy.manifests != self.pair.manifests or not self._has_files_of(copy):
+        if copy.manifests != self.pair.manifests or not self._has_files_of(copy):
             return False
         manifests = [repr(manifest.content) for side in self._sides for manifest in side.written]
         results = repr((results_of_further(self._comparison.report), list(doubts_of(self._comparison))))
@@ -75,9 +76,7 @@ class _Original:
 
     def has_objects_of(self, copy: ProductionPair) -> bool:
         """Return whether both productions have the same objects in both revisions, but for their names."""
-        is_same = all(objects == survey.without_name(copy.name, copy.names) for survey, objects in self._surveys)
-        self._has_failed = not is_same  # templates that tell two names apart would waste each further survey
-        return is_same
+        return all(objects == survey.without_name(copy.name, copy.names) for survey, objects in self._surveys)
 
     def comparison_for(self, copy: ProductionPair) -> Compared:
         """Return the comparison with the files of the copy, so that they are counted and get their verdicts."""
