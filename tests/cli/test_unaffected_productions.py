@@ -117,6 +117,12 @@ def test_an_overridden_default_counts_where_terraform_may_read_it(hook):
     assert hook() == (0, ["prod-us"])
 
 
+def test_a_production_whose_objects_stay_the_same_is_listed_as_read(archlint):
+    commit(overriding(*BOTH))
+    edit("apps/web/values.yaml", ": 6", ": 1")
+    assert "Environment: prod-ap, prod-eu, prod-us." in archlint(*HOOK, "--format", "concise").out
+
+
 def test_a_deleted_ignore_is_more_than_a_comment(hook):
     ignore = "  # archlint: ignore[LAW120] it has no users yet"
     commit(WITH_ARGO)

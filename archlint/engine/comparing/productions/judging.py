@@ -16,7 +16,7 @@ from archlint.engine.comparing.accounting.notes import vanished_manifests
 from archlint.engine.comparing.accounting.partial_clones import account_for_partial_clone
 from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.comparing.productions.alike import AlikeProductions
-from archlint.engine.comparing.productions.merging import FurtherComparison, merge_productions
+from archlint.engine.comparing.productions.merging import FurtherComparison, merge_productions, with_environments
 from archlint.engine.comparing.productions.pairing import is_touched, pair_productions
 from archlint.engine.comparing.productions.unaffected import UnaffectedProductions
 from archlint.engine.configuration.settings import SettingsOf
@@ -58,7 +58,8 @@ def check_deployments(
         others = _compare_further(further, compare_one, None)
     if request.stand_in is None:
         others += _deleted_systems(vanished_manifests(revision, sources, request, first.report), revision, compare)
-    others = [(pair, other) for pair, other in others if _has_verdict(other)]
+    failed = [pair for pair, other in others if not _has_verdict(other)]
+    others = [(pair, other) for pair, other in others if pair not in failed]
     comparisons = [first, *(other for _, other in others)]
     others = [(pair, other if pair.after else _only_losses(other, comparisons, revision)) for pair, other in others]
     report = (
@@ -66,6 +67,7 @@ def check_deployments(
         if pairs or others
         else first.report
     )
+    report = with_environments(report, [pair.after for pair in further if pair.after and pair not in failed])
     touched = tuple(pair for pair, _ in others if pair.name)
     since = report.since and replace(report.since, displaced=tuple(displaced), other_productions=touched)
     report = replace(report, since=since, notes=(*report.notes, *_notes_on_load(others, sources)))

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from archlint.engine.acceptance.suppression import recount_findings
 from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.results import Report, ReportedFinding, Since, Suppressed
-from archlint.files.inventory import Contents, ProductionPair
+from archlint.files.inventory import ProductionPair
 from archlint.importers.selection.environments import production_of
 from archlint.plugin import ERROR, INFO
 from archlint.records import replace
@@ -32,6 +32,17 @@ def merge_productions(first: Compared, name: str, others: Sequence[FurtherCompar
     ]
     findings.sort(key=lambda finding: finding.order)
     return replace(report, findings=tuple(findings), summary=recount_findings(report.summary, findings))
+
+
+def with_environments(report: Report, names: Sequence[str]) -> Report:
+    """Return the report with these productions listed as read, and no longer as other environments."""
+    inventory = report.inventory
+    if inventory is None:
+        return report
+    added = [name for name in dict.fromkeys(names) if name not in inventory.environments]
+    others = tuple(name for name in inventory.other_environments if name not in added)
+    inventory = replace(inventory, environments=(*inventory.environments, *added), other_environments=others)
+    return replace(report, inventory=inventory)
 
 
 def results_of_further(report: Report) -> list[object]:
@@ -138,20 +149,11 @@ def _with_results_of(report: Report, pair: ProductionPair, other: Report) -> Rep
         report,
         summary=replace(report.summary, files=files, components=components) if pair.after else report.summary,
         since=_merge_since(report.since, other.since) if is_paired else report.since,
-        inventory=_with_environment(report.inventory, pair.after),
         sources={**other.sources, **report.sources},
         notes=tuple(dict.fromkeys((*report.notes, *notes))),
         faults=tuple(dict.fromkeys((*report.faults, *other.faults))),
         source_errors=tuple(dict.fromkeys((*report.source_errors, *_new_errors(other, report)))),
     )
-
-
-def _with_environment(inventory: Contents | None, name: str | None) -> Contents | None:
-    """Return the inventory with this environment listed as read, and no longer as another environment."""
-    if inventory is None or not name or name in inventory.environments:
-        return inventory
-    others = tuple(other for other in inventory.other_environments if other != name)
-    return replace(inventory, environments=(*inventory.environments, name), other_environments=others)
 
 
 def _new_errors(other: Report, first: Report) -> list[str]:
