@@ -201,6 +201,57 @@ def test_an_edit_that_is_equal_in_two_productions_may_harm_only_the_second(gate)
     assert finding["message"].endswith("keeps 4 of 4 replicas, so none of their nodes can be drained (in prod-us)")
 
 
+def application_files(*names: str) -> dict[str, str]:
+    """One file of Argo CD for each site, all in one folder, with the values inside."""
+    application = APPLICATION.replace("valueFiles: [NAME.yaml]", "releaseName: shop, valuesObject: {replicaCount: 6}")
+    return CHART | {f"argocd/shop-{name}.yaml": application.replace("NAME", name) for name in names}
+
+
+@pytest.mark.parametrize(
+    "names", [("prod-bern", "prod-oslo", "prod-rome"), ("prod-eu", "prod-us", "prod-za"), ("bern-prod", "oslo-prod")]
+)
+def test_each_application_in_one_folder_that_is_named_for_a_site_is_a_production(gate, names):
+    commit(application_files(*names))
+    for name in names:
+        edit(f"argocd/shop-{name}.yaml", ": 6", ": 1")
+        (finding,) = gate(*FILES)
+        assert finding["code"] == "LAW120"
+        assert finding["message"].count("(in ") == finding["message"].count(f"(in {name})") == 1
+        git("checkout", ".")
+
+
+def test_an_application_that_repeats_its_neighbour_and_names_no_production_is_not_judged(gate):
+    commit(application_files("bern", "oslo"))
+    edit("argocd/shop-oslo.yaml", ": 6", ": 1")
+    assert not gate(*FILES)
+    assert [file["status"] for file in gate.report["since"]["files"]] == ["not-judged"]
+
+
+def test_a_file_of_a_chart_that_only_a_further_production_reads_is_judged(gate):
+    sizes = {f"chart/values-prod-{region}.yaml": f"size: {size}\n" for region, size in (("eu", "a"), ("us", "b"))}
+    write(CHART | sizes | {"chart/sizes/a.txt": "6", "chart/sizes/b.txt": "6"})
+    edit("chart/templates/web.yaml", ".Values.replicaCount", '.Files.Get (printf "sizes/%s.txt" .Values.size)')
+    commit({})
+    write({"chart/sizes/b.txt": "1"})
+    (finding,) = gate(*FILES)
+    assert finding["code"] == "LAW120"
+    assert "(in prod-us)" in finding["message"]
+
+
+def test_a_template_that_helmignore_drops_is_gone_from_all_productions(gate):
+    budget = DISRUPTION_BUDGET.replace("COUNT", "2")
+    switched = {"chart/templates/budget.yaml": f"{{{{ if .Values.budget.enabled }}}}\n{budget}{{{{ end }}}}\n"}
+    write(CHART | VALUES | switched | {"chart/values-prod-us.yaml": "budget: {enabled: true}\n"})
+    edit("chart/values.yaml", "image", "budget: {enabled: false}\nimage")
+    commit({})
+    Path("chart/templates/budget.yaml").unlink()
+    deleted = {finding["message"] for finding in gate(*FILES)}
+    git("checkout", ".")
+    write({"chart/.helmignore": "templates/budget.yaml\n"})
+    assert {finding["message"] for finding in gate(*FILES)} == deleted
+    assert any("(in prod-us)" in message for message in deleted)
+
+
 def sites(applications: dict[str, str]) -> dict[str, str]:
     """A chart that installs one application in each site, and a chart that all sites run."""
     files = CHART | {"root/Chart.yaml": "apiVersion: v2\nname: root\nversion: 1.0.0\n", "root/values.yaml": "name: a\n"}

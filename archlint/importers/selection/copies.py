@@ -139,10 +139,14 @@ def built_already(candidates: Candidates[PlainFile]) -> Found[PlainFile]:
 
 def repeated_roots(candidates: Candidates[Built]) -> Found[Built]:
     """Yield the roots that mostly repeat the workloads of earlier roots. Each is another cluster."""
-    deployed = _Deployed()
+    layout, deployed = candidates.layout, _Deployed()
+    first_roots: dict[tuple[str, str], str] = {}
     for root in candidates.left:
         # The importer reports duplicates in plain files.
         if not root.is_plain and deployed.share_of(root.workloads) > 1 / 2:
+            originals = (first_roots[kind, name] for kind, name, _ in root.workloads if (kind, name) in first_roots)
+            layout.inventory.originals[layout.shown(root.path)] = layout.shown(min(originals))
             yield root, ""
         else:
             deployed.add(root.workloads)
+            first_roots = {(kind, name): root.path for kind, name, _ in root.workloads} | first_roots

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from archlint.files.inventory import Contents, Entry, Productions, Variant
 from archlint.importers.selection.environments import (
@@ -52,12 +52,13 @@ def add_productions(contents: Contents, inventory: Inventory, twins: Iterable[Tw
 def _find_productions(contents: Contents, inventory: Inventory, twins: Iterable[Twin]) -> Productions:
     """Return the production that was read, and the others.
 
-    These are environments named for production, clusters without a stage's name, and folders that repeat each other.
+    These are environments named for production, clusters without a stage's name, and copies of a folder or file.
     """
     deployed = [entry.path for entry in contents.of("deploys")]
     copies = [entry.path for entry in contents.entries if entry.rule in _COPY_RULES]
-    pairs = dict.fromkeys((*twins, *((first, copy) for copy in copies for first in _likely_original(copy, deployed))))
-    folders = [names for pair in pairs if (names := _twin_folders(*pair))]
+    repeated = [(first, copy) for copy in copies for first in _likely_original(copy, deployed, inventory.originals)]
+    folders = [names for pair in dict.fromkeys((*twins, *repeated)) if (names := _twin_folders(*pair))]
+    folders += (names for pair in repeated if not _twin_folders(*pair) and (names := _twin_files(*pair)))
     stated = [entry.path for entry in contents.listed if entry.rule == CONFIGURED and entry.role != "deploys"]
     all_names = {
         *_named_for_production(contents, inventory, deployed),
@@ -138,12 +139,15 @@ def _is_unnamed_production(entry: Entry, inventory: Inventory) -> bool:
     return is_site or not any(map(_is_production, inventory.taken))
 
 
-def _likely_original(copy: str, deployed: Sequence[str]) -> list[str]:
+def _likely_original(copy: str, deployed: Sequence[str], originals: Mapping[str, str]) -> list[str]:
     """Return the path that a copy most likely repeats, in a list, or an empty list.
 
-    It is the deployed path that differs in one folder, or else the same file name in a sibling folder.
+    It is the deployed path that differs in one folder, else its known original if that is next to it, or else the same
+    file name in a sibling folder.
     """
     same_name = [path for path in deployed if _twin_folders(path, copy)]
+    if not same_name and copy in originals and posixpath.dirname(originals[copy]) == posixpath.dirname(copy):
+        return [originals[copy]]
     name = posixpath.basename(copy)
     siblings = (posixpath.join(posixpath.dirname(path), name) for path in deployed)
     return (same_name or [path for path in siblings if _twin_folders(path, copy)])[:1]
@@ -162,6 +166,22 @@ def _twin_folders(first: str, copy: str) -> tuple[str, str] | None:
     read, dropped = differing[0]
     is_stage = _is_production(read) and not _is_production(dropped) and not all(map(is_place, words_of(dropped)))
     return None if is_stage else (read, dropped)
+
+
+def _twin_files(first: str, copy: str) -> tuple[str, str] | None:
+    """Return the productions that two files in one folder are named after, or None unless they differ in one word.
+
+    For `shop-prod-oslo.yaml` and `shop-prod-bern.yaml`, these are `prod-oslo` and `prod-bern`.
+    """
+    words, copy_words = (words_of(posixpath.basename(path)) for path in (first, copy))
+    if posixpath.dirname(first) != posixpath.dirname(copy) or len(words) != len(copy_words):
+        return None
+    places = [place for place, word in enumerate(words) if word != copy_words[place]]
+    for start in (max(places[0] - 1, 0), places[0]) if len(places) == 1 else ():
+        read, dropped = ("-".join(name[start : start + 2]) for name in (words, copy_words))
+        if _is_production(read) and _is_production(dropped):
+            return read, dropped
+    return None
 
 
 def _is_production(name: str) -> bool:

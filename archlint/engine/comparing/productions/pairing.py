@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator, Mapping, Sequence
 from posixpath import basename
 
+from archlint.engine.comparing.accounting.unused_files import with_folders
 from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.comparing.edits.lines import ChangedFile
 from archlint.engine.results import FileVerdict
@@ -133,19 +135,27 @@ def is_touched(pair: ProductionPair, revision: Revision, verdicts: Mapping[str, 
             return True
         # `values-prod.yaml` may be the layer below `values-prod-us.yaml`.
         is_shared = owner is None or (owner in basename(name) and owner in str(pair.after))
-        if is_shared and _may_deploy(name, verdicts.get(path)):
+        if is_shared and _may_deploy(path, revision, verdicts.get(path)):
             return True
     return False
 
 
-def _may_deploy(name: str, verdict: FileVerdict | None) -> bool:
+def _may_deploy(path: str, revision: Revision, verdict: FileVerdict | None) -> bool:
     """Return whether a changed file may be read by a further production, even if the first does not know it."""
+    name = revision.from_root(path)
     if verdict is not None:
         # What the first production leaves to "another environment" without naming it may be for a second one.
         return verdict.status != "other-environment" or not _names_stage(name)
     # JSON files are mostly for other tools.
     is_data = name.endswith(word_list("ending of a deployment file")) and not name.endswith(".json")
-    return is_data and purpose_of(name) is None
+    # A template can read each file of its chart.
+    is_in_chart = not name.endswith(word_list("ending of a document")) and bool(charts_around(path, revision))
+    return (is_data or is_in_chart) and purpose_of(name) is None
+
+
+def charts_around(path: str, revision: Revision) -> list[str]:
+    """Return the folders of the charts that contain a file in the newer revision."""
+    return [folder for folder in with_folders(path) if revision.now.is_file(os.path.join(folder, "Chart.yaml"))]
 
 
 def _names_stage(name: str) -> bool:

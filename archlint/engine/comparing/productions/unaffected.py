@@ -14,6 +14,7 @@ from archlint.engine.comparing.accounting.unused_files import shown_path, with_f
 from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.comparing.edits.comments import changes_only_comments, is_edited
 from archlint.engine.comparing.loading.sides import Side
+from archlint.engine.comparing.productions.pairing import charts_around
 from archlint.engine.results import FileVerdict
 from archlint.files.inventory import Contents, ProductionPair, Role
 from archlint.files.revision import Revision
@@ -126,6 +127,5 @@ def _roles_at(places: Container[str], contents: Contents) -> set[tuple[str, Role
 
 def _is_edit_of_chart(path: str, revision: Revision) -> bool:
     """Return whether a file is the metadata, a values file or a template of a chart, in both revisions."""
-    charts = (folder for folder in with_folders(path) if revision.now.is_file(os.path.join(folder, "Chart.yaml")))
-    starts = tuple(os.path.join(chart, name) for chart in charts for name in _FILES_OF_CHART)
+    starts = tuple(os.path.join(chart, name) for chart in charts_around(path, revision) for name in _FILES_OF_CHART)
     return path.startswith(starts) and is_edited(path, revision)

@@ -26,7 +26,7 @@ RENDER_ADVICE = "give the output of `helm template` to `--from kubernetes`"
 _MAX_PACKED_DEPTH = 5
 _MAX_IGNORED = 200
 _VALUES_OF_REPOSITORY = 400_000
-_READ_BY_HELM = ("Chart.", "requirements.", "values.yaml", "templates/", "crds/", "files/")
+_READ_BY_HELM = (".helmignore", "Chart.", "requirements.", "values.yaml", "templates/", "crds/", "files/")
 _MAJOR = re.compile(r"[~^=v ]{0,3}(\d{1,9})")
 
 

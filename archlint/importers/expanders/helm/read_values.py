@@ -20,7 +20,8 @@ def paths_read(chart: Chart, layers: Iterable[Part]) -> set[Path]:
     """Return the paths below `.Values` that a chart's templates, its libraries and these values files use."""
     libraries = (dependency.chart for dependency in chart.dependencies if dependency.chart)
     charts = (chart, *(library for library in libraries if library.is_library))
-    files = (owner.file(name) for owner in charts for name in owner.names if name.startswith(("templates/", "files/")))
+    names = ((owner, name) for owner in charts for name in owner.names if name.startswith(("templates/", "files/")))
+    files = (owner.file(name) for owner, name in names if not owner.is_helmignored(name))
     # Values may be templates too.
     return {path for file in (*files, *(layer.file for layer in layers)) if file for path in _paths_in(file.text)}
 
