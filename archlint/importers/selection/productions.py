@@ -58,7 +58,7 @@ def _find_productions(contents: Contents, inventory: Inventory, twins: Iterable[
     copies = [entry.path for entry in contents.entries if entry.rule in _COPY_RULES]
     repeated = [(first, copy) for copy in copies for first in _likely_original(copy, deployed, inventory.originals)]
     folders = [names for pair in dict.fromkeys((*twins, *repeated)) if (names := _twin_folders(*pair))]
-    folders += (names for pair in repeated if not _twin_folders(*pair) and (names := _twin_files(*pair)))
+    folders += (names for pair in repeated if (names := _twin_files(*pair)))
     stated = [entry.path for entry in contents.listed if entry.rule == CONFIGURED and entry.role != "deploys"]
     all_names = {
         *_named_for_production(contents, inventory, deployed),
@@ -174,7 +174,8 @@ def _twin_files(first: str, copy: str) -> tuple[str, str] | None:
     For `shop-prod-oslo.yaml` and `shop-prod-bern.yaml`, these are `prod-oslo` and `prod-bern`.
     """
     words, copy_words = (words_of(posixpath.basename(path)) for path in (first, copy))
-    if posixpath.dirname(first) != posixpath.dirname(copy) or len(words) != len(copy_words):
+    are_neighbours = posixpath.dirname(first) == posixpath.dirname(copy) and "." in posixpath.basename(copy)
+    if not are_neighbours or len(words) != len(copy_words):
         return None
     places = [place for place, word in enumerate(words) if word != copy_words[place]]
     for start in (max(places[0] - 1, 0), places[0]) if len(places) == 1 else ():
