@@ -15,6 +15,7 @@ from archlint.importers.selection.files import Files
 from archlint.importers.selection.productions import choose_production
 from archlint.importers.selection.record import Inventory
 from archlint.importers.selection.repository import Repository
+from archlint.importers.sources import gitops
 from archlint.importers.spelling import spell_values, spell_without_name
 from archlint.production.parts import Origin
 from archlint.records import dataclass
@@ -37,13 +38,13 @@ def reads_charts_as_releases(imported: Imported) -> bool:
     assert imported.question is not None
     sources, _ = imported.question
     has_only_folders = all(imported.reads.is_folder(path) for source in sources for path in source.paths)
-    expand_charts = importer_of("helm").expand
-    return has_only_folders and all(expand_charts in repository.expanded for repository in imported.repositories)
+    return has_only_folders and all(gitops.expand in repository.expanded for repository in imported.repositories)
 
 
 def reads_only_objects(imported: Imported) -> bool:
     """Return whether the import has found only Kubernetes objects. Other sources compute values while they draft."""
-    return imported.sources.keys() <= _SOURCES_OF_OBJECTS and reads_charts_as_releases(imported)
+    has_only_objects = bool(imported.sources) and imported.sources.keys() <= _SOURCES_OF_OBJECTS
+    return has_only_objects and reads_charts_as_releases(imported)
 
 
 class Survey:
@@ -66,12 +67,9 @@ class Survey:
         for searched in self._repositories:
             repository = Repository(searched.named_as, self._opened, inventory, searched.exclude)
             repository.rendered_files = rendered_files
-            for expander in searched.expanded:
-                files = repository.expand(expander)
-                if expander is importer_of("helm").expand:
-                    deployed += spell_values(files, repository.production)
-                elif files:
-                    has_other_formats = True
+            expanded = {expander: repository.expand(expander) for expander in searched.expanded}
+            deployed += spell_values(expanded.pop(gitops.expand), repository.production)
+            has_other_formats |= any(expanded.values())
         return Surveyed(inventory.contents(has_deployment=True, decided={}), tuple(deployed), has_other_formats)
 
     def without_name(self, name: str, names: Sequence[str]) -> tuple[str, ...]:

@@ -59,6 +59,7 @@ def unread_deletions(comparisons: Sequence[Compared], report: Report, revision: 
 
 
 def deletes_values(path: str, revision: Revision) -> bool:
+    """Return whether the change deletes a value from a file, and puts no other in its place."""
     return any(_deleted_values({path: ChangedFile(path, revision.tree, revision.now)}))
 
 
