@@ -1,7 +1,7 @@
 """How long the hook takes with many charts and environments: `python -m benchmarks.productions [CHARTS ENVIRONMENTS]`.
 
 Whole processes, against one cold `check`. Each chart has a values file for each environment, and a third of the
-environments are productions. They are alike but for their names, until the last change. Each change meets the cache
+environments are productions. They are equal but for their names, until the last change. Each change meets the cache
 that the run before it has left, as in a series of commits.
 """
 
@@ -63,7 +63,7 @@ def rows(folder: Path) -> Iterator[tuple[str, float, float | None]]:
     for number, path in enumerate(sorted(folder.glob("charts/shop0/values-prod-*.yaml"))):
         path.write_text(f"host: shop-{number}.example\n", encoding="utf-8")
     edit(folder, "charts/shop0/values.yaml", "replicaCount: 2", "replicaCount: 1")
-    yield "such an edit, where no two productions are alike", check(folder, *GATE).processor, 4
+    yield "such an edit, where no two productions are equal", check(folder, *GATE).processor, 4
 
 
 def main() -> int:

@@ -15,7 +15,7 @@ from archlint.engine.comparing.accounting.missing_history import (
 from archlint.engine.comparing.accounting.notes import vanished_manifests
 from archlint.engine.comparing.accounting.partial_clones import account_for_partial_clone
 from archlint.engine.comparing.deciding.change import Compared
-from archlint.engine.comparing.productions.alike import AlikeProductions
+from archlint.engine.comparing.productions.equal import EqualProductions
 from archlint.engine.comparing.productions.merging import FurtherComparison, merge_productions, with_environments
 from archlint.engine.comparing.productions.pairing import is_touched, pair_productions
 from archlint.engine.comparing.productions.unaffected import UnaffectedProductions
@@ -52,8 +52,8 @@ def check_deployments(
     further = [pair for pair in pairs if not pair.is_first and is_touched(pair, revision, verdicts)]
     compare_one = partial(_compare_one, compare, sources)
     if request.spares_productions:
-        alike = AlikeProductions(compare_one, revision, settings_of)
-        others = _compare_further(further, alike.compare, UnaffectedProductions(first, revision, verdicts))
+        equal = EqualProductions(compare_one, revision, settings_of)
+        others = _compare_further(further, equal.compare, UnaffectedProductions(first, revision, verdicts))
     else:
         others = _compare_further(further, compare_one, None)
     if request.stand_in is None:

@@ -29,7 +29,7 @@ from archlint.knowledge.words import word_list
 from archlint.records import replace
 
 
-class AlikeProductions:
+class EqualProductions:
     """Compares further productions. One that is like an earlier one gets the comparison of that."""
 
     def __init__(

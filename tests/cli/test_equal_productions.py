@@ -65,7 +65,7 @@ def same_as_drafting_all(archlint, monkeypatch, hook):
 @pytest.mark.parametrize(
     ("files", "file"), [(HELM, "chart/values.yaml"), (ARGO, "chart/values.yaml"), (KUSTOMIZE, "base/web.yaml")]
 )
-def test_one_draft_serves_all_productions_that_are_alike(archlint, same_as_drafting_all, files, file):
+def test_one_draft_serves_all_productions_that_are_equal(archlint, same_as_drafting_all, files, file):
     commit(files)
     edit(file, ": 6", ": 1")
     assert same_as_drafting_all() == (1, ["prod-eu"])
@@ -90,7 +90,7 @@ def test_what_is_reported_at_the_file_of_a_production_needs_its_own_draft(same_a
     assert same_as_drafting_all() == (code, FURTHER)
 
 
-def test_a_production_with_one_object_more_is_not_alike(same_as_drafting_all):
+def test_a_production_with_one_object_more_is_not_equal(same_as_drafting_all):
     write(KUSTOMIZE | {"overlays/prod-us/budget.yaml": DISRUPTION_BUDGET.replace("COUNT", "4")})
     edit("overlays/prod-us/kustomization.yaml", "ingress.yaml", "ingress.yaml, budget.yaml")
     commit({})
@@ -129,7 +129,7 @@ def test_surveys_stop_when_a_template_has_told_two_names_apart(hook, monkeypatch
     assert set(surveyed) == {"prod-eu", "prod-sa"}
 
 
-def test_productions_that_become_alike_are_not_alike(same_as_drafting_all):
+def test_productions_that_become_equal_are_not_equal(same_as_drafting_all):
     """The others had the risk before, so it is new only in prod-us."""
     six_in_us = ONE_IN_US.replace("}}1{{", "}}6{{")
     commit(HELM)
@@ -187,7 +187,7 @@ def test_all_are_drafted_where_a_survey_cannot_see_what_the_name_does(same_as_dr
 
 
 @pytest.mark.parametrize("files", [APPLICATION_SOURCE, {"chart/templates/web.yaml": WITH_VARIABLE}])
-def test_code_that_does_not_get_the_name_and_a_variable_without_code_are_alike(same_as_drafting_all, files):
+def test_code_that_does_not_get_the_name_and_a_variable_without_code_are_equal(same_as_drafting_all, files):
     commit(HELM | files)
     edit("chart/values.yaml", ": 6", ": 1")
     assert same_as_drafting_all() == (1, ["prod-eu"])
