@@ -7,11 +7,12 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.files.inventory import Contents
 from archlint.importers.reading.expanded import Applied, ExpandedFile
+from archlint.importers.reading.packing import entries_in
 from archlint.importers.selection.environments import cluster_in, is_place, kind_of, words_of
 from archlint.production.charts import RenderedChart
 from archlint.production.model import Production
 from archlint.production.objects import Target
-from archlint.production.parts import Entry, Fields, Items, Part, SourceFile
+from archlint.production.parts import Fields, Items, Part, SourceFile
 
 _BLANK = "\0"
 
@@ -48,10 +49,9 @@ def may_act_on_name(production: Production, name: str) -> bool:
 
 def spell_values(files: Iterable[SourceFile], production: Production) -> Iterator[str]:
     """Yield the objects and the values of releases without their positions, to compare two revisions."""
-    for part in _parts_of(files, production):
-        for name, value, file, _, (start, end) in _walk(part):
-            written = "" if isinstance(value, Fields | Items) else file.text[start:end]
-            yield repr((name, _shape(value), file.name, written))
+    for name, value, file, _, (start, end) in entries_in(_parts_of(files, production)):
+        written = "" if isinstance(value, Fields | Items) else file.text[start:end]
+        yield repr((name, _shape(value), file.name, written))
     yield from (repr(inputs.address) for inputs in production.inputs)
     yield from map(_spell_chart, production.charts.values())
 
@@ -69,8 +69,7 @@ def spell_without_name(
     parts += (part for production in productions for part in _parts_of((), production))
     values = [
         (key, _shape(value), numbers.setdefault(file, len(numbers)), spans)
-        for part in parts
-        for key, value, file, *spans in _walk(part)
+        for key, value, file, *spans in entries_in(parts)
     ]
     charts = [_spell_chart(chart) for production in productions for chart in production.charts.values()]
     targets = [file.target for file in files if isinstance(file, Applied)]
@@ -91,15 +90,6 @@ def _parts_of(files: Iterable[SourceFile], production: Production) -> Iterator[P
     yield from (twin.part for twin in production.twins)
     yield from (inputs.values for inputs in production.inputs)
     yield from production.unrendered
-
-
-def _walk(part: Part) -> list[Entry]:
-    """Return the part and all that it contains, level by level."""
-    entries = [part.entry]
-    for _, value, file, _, _ in entries:
-        if isinstance(value, Fields | Items):
-            entries += value.entries(file)
-    return entries
 
 
 def _shape(value: object) -> object:

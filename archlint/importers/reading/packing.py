@@ -6,12 +6,21 @@ from collections.abc import Iterable
 from typing import Any
 
 from archlint.production.certainty import Guess
-from archlint.production.parts import UNKNOWN, Fields, Items, Origin, Part, SourceFile, Span
+from archlint.production.parts import UNKNOWN, Entry, Fields, Items, Origin, Part, SourceFile, Span
 from archlint.production.values import Link, LinkedFields, LinkedItems
 
 _LONGEST_WORD = 32
 """How many characters of the source text decide how a value is read, such as `off` without quotes."""
 SCALARS = frozenset({str, int, float, bool, type(None)})
+
+
+def entries_in(parts: Iterable[Part]) -> list[Entry]:
+    """Return the parts and all that they contain, level by level."""
+    entries = [part.entry for part in parts]
+    for _, value, file, _, _ in entries:
+        if isinstance(value, Fields | Items):
+            entries += value.entries(file)
+    return entries
 
 
 class Packer:
@@ -32,17 +41,12 @@ class Packer:
         This also numbers the positions, so that packed parts can refer to them.
         """
         facts: list[object] = []
-        waiting = [part.entry for part in parts]
-        for name, value, file, key_span, (start, end) in waiting:
+        for name, value, file, key_span, (start, end) in entries_in(parts):
             number = self._file_numbers.setdefault(file, len(self._file_numbers))
             spans = (key_span, start, end) if number < len(self._files) else None
             facts += name, number, spans, self._place_number(file, key_span), self._place_number(file, (start, end))
             facts.append(file.text[start : max(min(end, start + _LONGEST_WORD), start + 2)])
-            if isinstance(value, Fields | Items):
-                facts.append((isinstance(value, Fields), len(value)))
-                waiting += value.entries(file)
-            else:
-                facts.append(value)
+            facts.append((isinstance(value, Fields), len(value)) if isinstance(value, Fields | Items) else value)
         return facts
 
     def packed(self, parts: Iterable[Part]) -> Any:

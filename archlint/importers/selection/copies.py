@@ -149,4 +149,5 @@ def repeated_roots(candidates: Candidates[Built]) -> Found[Built]:
             yield root, ""
         else:
             deployed.add(root.workloads)
-            first_roots = {(kind, name): root.path for kind, name, _ in root.workloads} | first_roots
+            for kind, name, _ in root.workloads:
+                first_roots.setdefault((kind, name), root.path)

@@ -30,7 +30,7 @@ def changes_only_comments(path: str, revision: Revision) -> bool:
     if not is_edited(path, revision):
         return False
     try:
-        old, new = (decode_text(tree.content(path))[0] for tree in (revision.tree, revision.now))
+        old, new = _texts_of(path, revision)
         if may_have_directives(old) or may_have_directives(new):
             return False
         # Lines alone do not tell: in a block of text, `#` starts no comment.
@@ -39,9 +39,19 @@ def changes_only_comments(path: str, revision: Revision) -> bool:
         return False
 
 
+def may_accept_findings(path: str, revision: Revision) -> bool:
+    """Return whether a file may have a comment for archlint in one of the revisions."""
+    return any(map(may_have_directives, _texts_of(path, revision)))
+
+
 def is_edited(path: str, revision: Revision) -> bool:
     """Return whether a changed path is a file, and no link, in both revisions."""
     return all(tree.is_file(path) and not tree.is_link(path) for tree in (revision.tree, revision.now))
+
+
+def _texts_of(path: str, revision: Revision) -> list[str]:
+    """Return the older and the newer text of a file. Raises OSError and UsageError."""
+    return [decode_text(tree.content(path))[0] for tree in (revision.tree, revision.now)]
 
 
 def _code_lines(text: str) -> list[str]:

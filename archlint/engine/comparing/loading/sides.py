@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from archlint.engine.comparing.loading.manifest_facts import former_file, mappings_in
 from archlint.engine.reporting import system_name_in
+from archlint.files.inventory import Contents
 from archlint.manifest.text.reader import Document, read
 from archlint.records import dataclass, replace
 from archlint.system.build import COMPONENT_SECTIONS
@@ -75,6 +76,11 @@ class Side:
             is_written = file is not None and not self.report.drafted
             versions.setdefault(system_name_in(document.data) or "", Version(document, draft, is_written))
         return versions
+
+    @property
+    def inventory(self) -> Contents:
+        """Return what the search for deployment files saw. It is empty if there was no search."""
+        return self.report.inventory or Contents()
 
     @property
     def orphans(self) -> set[str]:

@@ -137,7 +137,7 @@ class _Original:
         return has_same_settings and not deletes_values(path, revision)
 
     def _inventory_for(self, copy: ProductionPair, side: Side) -> Contents:
-        inventory = _inventory_of(side)
+        inventory = side.inventory
         inputs = (self._renamed(path, copy) for path in inventory.inputs)
         unread = (replace(part, path=self._renamed(part.path, copy)) for part in inventory.unread_inputs)
         return replace(inventory, environments=(copy.name,), inputs=tuple(inputs), unread_inputs=tuple(unread))
@@ -156,7 +156,3 @@ def _files_named_after(name: str, revision: Revision) -> set[str]:
 
 def _imports_of(side: Side) -> Iterator[Imported]:
     return (draft.imported for draft in side.drafts.values())
-
-
-def _inventory_of(side: Side) -> Contents:
-    return side.report.inventory or Contents()

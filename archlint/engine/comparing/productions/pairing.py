@@ -28,8 +28,8 @@ def pair_productions(default: Compared, revision: Revision) -> list[ProductionPa
     In that comparison each side has read its first production. A pair that `is_first` replaces it, because its two
     sides have read different productions.
     """
-    before = default.before.report.inventory or Contents()
-    after = default.after.report.inventory or Contents()
+    before = default.before.inventory
+    after = default.after.inventory
     older = {productions.manifest: productions for productions in before.productions}
     removed_manifests = older.keys() - {productions.manifest for productions in after.productions}
     pairs: list[ProductionPair] = []

@@ -12,7 +12,7 @@ from functools import cache, cached_property
 
 from archlint.engine.comparing.accounting.unused_files import shown_path, with_folders
 from archlint.engine.comparing.deciding.change import Compared
-from archlint.engine.comparing.edits.comments import changes_only_comments, is_edited
+from archlint.engine.comparing.edits.comments import changes_only_comments, is_edited, may_accept_findings
 from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.comparing.productions.pairing import charts_around
 from archlint.engine.results import FileVerdict
@@ -22,8 +22,6 @@ from archlint.importers.selection.environments import read_path
 from archlint.importers.selection.rules import UNNAMED
 from archlint.importers.survey import Survey, Surveyed, reads_charts_as_releases
 from archlint.knowledge.words import word_list
-from archlint.manifest.text.comments import may_have_directives
-from archlint.manifest.text.decoding import decode_text
 
 _FILES_OF_CHART = ("Chart.yaml", "values", f"templates{os.sep}")
 """How the paths in a chart begin that only releases read."""
@@ -71,7 +69,7 @@ class UnaffectedProductions:
         """
         if _deployed_by(self._first.before) != _deployed_by(self._first.after):
             return set()
-        return {path for path in self._edited_files & self._compared if not _may_accept_findings(path, self._revision)}
+        return {path for path in self._edited_files & self._compared if not may_accept_findings(path, self._revision)}
 
     def _is_about_edits(self, surveyed: Surveyed, first: Side) -> bool:
         """Return whether an edited file may reach what is not surveyed, or get another verdict than the first has."""
@@ -85,7 +83,7 @@ class UnaffectedProductions:
             return True
         # The verdict on a file that no production reads follows from the roles of the file and of its folders.
         places = {shown_path(place) for path in self._edited_files - self._compared for place in with_folders(path)}
-        return not _roles_at(places, contents) <= _roles_at(places, first.report.inventory or Contents())
+        return not _roles_at(places, contents) <= _roles_at(places, first.inventory)
 
     def _surveys_of(self, old_manifest: str, new_manifest: str) -> tuple[Survey, Survey] | None:
         """Return a survey of each revision for one system, or None if surveys cannot decide."""
@@ -101,7 +99,7 @@ class UnaffectedProductions:
 
     def _is_for_all_productions(self, path: str) -> bool:
         """Return whether a file names no environment, and nothing chooses its chart. A survey would be in vain."""
-        inventory = self._first.after.report.inventory or Contents()
+        inventory = self._first.after.inventory
         unchosen = {entry.path for entry in inventory.of("deploys") if entry.rule == UNNAMED}
         is_shared = read_path(self._revision.from_root(path)).label is None
         return is_shared and not unchosen.isdisjoint(map(shown_path, with_folders(path)))
@@ -112,12 +110,6 @@ def _deployed_by(side: Side) -> list[object]:
     productions = [draft.production for draft in side.drafts.values()]
     objects = (item.part.value for production in productions for item in production.objects)
     return [*objects, *(inputs.values.value for production in productions for inputs in production.inputs)]
-
-
-def _may_accept_findings(path: str, revision: Revision) -> bool:
-    """Return whether a file may have a comment for archlint in one of the revisions."""
-    contents = (tree.content(path) for tree in (revision.tree, revision.now))
-    return any(may_have_directives(decode_text(content)[0]) for content in contents)
 
 
 def _roles_at(places: Container[str], contents: Contents) -> set[tuple[str, Role, str]]:
