@@ -21,6 +21,7 @@ class FieldEdit:
 
     `value` is YAML on one line, and "" removes the field. A mapping is merged into the stated one, unless it
     `replaces` that, or `appends` one more item. With `from_top`, `field` starts at the top of the manifest.
+    `is_named` means that the edit has written the name of its field into the sentence, and not only the value.
     """
 
     field: str
@@ -29,6 +30,7 @@ class FieldEdit:
     replaces: bool = False
     from_top: bool = False
     appends: bool = False
+    is_named: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,9 +75,21 @@ def as_fix(remedy: Remedy) -> Fix:
 
 def edit(field: str, value: str | int, at: Element | None = None) -> Fix:
     """Return the value as a part of a sentence, with the edit that gives it to the field."""
+    return Fix((Alternative(str(value), (FieldEdit(field, _as_yaml(value), at),)),))
+
+
+def named_edit(field: str, value: str | int, at: Element | None = None, *, of: str = "") -> Fix:
+    """Return "`field` to 3", or "`field` of web to 3", as a part of a sentence, with its edit.
+
+    For a deployment file, its key replaces the name. A count of replicas without the name gets a sentence with the key.
+    """
+    name = f"`{field}` of {of}" if of else f"`{field}`"
+    return Fix((Alternative(f"{name} to {value}", (FieldEdit(field, _as_yaml(value), at, is_named=True),)),))
+
+
+def _as_yaml(value: str | int) -> str:
     text = str(value)
-    written = text.replace(",", "") if text[:1].isdigit() else text  # a sentence has 1,200 where YAML has 1200
-    return Fix((Alternative(text, (FieldEdit(field, written, at),)),))
+    return text.replace(",", "") if text[:1].isdigit() else text  # a sentence has 1,200 where YAML has 1200
 
 
 def quoted_edit(

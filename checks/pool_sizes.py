@@ -15,7 +15,7 @@ from archlint.analysis.load.offered_load import Load
 from archlint.analysis.technology import known_technology, runs
 from archlint.analysis.values import Known
 from archlint.checks.alternatives import with_edits_of
-from archlint.fix import joined, quoted_item
+from archlint.fix import joined, named_edit, quoted_item
 from archlint.plugin import WARNING, Call, Clear, Component, Datastore, Remedy, Service, edit, quoted_edit, stated
 from archlint.system.elements import NONE, present
 
@@ -88,8 +88,8 @@ def fewer_connections(server: Component, pools: Sequence[Pool], room: int, load:
         yield add_pooler(server, room)
     if replicas := _fewer_replicas(largest, room_for_largest, load):
         yield (
-            f"Lower `replicas.max` of {largest.holder.label} to "
-            + edit("replicas.max", replicas, largest.holder)
+            "Lower "
+            + named_edit("replicas.max", replicas, largest.holder, of=largest.holder.label)
             + ", if so few can handle the peak"
         )
 

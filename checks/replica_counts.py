@@ -9,7 +9,7 @@ from archlint.analysis.load.slots import field_of_runs
 from archlint.analysis.technology import is_log
 from archlint.analysis.values import Known
 from archlint.checks.counts import edit_count
-from archlint.fix import joined
+from archlint.fix import joined, named_edit
 from archlint.plugin import Component, Consume, Fix, Remedy, edit, given, implied_edit, stated
 
 
@@ -36,7 +36,7 @@ def run_replicas(service: Component, needed: int, busy: float) -> Remedy:
 def scale_to(service: Component, count: int) -> Remedy:
     """Return the instruction to run `count` replicas, or to let autoscaling reach them, without a period."""
     if stated(service.spec, "replicas.max") is not None:
-        return f"Raise `replicas.max` of {service.label} to " + edit("replicas.max", count, service)
+        return "Raise " + named_edit("replicas.max", count, service, of=service.label)
     return "Run " + edit_instances(service, "replicas", count, "replicas") + f" of {service.label}"
 
 
@@ -82,9 +82,7 @@ def add_consumers(consume: Consume, needed: int) -> Remedy:
     service = consume.consumer
     runs = most_runs(service)
     if is_function(service) and runs is not None and runs < needed:
-        advice += f", and raise `{field_of_runs(service)}` of {service.label} to " + edit(
-            field_of_runs(service), needed, service
-        )
+        advice += ", and raise " + named_edit(field_of_runs(service), needed, service, of=service.label)
     return advice
 
 

@@ -16,6 +16,7 @@ from collections.abc import Iterator
 
 from archlint.fix import Alternative, FieldEdit, Fix
 from archlint.plugin import Caller, Clear, Consume, Element, Finding, Service, quantity, stated
+from archlint.records import replace
 
 _FIGURE = r"\d+(?:,\d{3})*(?:\.\d+)?[A-Za-z%]*(?:/s)?"
 _ALTERNATIVE = re.compile(r"(?<=\.) Or |(?<!\.), or ")
@@ -35,6 +36,16 @@ def read_fix(finding: Finding) -> Fix:
     for text in _ALTERNATIVE.split(str(finding.remedy)):
         edits = list(_edits_of_named_fields(finding, text)) or list(_edits_matching_clears(finding, text))
         alternatives.append(Alternative(text, tuple(edits)))
+    return Fix(tuple(alternatives))
+
+
+def with_named_edits(fix: Fix) -> Fix:
+    """Return the Fix with each edit marked as named whose field its text has in backticks."""
+    text = str(fix)
+    alternatives = []
+    for alternative in fix.alternatives:
+        edits = (replace(edit, is_named=f"`{edit.field}`" in text) for edit in alternative.edits)
+        alternatives.append(Alternative(alternative.text, tuple(edits)))
     return Fix(tuple(alternatives))
 
 

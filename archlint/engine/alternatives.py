@@ -29,12 +29,11 @@ def alternatives_of(finding: Finding, check: Check) -> Iterator[ReportedAlternat
         return
     # The plain text of a built-in check says that there are no edits. That of a plug-in or a rule may name values.
     is_guessed = isinstance(finding.remedy, str) and not has_built_in_fixes(check)
-    if is_guessed:
-        from archlint.compat.plain_remedies import read_fix
+    fix = as_fix(finding.remedy)
+    if not has_built_in_fixes(check):
+        from archlint.compat.plain_remedies import read_fix, with_named_edits
 
-        fix = read_fix(finding)
-    else:
-        fix = as_fix(finding.remedy)
+        fix = with_named_edits(read_fix(finding) if is_guessed else fix)
     for alternative in fix.alternatives:
         values = (value for edit in alternative.edits for value in _values_of(edit, edit.at or finding.at))
         # Of two values for one field, the later counts.
@@ -55,7 +54,8 @@ def _values_of(edit: FieldEdit, element: Element) -> Iterator[AdvisedValue]:
     elif edit.value.startswith("{") and not edit.replaces:
         values = _leaves_of(path[-1], edit.value)
     for below, value in values:
-        yield AdvisedValue(format_route((*path, *below), data, system.ordinals), value, system.document.name)
+        route = format_route((*path, *below), data, system.ordinals)
+        yield AdvisedValue(route, value, system.document.name, is_named=edit.is_named)
 
 
 def _with_item(stated: object, item: str) -> str:

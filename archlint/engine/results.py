@@ -47,12 +47,14 @@ class AdvisedValue:
     """A value that a Fix gives to the field at `path` of the manifest `file`: YAML, or "" to remove the field.
 
     `place` is the file and line that state the field today, in a system that is read from deployment files.
+    `is_named` is that of its `FieldEdit`.
     """
 
     path: str
     value: str
     file: str
     place: str = ""
+    is_named: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -20,7 +20,7 @@ from archlint.checks.pool_sizes import fewer_connections, smaller_pools
 from archlint.checks.setting_advice import quote_settings, set_settings, setting_field
 from archlint.checks.split_keys import unless_split
 from archlint.checks.summaries import fitting
-from archlint.fix import capitalised
+from archlint.fix import capitalised, named_edit
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -348,13 +348,13 @@ def advise_less_use(breach: Breach) -> Remedy:
     is_lowered = _is_lower_better(breach)
     value = _round_figure(breach, float(change.value), given(breach.measured.relation).unit, down=is_lowered)
     if _is_message_size(breach):
-        return f"{_how_to_shrink(breach)}, to bring `{field}` to " + edit(field, value, breach.measured.at) + " or less"
+        return f"{_how_to_shrink(breach)}, to bring " + named_edit(field, value, breach.measured.at) + " or less"
     if method := _HOW_TO_LOWER.get(field) or _HOW_TO_LOWER.get(field.partition(".")[0]):
-        return f"{method}, to bring `{field}` to " + edit(field, value, breach.measured.at) + " or less"
-    advice = f"{'Lower' if is_lowered else 'Raise'} `{field}` to "
+        return f"{method}, to bring " + named_edit(field, value, breach.measured.at) + " or less"
+    verb = "Lower" if is_lowered else "Raise"
     if field in ("nodes", "replicas") and isinstance(stated(breach.measured.at.spec, "zones"), dict):
-        return f"{advice}{value}, and divide them among its `zones`"
-    return advice + edit(field, value, breach.measured.at)
+        return f"{verb} `{field}` to {value}, and divide them among its `zones`"
+    return f"{verb} " + named_edit(field, value, breach.measured.at)
 
 
 def _how_to_shrink(breach: Breach) -> str:
@@ -373,7 +373,7 @@ def _advise_target_figure(breach: Breach) -> Remedy:
     is_count = field == "replicas" and stated(breach.measured.at.spec, field) == breach.measured.value
     if is_count and not is_minimum:
         most = math.floor(breach.bound.usable * breach.aim)
-        return "Lower `replicas` to " + edit("replicas", max(1, most), breach.measured.at)
+        return "Lower " + named_edit("replicas", max(1, most), breach.measured.at)
     target = f"{figure_of(breach, breach.bound.amount)} or more" if is_minimum else f"{target_of(breach)} or less"
     if (field or "").partition(".")[0] == "load":  # traffic is no setting
         return f"{_HOW_TO_LOWER['load']}, so that the figure is {target}"

@@ -14,6 +14,7 @@ from archlint.analysis.load.mitigations import hides_failures, hides_slow_answer
 from archlint.analysis.primitives.message_loss import is_disposable
 from archlint.analysis.requests.kinds import in_sequence
 from archlint.analysis.technology import does, is_home_made
+from archlint.fix import named_edit
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -241,7 +242,7 @@ def _replica_contradictions(service: Service) -> Iterator[Contradiction]:
             "replicas.min",
             f"the minimum is {show(minimum, 'replicas')}, the maximum is {maximum}",
             (Evidence("min", minimum), Evidence("max", maximum)),
-            "Set `replicas.min` to " + edit("replicas.min", maximum) + " or less.",
+            "Set " + named_edit("replicas.min", maximum) + " or less.",
         )
 
 

@@ -44,6 +44,20 @@ resource "aws_sqs_queue" "dead" {
   message_retention_seconds = 3600
 }
 """)
+OVERLOADED = whole("""from: auto
+services: {web: {load: {peak: 200/s}, capacity: {per_replica: 10/s}}}
+--- # web.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec: {replicas: 2, template: {spec: {containers: [{name: web, image: "web:1"}]}}}
+""")
+AUTOSCALER = """--- # scaler.yaml
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: web}
+spec: {scaleTargetRef: {kind: Deployment, name: web}, minReplicas: 2, maxReplicas: 4}
+"""
 
 
 def reword(monkeypatch: pytest.MonkeyPatch, sentence) -> None:
@@ -83,6 +97,16 @@ def test_other_sentences_change_no_decision(text: str, sentence, monkeypatch) ->
     expected = decisions(text)
     reword(monkeypatch, sentence)
     assert decisions(text) == expected
+
+
+@pytest.mark.parametrize("sentence", ["Ask.", "Ask for `replicas` or `replicas.max`."])
+@pytest.mark.parametrize(
+    ("text", "needs_key"), [(OVERLOADED, True), (OVERLOADED + AUTOSCALER, False)], ids=["count", "named field"]
+)
+def test_the_edit_decides_whether_a_count_gets_the_key_of_its_file(text, needs_key, sentence, monkeypatch) -> None:
+    reword(monkeypatch, lambda *_: sentence)
+    (finding,) = lint(text, select=("LAW130",), registry=REGISTRY).findings
+    assert (" Set `" in finding.remedy) is needs_key
 
 
 def test_the_small_system_has_a_second_change() -> None:

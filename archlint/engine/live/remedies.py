@@ -149,7 +149,7 @@ class Remedies:
     def _choose_instruction(self, finding: ReportedFinding, source: str, subject: Subject) -> str:
         """Return the template of the sentence that says which key to set in this format, or ""."""
         instruction = _instruction(finding.selector, source, subject)
-        if not instruction and subject.field in _REPLICA_FIELDS and f"`{subject.field}`" not in finding.remedy:
+        if not instruction and subject.field in _REPLICA_FIELDS and not _names_field(finding, subject.field):
             return self._count_instruction(source, subject)
         # A count that the file states is easier to change than a resource is to add.
         if subject.field == "nodes" and "{" not in instruction and (key := _key_of_count(subject)):
@@ -243,6 +243,11 @@ def _advice_for_own_field(finding: ReportedFinding) -> tuple[int, str]:
             if advised.path == finding.path:
                 return number, advised.value
     return 0, ""
+
+
+def _names_field(finding: ReportedFinding, field: str) -> bool:
+    """Return whether an edit of the finding's Fix has written the name of this field into its sentence."""
+    return any(advised.is_named and advised.path.endswith(f".{field}") for advised in finding.advised)
 
 
 def _without_fields_in(instruction: str, text: str) -> str:

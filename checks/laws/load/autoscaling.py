@@ -9,6 +9,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import estimated_rate, scale
 from archlint.analysis.timing.retry_policy import given_up_after
+from archlint.fix import named_edit
 from archlint.plugin import (
     NONE,
     WARNING,
@@ -20,7 +21,6 @@ from archlint.plugin import (
     Service,
     Unknown,
     check,
-    edit,
     either,
     need,
     show,
@@ -149,7 +149,7 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
         if needed_replicas <= max_count
         else (),
         remedy=either(
-            "Set `replicas.min` to " + edit("replicas.min", needed_replicas) + " before events that you know of",
+            "Set " + named_edit("replicas.min", needed_replicas) + " before events that you know of",
             "Let instances start faster",
         ),
     )

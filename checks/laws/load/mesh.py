@@ -20,6 +20,7 @@ from archlint.analysis.load.instances import (
 )
 from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.outages.limits import use_at_peak
+from archlint.fix import named_edit
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -149,9 +150,9 @@ def mesh_over_ceiling(service: Service, analyses: Analyses) -> Iterator[Finding]
     fewer: Remedy = f"Use larger instances, and lower `{field}`"
     if clears:
         most = round_down(float(clears[0].value))
-        fewer += " to " + edit(field, most.text)
+        fewer = "Use larger instances, and lower " + named_edit(field, most.text)
         if (stated(service.spec, "replicas.min") or 0) > most.value:
-            fewer += ", and `replicas.min` to " + edit("replicas.min", most.text)
+            fewer += ", and " + named_edit("replicas.min", most.text)
     yield Finding(
         at=service,
         field=field,

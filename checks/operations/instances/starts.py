@@ -12,6 +12,7 @@ from archlint.analysis.settings.configuration import flag, setting
 from archlint.analysis.timing.proxies import standbys
 from archlint.checks.setting_advice import in_manifest
 from archlint.checks.summaries import fitting
+from archlint.fix import named_edit
 from archlint.plugin import (
     INFO,
     NONE,
@@ -27,7 +28,6 @@ from archlint.plugin import (
     Remedy,
     Service,
     check,
-    edit,
     implied_edit,
     need,
     show,
@@ -90,9 +90,8 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
             mistake=True,
             exposure=max_replicas,
             remedy=(
-                "Run the scheduler as a service of its own, and stop the old instance first in a deploy: "
-                "set `replicas` to "
-                + edit("replicas", 1)
+                "Run the scheduler as a service of its own, and stop the old instance first in a deploy: set "
+                + named_edit("replicas", 1)
                 + " and `deploy.strategy` to `recreate`."
                 + implied_edit("deploy.strategy", "recreate")
             ),
