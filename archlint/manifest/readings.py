@@ -1,6 +1,7 @@
 """Reads single values of a manifest. Both the models and the fast path use these functions.
 
 Every function raises ValueError with a message for an invalid value; a `UnitError` has more detail.
+A `WrongFormError` has none but the form to write.
 """
 
 from __future__ import annotations
@@ -11,6 +12,10 @@ from datetime import date
 from functools import lru_cache
 
 from archlint.manifest.units import Dimension, Ranged, UnitError, Worst, parse_quantity
+
+
+class WrongFormError(ValueError):
+    """A value is not written as its field asks. The message says only what to write, and nothing of the value."""
 
 
 class Share(float):
@@ -56,20 +61,18 @@ def count_or_share(value: object, worst: Worst, dimension: Dimension = "fraction
 def day(value: object) -> date:
     """Return the date that a text in the form YYYY-MM-DD names."""
     # The language writes YYYY-MM-DD; fromisoformat takes other forms of ISO 8601 as well.
-    if isinstance(value, str) and _has_date_form(value.removesuffix("\n")):
-        try:
-            return date.fromisoformat(value.strip())
-        except ValueError:
-            problem = f"`{value}` is not a day of the calendar"
-    else:
-        problem = "write a date as YYYY-MM-DD"
-    raise ValueError(problem)
+    if not isinstance(value, str) or not _has_date_form(value.removesuffix("\n")):
+        raise WrongFormError("write a date as YYYY-MM-DD")
+    try:
+        return date.fromisoformat(value.strip())
+    except ValueError:
+        raise ValueError(f"`{value}` is not a day of the calendar") from None
 
 
 def setting(value: object) -> str | int | float | bool:
     """Return the value of a technology's setting unchanged, if it is text, a finite number or a boolean."""
     if isinstance(value, float) and not math.isfinite(value):
-        raise ValueError("write a finite number")
+        raise WrongFormError("write a finite number")
     if isinstance(value, str | int | float | bool):
         return value
     raise ValueError("a setting is text, a number, true or false")

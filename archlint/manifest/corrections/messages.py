@@ -12,6 +12,7 @@ from archlint.manifest.corrections.values import guess
 from archlint.manifest.fast_path.specs import Deviation, reader
 from archlint.manifest.fields import Text
 from archlint.manifest.models.base import Control
+from archlint.manifest.readings import WrongFormError
 from archlint.manifest.routes import ELEMENT_NAME
 from archlint.manifest.shapes import is_item
 from archlint.manifest.text.credentials import holds_credentials
@@ -213,10 +214,10 @@ def _error_of_figure(slot: Slot, value: object) -> ValueError | None:
         return None
     try:
         reader((slot.main_field or slot).plan)(value)
-    except (Deviation, KeyError):
+    except (Deviation, KeyError, WrongFormError):
         return None
     except ValueError as error:
-        return None if str(error).startswith("write ") else error
+        return error
     return None
 
 
