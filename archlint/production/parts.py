@@ -36,7 +36,6 @@ class Unknown:
 UNKNOWN = Unknown()
 UNKNOWN_TEXT = "x0unknown0x"
 """The marker for an unknown piece inside a text. It is a valid name, so it passes through templates and YAML."""
-_NOT_STATED = " is not stated"
 
 
 class SourceError(Exception):
@@ -108,6 +107,8 @@ class Origin:
     """Other places of the same fact, such as the line of the template that prints it. An ignore acts there too."""
     partner: Origin | None = None
     """A second key that has to change with this one: the maximum of an autoscaler whose bounds are one number."""
+    absent_key: str = ""
+    """The key that the file leaves out, if the fact follows from that of a single key."""
 
     @property
     def place(self) -> Place:
@@ -116,7 +117,7 @@ class Origin:
 
     def noted(self, note: str) -> Origin:
         """Return a copy with this note, from which credentials are removed."""
-        return replace(self, note=without_credentials(note), is_absent=False)
+        return replace(self, note=without_credentials(note), is_absent=False, absent_key="")
 
     def also_at(self, *aliases: Origin) -> Origin:
         """Return a copy with further places of the same fact."""
@@ -124,22 +125,15 @@ class Origin:
 
     def without(self, key: str) -> Origin:
         """Return an origin at this place for a fact that follows from `key` not being stated."""
-        return self.lacking(f"{key}{_NOT_STATED}")
+        return replace(self.lacking(f"{key} is not stated"), absent_key=key)
 
     def lacking(self, note: str) -> Origin:
         """Return an origin at this place for a fact that follows from something missing. `note` says what."""
         return Origin(self.file, self.start, self.end, note, self.basis, is_absent=True)
 
-    @property
-    def absent_key(self) -> str:
-        """Return the key that was passed to `without`, or "" for another origin."""
-        return self.note.removesuffix(_NOT_STATED) if self.is_absent and self.note.endswith(_NOT_STATED) else ""
-
     def based_on(self, basis: str) -> Origin:
         """Return an origin at this place for a fact with this basis, such as "default of Kubernetes"."""
-        return Origin(
-            self.file, self.start, self.end, self.note, " ".join(without_credentials(basis).split()), self.is_absent
-        )
+        return replace(self, basis=" ".join(without_credentials(basis).split()), aliases=(), partner=None)
 
     @property
     def stated(self) -> str:
