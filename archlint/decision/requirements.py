@@ -130,7 +130,7 @@ def requirements_of(source: bytes, name: str) -> tuple[Requirements | None, Docu
         document.problems = [replace(document.problems[0], message=message)]
     if document.data is None or document.problems:
         document.problems = [
-            slips.with_typos_named([problem], document.text)[0] if problem.place else problem
+            slips.with_typos_named([problem], document.text, document.data)[0] if problem.place else problem
             for problem in document.problems
         ]
         return None, document
@@ -142,7 +142,7 @@ def requirements_of(source: bytes, name: str) -> tuple[Requirements | None, Docu
     if problems:
         placed = (replace(problem, place=document.spans.place_of(problem.path, problem.on)) for problem in problems)
         document.problems = sorted(
-            slips.with_typos_named(placed, document.text),
+            slips.with_typos_named(placed, document.text, document.data),
             key=lambda problem: problem.place or document.spans.place_of((), "key"),
         )
         return None, document

@@ -138,7 +138,8 @@ def _finish_problems(problems: list[Problem], document: Document) -> tuple[Probl
     from archlint.manifest.text.slips import with_typos_named
 
     placed = [_with_place(problem, document) for problem in problems]
-    return tuple(sorted(map(without_secrets, with_typos_named(placed, document.text)), key=_problem_sort_key))
+    named = with_typos_named(placed, document.text, document.data)
+    return tuple(sorted(map(without_secrets, named), key=_problem_sort_key))
 
 
 def without_secrets(problem: Problem) -> Problem:

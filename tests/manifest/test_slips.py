@@ -72,6 +72,14 @@ def test_characters_that_nobody_sees_are_named(character, line):
     assert f"an invisible character, U+{ord(character):04X}" in named
 
 
+@pytest.mark.parametrize("character", ["\u00a0", "\u200b"])
+@pytest.mark.parametrize("entry", ["tier: >-\n      {}critical", "zones:\n      -{}a\n      - b"])
+def test_an_invisible_character_is_named_in_a_value_below_its_key(character, entry):
+    ((code, line, _, message),) = problems(f"{HEAD}services:\n  web:\n    {entry.format(character)}\n")
+    assert (code, line) == ("MAN001", 6)
+    assert f"an invisible character, U+{ord(character):04X}" in message
+
+
 def test_a_missing_space_after_a_colon_is_named():
     for text in ("services:\n  web:\n    replicas:3\n", "services:\n  web:\n    replicas:3\n    tier: critical\n"):
         assert problems(HEAD + text) == [("MAN001", 5, 5, "a space is missing after `replicas:`")]

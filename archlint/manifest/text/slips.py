@@ -11,6 +11,7 @@ import unicodedata
 from collections.abc import Iterable, Iterator
 
 from archlint.manifest.text.problems import Place, Problem
+from archlint.manifest.text.tree import value_at
 from archlint.records import replace
 
 _INVISIBLE = re.compile("[\u00a0\u00ad\u1680\u2000-\u200f\u202a-\u202f\u205f-\u2069\u3000\ufeff]")
@@ -28,13 +29,13 @@ _LINES_TO_LOOK_BACK = 2
 """The parser notices an invisible character up to this many lines later."""
 
 
-def with_typos_named(problems: Iterable[Problem], text: str) -> list[Problem]:
+def with_typos_named(problems: Iterable[Problem], text: str, data: object) -> list[Problem]:
     """Return the problems, with each one that a typing mistake caused replaced by one that names the mistake.
 
-    Each problem must have its place.
+    Each problem must have its place. `data` is what was read from the text.
     """
     lines = _lines(text)
-    explained = [_typo_problem(problem, lines) or problem for problem in problems]
+    explained = [_typo_problem(problem, lines, value_at(data, problem.path)) or problem for problem in problems]
     return list({(problem.place, problem.message): problem for problem in explained}.values())
 
 
@@ -74,7 +75,7 @@ def _invisible_character_problem(problem: Problem, lines: list[str], nearby: ran
     return None
 
 
-def _typo_problem(problem: Problem, lines: list[str]) -> Problem | None:
+def _typo_problem(problem: Problem, lines: list[str], value: object) -> Problem | None:
     """Return a problem that names the typing mistake or merge conflict behind this problem, or None."""
     assert problem.place is not None
     if problem.code not in ("MAN001", "MAN002", "MAN005"):
@@ -90,7 +91,8 @@ def _typo_problem(problem: Problem, lines: list[str]) -> Problem | None:
         if problem.code == "MAN001"
         else range(problem_line, problem_line + 1)
     )
-    if _INVISIBLE.search(problem.message):  # in a key, which then stands somewhere below
+    refused = problem.path[-1] if problem.on == "key" and problem.path else value
+    if isinstance(refused, str) and _INVISIBLE.search(refused):  # its place may be that of a key above it
         nearby = range(problem_line, len(lines) + 1)
     if (invisible := _invisible_character_problem(problem, lines, nearby)) is not None:
         return invisible
