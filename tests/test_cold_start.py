@@ -106,7 +106,7 @@ OF_STORES_AND_BROKERS = (
     "archlint.checks.primitives.leases",
 )  # fmt: skip
 OF_RARE_FACTS = (
-    "archlint.analysis.failures.planes", "archlint.analysis.outages.further_load", "archlint.checks.manifest.live",
+    "archlint.analysis.availability.planes", "archlint.analysis.cascades.further_load", "archlint.checks.manifest.live",
     "archlint.checks.limits.technologies.kafka_disk", "archlint.checks.limits.technologies.kafka_partitions",
     "archlint.checks.operations.buffers", "archlint.checks.primitives.shared_coordination",
 )  # fmt: skip

@@ -11,13 +11,14 @@ Checks reach all of it through `Analyses`. docs/figures.md says what each figure
 - `growing/`: load as a function of its multiple.
 - `replication/`: nodes, shards, copies and voters of a store. `recovery.py` says how long a loss lasts.
 - `settings/`: what `settings` state, under any name that the technology has for them.
-- `failures/`: what stops when something is lost. `outages/`: where the load goes then, and who fails next.
+- `availability/`: which losses stop a flow, how often and for how long, and what that costs of its error budget.
+- `cascades/`: one loss, followed step by step: who waits, where the load goes, and who fails next.
 - `operations/`: recovery times, probes, buffers and changes.
 - `duplicates/`: what repeats a write, what protects it, and how bad a duplicate is.
 - `unhandled_messages.py`: where messages go while their consumer is down or fails, and after how long.
 - `spending.py`: what uses the error budget of a flow. `uncounted_risks.py`: what its availability leaves out.
 - `no_effect/`: the stated facts that nothing uses.
-- `protections/`: the lists of stated facts that take a finding of the three risks away.
+- `protections/`: the lists of stated facts that take a finding of the three risks away. They hold only words.
 - `capabilities/`, `primitives/`: what each hop of a flow guarantees; what caches, keys and joint writes guarantee.
 - `limits/`: the figures of a manifest against documented limits.
 - `costs/`, `geography/`: prices, regions, round trips and transfer.
@@ -39,7 +40,7 @@ Rules:
   follows sample requests.
 - A thousand flows may share a thousand components. So `formulas/closures/` finds once for each component what flows
   need, with sets as the bits of a number. Availability is solved flow by flow, within a budget that follows from what
-  the flow reaches (`failures/extents.py`).
+  the flow reaches (`availability/extents.py`).
 - Each load is a line over the multiple of `--scale-load`, bent by rate limits and slow consumers. `headroom` solves
   these lines once, and `queries/walls/` asks single checks just below and above each wall.
 """

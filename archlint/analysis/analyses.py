@@ -8,13 +8,15 @@ from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from archlint.analysis.availability.budget_owners import BudgetOwners
+    from archlint.analysis.availability.cuts import SingleFailures
+    from archlint.analysis.availability.flow_availability import Availability
+    from archlint.analysis.availability.lapses import Lapses
+    from archlint.analysis.availability.planes import DataPath
+    from archlint.analysis.availability.recovery_cycles import RecoveryCycles
+    from archlint.analysis.cascades.cascade import OutageModel
+    from archlint.analysis.cascades.fallback_load import TakenOver
     from archlint.analysis.costs.system_costs import Costs
-    from archlint.analysis.failures.availability import Availability
-    from archlint.analysis.failures.budget_owners import BudgetOwners
-    from archlint.analysis.failures.cuts import SingleFailures
-    from archlint.analysis.failures.lapses import Lapses
-    from archlint.analysis.failures.planes import DataPath
-    from archlint.analysis.failures.recovery_cycles import RecoveryCycles
     from archlint.analysis.geography.call_chains import CallChains
     from archlint.analysis.geography.gravity import Geography
     from archlint.analysis.geography.transfer import Transfers
@@ -26,8 +28,6 @@ if TYPE_CHECKING:
     from archlint.analysis.load.offered_load import Load
     from archlint.analysis.load.surge_paths import SurgePaths
     from archlint.analysis.load.surges import Surges
-    from archlint.analysis.outages.cascade import OutageModel
-    from archlint.analysis.outages.fallback_load import TakenOver
     from archlint.analysis.ownership import Ownership
     from archlint.analysis.replication.counts import Replication
     from archlint.analysis.requests.graph import RequestGraph
@@ -135,14 +135,14 @@ class Analyses:
     @cached_property
     def single_failures(self) -> SingleFailures:
         """Return the analysis of which single instances and failure domains stop a flow with an objective."""
-        from archlint.analysis.failures.cuts import SingleFailures
+        from archlint.analysis.availability.cuts import SingleFailures
 
         return SingleFailures(self.systems, self.promises, self.knowledge)
 
     @cached_property
     def lapses(self) -> Lapses:
         """Return the analysis of single losses that outlast a cached answer, a cache or a buffer."""
-        from archlint.analysis.failures.lapses import Lapses
+        from archlint.analysis.availability.lapses import Lapses
 
         return Lapses(self.single_failures, self._time_to_fill)
 
@@ -154,28 +154,28 @@ class Analyses:
     @cached_property
     def availability(self) -> Availability:
         """Return the analysis of each flow's expected availability, and of the parts that lower it most."""
-        from archlint.analysis.failures.availability import Availability
+        from archlint.analysis.availability.flow_availability import Availability
 
         return Availability(self.single_failures.losses, self.promises, self.knowledge)
 
     @cached_property
     def recovery_cycles(self) -> RecoveryCycles:
         """Return the analysis of cycles of components that need each other to recover."""
-        from archlint.analysis.failures.recovery_cycles import RecoveryCycles
+        from archlint.analysis.availability.recovery_cycles import RecoveryCycles
 
         return RecoveryCycles(self.single_failures.losses)
 
     @cached_property
     def data_path(self) -> DataPath:
         """Return the analysis of where requests depend on a control plane."""
-        from archlint.analysis.failures.planes import DataPath
+        from archlint.analysis.availability.planes import DataPath
 
         return DataPath(self.systems, self.promises)
 
     @cached_property
     def budget_owners(self) -> BudgetOwners:
         """Return the analysis of dependencies, changes and single failures that alone use most of an error budget."""
-        from archlint.analysis.failures.budget_owners import BudgetOwners
+        from archlint.analysis.availability.budget_owners import BudgetOwners
 
         return BudgetOwners(self.availability, self.single_failures)
 
@@ -235,7 +235,7 @@ class Analyses:
     @cached_property
     def outages(self) -> OutageModel:
         """Return the model with which `cascade` follows a loss through the system."""
-        from archlint.analysis.outages.cascade import OutageModel
+        from archlint.analysis.cascades.cascade import OutageModel
 
         return OutageModel(
             self.single_failures.losses, self.availability.parts, self.capacity, self.retries, self.amplification
@@ -244,7 +244,7 @@ class Analyses:
     @cached_property
     def further_overloads(self) -> Mapping[Component, TakenOver]:
         """Return the components that a loss overloads behind a fallback, or through the fallbacks of several calls."""
-        from archlint.analysis.outages.further_load import further_overloads
+        from archlint.analysis.cascades.further_load import further_overloads
 
         return further_overloads(self.load, lambda: self.outages)
 

@@ -6,11 +6,11 @@ from collections.abc import Iterator, Set
 from itertools import takewhile
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.cuts import Hit, SinglePoint
-from archlint.analysis.failures.domains import Domain
-from archlint.analysis.failures.downtime import with_stated_recovery
-from archlint.analysis.failures.lapses import Lapse
-from archlint.analysis.failures.losses import Instance
+from archlint.analysis.availability.cuts import Hit, SinglePoint
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.downtime import with_stated_recovery
+from archlint.analysis.availability.lapses import Lapse
+from archlint.analysis.availability.losses import Instance
 from archlint.analysis.formulas.requirements import Group
 from archlint.analysis.load.consumers import sharing
 from archlint.analysis.load.topic_inflow import TopicInflow

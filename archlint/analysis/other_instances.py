@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.losses import Instance
+from archlint.analysis.availability.losses import Instance
 from archlint.analysis.limits.partitioned_logs import setting
 from archlint.analysis.orchestration import is_scheduled
 from archlint.analysis.protections import single_points as gaps

@@ -8,16 +8,16 @@ from operator import attrgetter
 from typing import Literal
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.availability import TIGHT, Contribution, FlowAvailability
-from archlint.analysis.failures.changes import Change
-from archlint.analysis.failures.domains import Domain
-from archlint.analysis.failures.losses import Instance
-from archlint.analysis.failures.measurements import measured_availability
-from archlint.analysis.failures.misses import bounded_range
-from archlint.analysis.failures.parts import FalliblePart, Leader, Own
+from archlint.analysis.availability.changes import Change
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.flow_availability import TIGHT, Contribution, FlowAvailability
+from archlint.analysis.availability.losses import Instance
+from archlint.analysis.availability.measurements import measured_availability
+from archlint.analysis.availability.misses import bounded_range
+from archlint.analysis.availability.parts import FalliblePart, Leader, Own
+from archlint.analysis.cascades.stopping import Element, SharedFate
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.formulas.windows import Failing, chance_kept
-from archlint.analysis.outages.stopping import Element, SharedFate
 from archlint.records import NamedTuple, dataclass, replace
 from archlint.system.elements import Component
 from archlint.time_units import YEAR

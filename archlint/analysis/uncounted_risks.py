@@ -8,16 +8,16 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.domains import Domain
-from archlint.analysis.failures.losses import Instance
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.losses import Instance
+from archlint.analysis.cascades.limits import use_at_peak
+from archlint.analysis.cascades.lost_time import LostTimes
+from archlint.analysis.cascades.minimal_sets import overloading
+from archlint.analysis.cascades.one_instance import has_several_in_one_place, without_one_instance
+from archlint.analysis.cascades.stopping import Element, SharedFate
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import fewest, greatest
 from archlint.analysis.load.mitigations import fails_on_timeout
-from archlint.analysis.outages.limits import use_at_peak
-from archlint.analysis.outages.lost_time import LostTimes
-from archlint.analysis.outages.minimal_sets import overloading
-from archlint.analysis.outages.one_instance import has_several_in_one_place, without_one_instance
-from archlint.analysis.outages.stopping import Element, SharedFate
 from archlint.analysis.replication.rotation import has_no_probe, stays_in_rotation
 from archlint.analysis.values import Known
 from archlint.records import dataclass

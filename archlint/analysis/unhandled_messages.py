@@ -11,6 +11,8 @@ from collections.abc import Iterator
 from typing import Literal, TypeAlias
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.answers import FailureRates
+from archlint.analysis.cascades.catching_up import brake_of
 from archlint.analysis.duplicates.redelivery import acknowledges_late, delivery_of
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.consumers import CatchUp, active_consumers, group_of, keeps_order, parallelism
@@ -23,8 +25,6 @@ from archlint.analysis.operations.buffers import (
     waits_in_memory,
 )
 from archlint.analysis.operations.outage_timeline import Timeline
-from archlint.analysis.outages.answers import FailureRates
-from archlint.analysis.outages.catching_up import brake_of
 from archlint.analysis.primitives.deliveries import deliveries_of, lease_of, usual, usual_deliveries
 from archlint.analysis.primitives.messages import expiry_of, keeps_expired
 from archlint.analysis.technology import behaves, runs

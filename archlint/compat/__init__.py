@@ -14,7 +14,7 @@ from importlib.machinery import ModuleSpec
 from types import ModuleType
 from typing import Any
 
-from archlint.compat.moved import MEMBERS, MOVED, RENAMED
+from archlint.compat.moved import FORMER_PACKAGES, MEMBERS, MOVED, RENAMED
 
 _WITH_OLD_NAMES = ("archlint.analysis", "archlint.checks")
 
@@ -30,7 +30,9 @@ class _Finder:
 
     @classmethod
     def find_spec(cls: Any, name: str, *_: object) -> ModuleSpec | None:
-        """Return a spec if `name` is the old path of a moved module, or else None."""
+        """Return a spec if `name` is the old path of a module or a package, or else None."""
+        if name in FORMER_PACKAGES:
+            return ModuleSpec(name, None, is_package=True)
         return ModuleSpec(name, cls) if name in MOVED else None
 
     @staticmethod

@@ -9,8 +9,8 @@ from archlint.analysis.requests.graph import reach
 from archlint.analysis.requests.paths import entries_of_draft, with_callers
 
 if TYPE_CHECKING:
-    from archlint.analysis.failures.cuts import SingleFailures
-    from archlint.analysis.failures.losses import Losses
+    from archlint.analysis.availability.cuts import SingleFailures
+    from archlint.analysis.availability.losses import Losses
     from archlint.system.elements import Component, Flow
 
 FREE_SPANS = 12

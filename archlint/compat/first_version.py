@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures import element_availability
+from archlint.analysis.availability import element_availability
 from archlint.analysis.limits import accounts, figures, technology_limits
 from archlint.analysis.limits.counters import CounterRange
 from archlint.analysis.limits.figures import Figure, Found, MeasureFunction, Relation, Subject, Term

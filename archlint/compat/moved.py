@@ -23,9 +23,30 @@ MOVED: dict[str, str] = {
     "archlint.analysis.diagram": "archlint.analysis.formulas.diagram",
     "archlint.analysis.domains": "archlint.analysis.failures.domains",
     "archlint.analysis.downtime": "archlint.analysis.failures.downtime",
+    "archlint.analysis.failures.availability": "archlint.analysis.availability.flow_availability",
+    "archlint.analysis.failures.bootstrap": "archlint.analysis.availability.bootstrap",
+    "archlint.analysis.failures.budget_owners": "archlint.analysis.availability.budget_owners",
+    "archlint.analysis.failures.changes": "archlint.analysis.availability.changes",
+    "archlint.analysis.failures.cuts": "archlint.analysis.availability.cuts",
+    "archlint.analysis.failures.cycles": "archlint.analysis.availability.cycles",
+    "archlint.analysis.failures.domains": "archlint.analysis.availability.domains",
+    "archlint.analysis.failures.downtime": "archlint.analysis.availability.downtime",
+    "archlint.analysis.failures.element_availability": "archlint.analysis.availability.element_availability",
     "archlint.analysis.failures.leaders": "archlint.analysis.replication.leaders",
+    "archlint.analysis.failures.losses": "archlint.analysis.availability.losses",
+    "archlint.analysis.failures.lost_writes": "archlint.analysis.availability.lost_writes",
     "archlint.analysis.failures.members": "archlint.analysis.replication.members",
+    "archlint.analysis.failures.needs": "archlint.analysis.availability.needs",
+    "archlint.analysis.failures.parts": "archlint.analysis.availability.parts",
+    "archlint.analysis.failures.planes": "archlint.analysis.availability.planes",
     "archlint.analysis.failures.quorum": "archlint.analysis.replication.partitions",
+    "archlint.analysis.failures.recovery_cycles": "archlint.analysis.availability.recovery_cycles",
+    "archlint.analysis.failures.service_levels": "archlint.analysis.availability.service_levels",
+    "archlint.analysis.failures.strong_writes": "archlint.analysis.replication.strong_writes",
+    "archlint.analysis.failures.survival": "archlint.analysis.availability.survival",
+    "archlint.analysis.failures.takeovers": "archlint.analysis.availability.takeovers",
+    "archlint.analysis.failures.union_bound": "archlint.analysis.availability.union_bound",
+    "archlint.analysis.failures.zone_capacity": "archlint.analysis.cascades.zone_capacity",
     "archlint.analysis.figures": "archlint.analysis.failures.element_availability",
     "archlint.analysis.finite_queue": "archlint.analysis.formulas.finite_queue",
     "archlint.analysis.formulas.closures.stoppers": "archlint.analysis.formulas.closures.cut_sets",
@@ -64,17 +85,34 @@ MOVED: dict[str, str] = {
     "archlint.analysis.operations.copies": "archlint.analysis.replication.counts",
     "archlint.analysis.operations.takers": "archlint.analysis.operations.rollout_targets",
     "archlint.analysis.ordering": "archlint.analysis.formulas.ordering",
-    "archlint.analysis.outages.stand_in_load": "archlint.analysis.outages.fallback_load",
+    "archlint.analysis.outages.answers": "archlint.analysis.cascades.answers",
+    "archlint.analysis.outages.cached_answers": "archlint.analysis.cascades.cached_answers",
+    "archlint.analysis.outages.cascade": "archlint.analysis.cascades.cascade",
+    "archlint.analysis.outages.common_causes": "archlint.analysis.cascades.common_causes",
+    "archlint.analysis.outages.delays": "archlint.analysis.cascades.delays",
+    "archlint.analysis.outages.expiry": "archlint.analysis.cascades.expiry",
+    "archlint.analysis.outages.flow_sets": "archlint.analysis.cascades.flow_sets",
+    "archlint.analysis.outages.further_load": "archlint.analysis.cascades.further_load",
+    "archlint.analysis.outages.held_slots": "archlint.analysis.cascades.held_slots",
+    "archlint.analysis.outages.limits": "archlint.analysis.cascades.limits",
+    "archlint.analysis.outages.lost_time": "archlint.analysis.cascades.lost_time",
+    "archlint.analysis.outages.minimal_sets": "archlint.analysis.cascades.minimal_sets",
+    "archlint.analysis.outages.shifted_load": "archlint.analysis.cascades.shifted_load",
+    "archlint.analysis.outages.stand_in_load": "archlint.analysis.cascades.fallback_load",
+    "archlint.analysis.outages.stopping": "archlint.analysis.cascades.stopping",
+    "archlint.analysis.outages.supplies": "archlint.analysis.cascades.supplies",
+    "archlint.analysis.outages.transitions": "archlint.analysis.cascades.transitions",
+    "archlint.analysis.outages.workers": "archlint.analysis.cascades.workers",
     "archlint.analysis.partitioned_logs": "archlint.analysis.limits.partitioned_logs",
     "archlint.analysis.parts": "archlint.analysis.failures.parts",
     "archlint.analysis.paths": "archlint.analysis.load.paths",
     "archlint.analysis.planes": "archlint.analysis.failures.planes",
     "archlint.analysis.platform_measures": "archlint.analysis.limits.measures.platforms",
     "archlint.analysis.primitives.copies": "archlint.analysis.replication.writes",
+    "archlint.analysis.primitives.duplicates": "archlint.analysis.primitives.unsafe_writes",
     "archlint.analysis.promises": "archlint.analysis.load.promises",
     "archlint.analysis.propagation": "archlint.analysis.load.propagation",
     "archlint.analysis.proxies": "archlint.analysis.timing.proxies",
-    "archlint.analysis.primitives.duplicates": "archlint.analysis.primitives.protections",
     "archlint.analysis.queueing": "archlint.analysis.formulas.queueing",
     "archlint.analysis.quorum": "archlint.analysis.failures.quorum",
     "archlint.analysis.raised": "archlint.analysis.limits.stated_limits",
@@ -180,6 +218,9 @@ MOVED: dict[str, str] = {
 }
 """An old path of a module, and the module that has its names. That may have moved again."""
 
+FORMER_PACKAGES = ("archlint.analysis.failures", "archlint.analysis.outages")
+"""Packages that are gone. `MOVED` has their modules."""
+
 RENAMED: dict[str, dict[str, str]] = {
     "archlint.analysis.accounts": {"Accounts": "archlint.compat.first_version.Accounts"},
     "archlint.analysis.costs.components": {"Part": "archlint.analysis.costs.components.CostTerm"},
@@ -197,29 +238,31 @@ RENAMED: dict[str, dict[str, str]] = {
     },
     "archlint.analysis.costs.providers": {"provider_of": "archlint.compat.costs.provider_of"},
     "archlint.analysis.failures.bootstrap": {
-        "Circle": "archlint.analysis.failures.bootstrap.NeedCycle",
-        "circles": "archlint.analysis.failures.bootstrap.unmet_cycles",
+        "Circle": "archlint.analysis.availability.bootstrap.NeedCycle",
+        "circles": "archlint.analysis.availability.bootstrap.unmet_cycles",
     },
-    "archlint.analysis.failures.budget_owners": {"Held": "archlint.analysis.failures.budget_owners.DependencyLimit"},
+    "archlint.analysis.failures.budget_owners": {
+        "Held": "archlint.analysis.availability.budget_owners.DependencyLimit"
+    },
     "archlint.analysis.failures.cuts": {
-        "PATIENCE": "archlint.analysis.failures.cuts.ONE_BY_ONE",
-        "EDGES_OF_ONE": "archlint.analysis.failures.extents.EDGES_OF_ONE",
+        "PATIENCE": "archlint.analysis.availability.cuts.ONE_BY_ONE",
+        "EDGES_OF_ONE": "archlint.analysis.availability.extents.EDGES_OF_ONE",
     },
-    "archlint.analysis.failures.cycles": {"CARRIERS": "archlint.analysis.failures.cycles.IN_CYCLES"},
+    "archlint.analysis.failures.cycles": {"CARRIERS": "archlint.analysis.availability.cycles.IN_CYCLES"},
     "archlint.analysis.failures.domains": {"host_of": "archlint.compat.unused.host_of"},
     "archlint.analysis.failures.element_availability": {
-        "Figures": "archlint.analysis.failures.element_availability.ElementAvailabilities",
+        "Figures": "archlint.analysis.availability.element_availability.ElementAvailabilities",
         "repair_of": "archlint.analysis.replication.recovery.repair_of",
     },
     "archlint.analysis.operations.backups": {"restore_time": "archlint.analysis.replication.recovery.restore_time"},
     "archlint.analysis.operations.buffers": {"RESPONSE": "archlint.analysis.replication.recovery.RESPONSE"},
     "archlint.analysis.failures.leaders": {"Led": "archlint.analysis.replication.leaders.StoreLeader"},
-    "archlint.analysis.failures.losses": {"Bridge": "archlint.analysis.failures.losses.StaleCacheFallback"},
+    "archlint.analysis.failures.losses": {"Bridge": "archlint.analysis.availability.losses.StaleCacheFallback"},
     "archlint.analysis.failures.needs": {
-        "Lately": "archlint.analysis.failures.needs.CachedWithin",
+        "Lately": "archlint.analysis.availability.needs.CachedWithin",
         "FREE_SPANS": "archlint.compat.failures.FREE_SPANS",
     },
-    "archlint.analysis.failures.parts": {"Part": "archlint.analysis.failures.parts.FalliblePart"},
+    "archlint.analysis.failures.parts": {"Part": "archlint.analysis.availability.parts.FalliblePart"},
     "archlint.analysis.failures.quorum": {
         "crashes_survived": "archlint.analysis.formulas.quorums.crashes_tolerated",
         "quorums_meet": "archlint.analysis.formulas.quorums.quorums_overlap",
@@ -238,7 +281,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "slug_of": "archlint.analysis.technology.slug_of",
     },
     "archlint.analysis.failures.recovery_cycles": {
-        "PATIENCE": "archlint.analysis.failures.recovery_cycles.MOST_TARGETS"
+        "PATIENCE": "archlint.analysis.availability.recovery_cycles.MOST_TARGETS"
     },
     "archlint.analysis.failures.survival": {
         "behaves": "archlint.analysis.technology.behaves",
@@ -376,29 +419,29 @@ RENAMED: dict[str, dict[str, str]] = {
         "nearest_of": "archlint.compat.requests.nearest_of",
         "stopped_with": "archlint.compat.requests.stopped_with",
     },
-    "archlint.analysis.outages.answers": {"Answers": "archlint.analysis.outages.answers.FailureRates"},
+    "archlint.analysis.outages.answers": {"Answers": "archlint.analysis.cascades.answers.FailureRates"},
     "archlint.analysis.outages.cascade": {
-        "Figures": "archlint.analysis.outages.cascade.OutageModel",
+        "Figures": "archlint.analysis.cascades.cascade.OutageModel",
         "delays_of": "archlint.compat.unused.delays_of",
     },
     "archlint.analysis.outages.common_causes": {
         "lost_by_common_causes": "archlint.compat.unused.lost_by_common_causes"
     },
     "archlint.analysis.outages.expiry": {"in_time": "archlint.compat.unused.in_time"},
-    "archlint.analysis.outages.limits": {"refuses_excess": "archlint.analysis.outages.limits.serves_under_overload"},
+    "archlint.analysis.outages.limits": {"refuses_excess": "archlint.analysis.cascades.limits.serves_under_overload"},
     "archlint.analysis.outages.minimal_sets": {
         "single_losses": "archlint.compat.unused.single_losses",
         "single_losses_later": "archlint.compat.unused.single_losses_later",
-        "Fates": "archlint.analysis.outages.stopping.SharedFate",
+        "Fates": "archlint.analysis.cascades.stopping.SharedFate",
     },
-    "archlint.analysis.outages.stopping": {"Fates": "archlint.analysis.outages.stopping.SharedFate"},
+    "archlint.analysis.outages.stopping": {"Fates": "archlint.analysis.cascades.stopping.SharedFate"},
     "archlint.analysis.outages.held_slots": {"pool_leaves_slots": "archlint.compat.unused.pool_leaves_slots"},
     "archlint.analysis.outages.workers": {"edges_of": "archlint.compat.unused.edges_of"},
     "archlint.analysis.partitioned_logs": {"bears_loss": "archlint.analysis.limits.partitioned_logs.tolerates_loss"},
     "archlint.analysis.primitives.admitted_load": {"own_limit": "archlint.analysis.load.rate_limits.rate_limit"},
     "archlint.analysis.primitives.cold_caches": {"rejects_excess": "archlint.compat.requests.rejects_excess"},
     "archlint.analysis.primitives.duplicates": {
-        "causes_unsafe_write": "archlint.analysis.primitives.protections.causes_only_unsafe_writes",
+        "causes_unsafe_write": "archlint.analysis.primitives.unsafe_writes.causes_only_unsafe_writes",
         "may_change": "archlint.compat.requests.may_change",
         "Repetition": "archlint.compat.duplicates.Repetition",
         "repetition": "archlint.compat.duplicates.repetition",
@@ -482,7 +525,7 @@ RENAMED: dict[str, dict[str, str]] = {
     "archlint.checks.error_budgets": {"has_flows": "archlint.checks.laws.failures.error_budgets.promises_something"},
     "archlint.checks.external_rates": {"OF_US": "archlint.analysis.load.rate_limits.OF_US"},
     "archlint.checks.idempotency": {
-        "IN_THE_SAME_TRANSACTION": "archlint.analysis.primitives.protections.IN_THE_SAME_TRANSACTION",
+        "IN_THE_SAME_TRANSACTION": "archlint.analysis.primitives.unsafe_writes.IN_THE_SAME_TRANSACTION",
     },
     "archlint.checks.kafka_partitions": {
         "NEAR": "archlint.checks.limits.partitions.overloads.NEAR",
@@ -553,16 +596,16 @@ RENAMED: dict[str, dict[str, str]] = {
 """Names that a module no longer has, by its path of that time, and the full names of what replaces them."""
 
 MEMBERS: dict[str, dict[str, str]] = {
-    "archlint.analysis.failures.availability": {
+    "archlint.analysis.availability.flow_availability": {
         "FlowAvailability.lacks": "missing",
         "Twin.lacks": "missing",
     },
-    "archlint.analysis.failures.cuts": {"SingleFailures.carries": "archlint.compat.failures.carries"},
-    "archlint.analysis.failures.element_availability": {
+    "archlint.analysis.availability.cuts": {"SingleFailures.carries": "archlint.compat.failures.carries"},
+    "archlint.analysis.availability.element_availability": {
         "Figure.lacks": "missing",
         "ElementAvailabilities.told": "stated",
     },
-    "archlint.analysis.failures.losses": {
+    "archlint.analysis.availability.losses": {
         "Losses.ways": "graph",
         "Losses.ages_before": "archlint.compat.failures.ages_before",
         "Losses.flows_restrict": "archlint.compat.failures.flows_restrict",
@@ -570,7 +613,7 @@ MEMBERS: dict[str, dict[str, str]] = {
         "Losses.able_components": "provider_components",
         "Losses.rescuers": "failover_targets",
     },
-    "archlint.analysis.failures.takeovers": {"Takeover.bearable": "allowed"},
+    "archlint.analysis.availability.takeovers": {"Takeover.bearable": "allowed"},
     "archlint.analysis.formulas.queueing": {
         "MMc.empty_probability": "archlint.compat.queueing.empty_probability",
         "MMc.mean_response": "archlint.compat.queueing.mean_response",

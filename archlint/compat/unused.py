@@ -4,8 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
-from archlint.analysis.failures.availability import FlowAvailability
-from archlint.analysis.failures.zone_capacity import ZoneLoss
+from archlint.analysis.availability.flow_availability import FlowAvailability
+from archlint.analysis.cascades.answers import FailureRates
+from archlint.analysis.cascades.cascade import Cascade, OutageModel
+from archlint.analysis.cascades.common_causes import CommonCauses
+from archlint.analysis.cascades.delays import Delays
+from archlint.analysis.cascades.expiry import Expired, Timely, _expired_calls, _late_answers
+from archlint.analysis.cascades.minimal_sets import MinimalSets
+from archlint.analysis.cascades.stopping import Element, SharedFate
+from archlint.analysis.cascades.workers import causes_work, consumers_behind, start_of
+from archlint.analysis.cascades.zone_capacity import ZoneLoss
 from archlint.analysis.formulas.thresholds import nearest_start
 from archlint.analysis.limits.connections import pool_of_caller, pools_in
 from archlint.analysis.limits.stated_limits import Bound
@@ -16,15 +24,7 @@ from archlint.analysis.load.hot_keys import SPLIT
 from archlint.analysis.load.instances import greatest, scale
 from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.partition_keys import hottest_share_of
-from archlint.analysis.load.protections import states_order
-from archlint.analysis.outages.answers import FailureRates
-from archlint.analysis.outages.cascade import Cascade, OutageModel
-from archlint.analysis.outages.common_causes import CommonCauses
-from archlint.analysis.outages.delays import Delays
-from archlint.analysis.outages.expiry import Expired, Timely, _expired_calls, _late_answers
-from archlint.analysis.outages.minimal_sets import MinimalSets
-from archlint.analysis.outages.stopping import Element, SharedFate
-from archlint.analysis.outages.workers import causes_work, consumers_behind, start_of
+from archlint.analysis.load.plausibility import states_order
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.analysis.requests.paths import Entry
 from archlint.analysis.technology import _built_in_catalogue

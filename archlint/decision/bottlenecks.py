@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.outages.loss import Loss
-from archlint.analysis.outages.transitions import fullest_after
+from archlint.analysis.cascades.loss import Loss
+from archlint.analysis.cascades.transitions import fullest_after
 from archlint.engine.request import Request
 from archlint.queries.walls import RESOURCES
 from archlint.queries.walls.all_walls import all_walls

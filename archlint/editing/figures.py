@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.outages.supplies import share_used
+from archlint.analysis.cascades.supplies import share_used
 from archlint.analysis.values import Known, Unknown
 from archlint.editing.names import Symbol
 from archlint.plugin import show

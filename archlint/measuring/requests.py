@@ -6,7 +6,7 @@ import math
 import statistics
 from collections.abc import Iterator, Mapping, Sequence
 
-from archlint.analysis.failures.measurements import strictest_objective
+from archlint.analysis.availability.measurements import strictest_objective
 from archlint.measuring.figures import TOLERANCE, Figure, manifest_value, may_be_chance
 from archlint.measuring.history import DAY, HOUR, History
 from archlint.measuring.matching import Matching, setting_line

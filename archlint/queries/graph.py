@@ -8,7 +8,7 @@ from itertools import pairwise
 from typing import TYPE_CHECKING, Literal, TypeAlias
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.outages.supplies import share_used
+from archlint.analysis.cascades.supplies import share_used
 from archlint.analysis.values import Known
 from archlint.engine.causes import distinct_findings
 from archlint.engine.results import Report, ReportedFinding

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.limits import use_at_peak
+from archlint.analysis.cascades.supplies import Behind, falling_behind
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.disks import disk_use, is_enlarged
 from archlint.analysis.limits.growth import after, figures_date, month_name
-from archlint.analysis.outages.limits import use_at_peak
-from archlint.analysis.outages.supplies import Behind, falling_behind
 from archlint.analysis.values import Known
 from archlint.engine.places import route_of
 from archlint.engine.request import Request

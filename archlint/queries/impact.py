@@ -7,10 +7,10 @@ from collections.abc import Iterable, Iterator
 from typing import Literal
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.cascade import Cascade, Loss, if_hanging
+from archlint.analysis.cascades.occupancy import FullPool
+from archlint.analysis.cascades.paths import SLIGHT
 from archlint.analysis.operations.outage_timeline import Timeline, timeline
-from archlint.analysis.outages.cascade import Cascade, Loss, if_hanging
-from archlint.analysis.outages.occupancy import FullPool
-from archlint.analysis.outages.paths import SLIGHT
 from archlint.analysis.requests.paths import Entry
 from archlint.analysis.unhandled_messages import Unhandled, unhandled_in
 from archlint.plugin import show

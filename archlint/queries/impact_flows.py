@@ -10,19 +10,19 @@ from operator import attrgetter
 from typing import Literal, TypeAlias, get_args
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.domains import Domain
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.cascades.cascade import Cascade, OutOfSlots, answers_after
+from archlint.analysis.cascades.ejection import Ejected
+from archlint.analysis.cascades.expiry import Expired, Timely
+from archlint.analysis.cascades.minimal_sets import failing_between
+from archlint.analysis.cascades.occupancy import FullPool
+from archlint.analysis.cascades.paths import SLIGHT, FailingPaths, SlowPaths, search_substitutes, search_work_edges
+from archlint.analysis.cascades.supplies import Supply
+from archlint.analysis.cascades.transitions import running_short
+from archlint.analysis.cascades.workers import Needed, start_of
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.operations.allowances import allowance_of
 from archlint.analysis.operations.probes import deep_probes
-from archlint.analysis.outages.cascade import Cascade, OutOfSlots, answers_after
-from archlint.analysis.outages.ejection import Ejected
-from archlint.analysis.outages.expiry import Expired, Timely
-from archlint.analysis.outages.minimal_sets import failing_between
-from archlint.analysis.outages.occupancy import FullPool
-from archlint.analysis.outages.paths import SLIGHT, FailingPaths, SlowPaths, search_substitutes, search_work_edges
-from archlint.analysis.outages.supplies import Supply
-from archlint.analysis.outages.transitions import running_short
-from archlint.analysis.outages.workers import Needed, start_of
 from archlint.analysis.requests.paths import Entry
 from archlint.analysis.unhandled_messages import Unhandled, unhandled_after
 from archlint.analysis.values import Known

@@ -6,9 +6,14 @@ import math
 from collections.abc import Iterable, Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.domains import places_known
-from archlint.analysis.failures.recovery_cycles import needed_to_start
-from archlint.analysis.failures.survival import is_own
+from archlint.analysis.availability.domains import places_known
+from archlint.analysis.availability.recovery_cycles import needed_to_start
+from archlint.analysis.availability.survival import is_own
+from archlint.analysis.cascades.cascade import Cascade, delays_in, hanging_in, has_capacity, strained, unknown_loads
+from archlint.analysis.cascades.contention import Contention
+from archlint.analysis.cascades.loss import guests_of, loses_instances, partly_lost
+from archlint.analysis.cascades.occupancy import hold_time
+from archlint.analysis.cascades.poolers import poolers_used
 from archlint.analysis.formulas.chances import SAMPLES
 from archlint.analysis.formulas.utilisation import HEADROOM
 from archlint.analysis.load.callers import calls_at, opened_by
@@ -17,11 +22,6 @@ from archlint.analysis.load.offered_load import load_fields
 from archlint.analysis.load.poolers import server_pools
 from archlint.analysis.operations.buffers import buffer_of
 from archlint.analysis.operations.outage_timeline import Timeline
-from archlint.analysis.outages.cascade import Cascade, delays_in, hanging_in, has_capacity, strained, unknown_loads
-from archlint.analysis.outages.contention import Contention
-from archlint.analysis.outages.loss import guests_of, loses_instances, partly_lost
-from archlint.analysis.outages.occupancy import hold_time
-from archlint.analysis.outages.poolers import poolers_used
 from archlint.analysis.replication.failover import has_two_failovers, spreads_itself
 from archlint.analysis.replication.recovery import WITHIN_REGION
 from archlint.analysis.replication.rotation import is_unprobed

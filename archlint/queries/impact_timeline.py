@@ -6,10 +6,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Literal
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.cascade import Cascade
+from archlint.analysis.cascades.paths import SLIGHT
+from archlint.analysis.cascades.workers import Needed
 from archlint.analysis.operations.outage_timeline import Event, Moment
-from archlint.analysis.outages.cascade import Cascade
-from archlint.analysis.outages.paths import SLIGHT
-from archlint.analysis.outages.workers import Needed
 from archlint.analysis.replication.recovery import RecoveryTime, failover_time, recovery_time, restore_time
 from archlint.analysis.requests.paths import Entry
 from archlint.analysis.requests.standbys import failover_targets

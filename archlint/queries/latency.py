@@ -6,9 +6,9 @@ import math
 from functools import partial
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.strong_writes import waits_for_regions
 from archlint.analysis.formulas.tail import share_quantile
 from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.replication.strong_writes import waits_for_regions
 from archlint.analysis.requests.objectives import LatencyLimit
 from archlint.analysis.timing.critical_path import Path
 from archlint.analysis.timing.steps import Step

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from functools import cache
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.downtime import Budget
-from archlint.analysis.outages.minimal_sets import FailureSet, FailureSets, Stops, failure_sets
+from archlint.analysis.availability.downtime import Budget
+from archlint.analysis.cascades.minimal_sets import FailureSet, FailureSets, Stops, failure_sets
 from archlint.analysis.requests.paths import Entry, entries_of_draft
 from archlint.records import NamedTuple, dataclass, replace
 from archlint.system.elements import Component, Flow

@@ -6,10 +6,10 @@ import math
 from collections.abc import Iterable, Iterator
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.cascade import Cascade, answers_after, overloaded_in
+from archlint.analysis.cascades.workers import Needed
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.operations.outage_timeline import Event, Timeline
-from archlint.analysis.outages.cascade import Cascade, answers_after, overloaded_in
-from archlint.analysis.outages.workers import Needed
 from archlint.analysis.primitives.cold_caches import cold_reads
 from archlint.analysis.replication.failover import has_two_failovers, is_automatic
 from archlint.analysis.replication.recovery import node_failover_time, restore_time

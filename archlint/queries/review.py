@@ -7,8 +7,8 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.domains import Domain
-from archlint.analysis.outages.cascade import Loss
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.cascades.cascade import Loss
 from archlint.engine.request import Request
 from archlint.engine.results import Report, ReportedFinding
 from archlint.queries.cost import Cost, cost

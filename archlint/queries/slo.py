@@ -11,14 +11,20 @@ import math
 from collections.abc import Iterator, Mapping, Sequence
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.availability import Availability, FlowAvailability
-from archlint.analysis.failures.budget_owners import spent, surely_kept
-from archlint.analysis.failures.measurements import has_too_few_requests
-from archlint.analysis.failures.misses import Estimate, availability_range, bounded_range, estimate_behind_miss, is_met
+from archlint.analysis.availability.budget_owners import spent, surely_kept
+from archlint.analysis.availability.flow_availability import Availability, FlowAvailability
+from archlint.analysis.availability.measurements import has_too_few_requests
+from archlint.analysis.availability.misses import (
+    Estimate,
+    availability_range,
+    bounded_range,
+    estimate_behind_miss,
+    is_met,
+)
+from archlint.analysis.cascades.common_causes import CommonCauses
+from archlint.analysis.cascades.minimal_sets import SHARES, MinimalSets, has_untried_overloads
+from archlint.analysis.cascades.stopping import SharedFate
 from archlint.analysis.operations.allowances import allowance_of
-from archlint.analysis.outages.common_causes import CommonCauses
-from archlint.analysis.outages.minimal_sets import SHARES, MinimalSets, has_untried_overloads
-from archlint.analysis.outages.stopping import SharedFate
 from archlint.analysis.requests.objectives import limits_of
 from archlint.analysis.requests.slo_scope import window_of
 from archlint.analysis.spending import Spender, Spending, chance_to_meet, failings, mean_cost, spenders

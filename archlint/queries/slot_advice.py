@@ -9,12 +9,12 @@ import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.cascade import Loss, OutOfSlots, cascade, if_hanging
 from archlint.analysis.formulas.queueing import MMc, erlang_b
 from archlint.analysis.formulas.tail import CUT, Quantiles, slowest_healthy
 from archlint.analysis.formulas.utilisation import HEADROOM
 from archlint.analysis.load.breakers import FEW
 from archlint.analysis.load.waiting import requests_making
-from archlint.analysis.outages.cascade import Loss, OutOfSlots, cascade, if_hanging
 from archlint.analysis.timing.slow_targets import rounds, tries_of_slow
 from archlint.analysis.values import Known
 from archlint.engine.places import route_of

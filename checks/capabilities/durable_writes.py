@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.availability.lost_writes import lag_of, losses_without_a_current_copy
 from archlint.analysis.capabilities.guaranteed import Answer, answer_of
 from archlint.analysis.capabilities.journeys import Journey
 from archlint.analysis.capabilities.places import unknown_at
 from archlint.analysis.capabilities.requirements import Requirement
 from archlint.analysis.capabilities.traits import has_trait
-from archlint.analysis.failures.lost_writes import lag_of, losses_without_a_current_copy
 from archlint.analysis.limits.partitioned_logs import (
     SettingValue,
     acks,

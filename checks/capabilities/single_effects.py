@@ -16,7 +16,7 @@ from archlint.analysis.duplicates.resending import resend_of
 from archlint.analysis.formulas.thresholds import at_least
 from archlint.analysis.primitives.idempotency import shortfall_of_dedupe, shortfall_of_idempotency
 from archlint.analysis.primitives.messages import expiry_of
-from archlint.analysis.primitives.protections import is_harmless_target, tolerates_duplicates
+from archlint.analysis.primitives.unsafe_writes import is_harmless_target, tolerates_duplicates
 from archlint.analysis.protections.model import assumed_by
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, technology_breach
 from archlint.checks.capabilities.safe_writes import multi_leader_breach

@@ -6,7 +6,7 @@ from itertools import pairwise
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.measurements import measured_availability
+from archlint.analysis.availability.measurements import measured_availability
 from archlint.analysis.formulas.tail import quantiles_of
 from archlint.analysis.formulas.thresholds import at_least
 from archlint.analysis.limits.partitioned_logs import acks
@@ -508,7 +508,7 @@ def _may_lose_nothing(topic: Topic) -> bool:
     """Return whether the broker has an RPO of zero, and the topic states no weaker delivery."""
     if topic.broker.spec.rpo is None or topic.spec.delivery is not None:
         return False
-    from archlint.analysis.failures.lost_writes import rpo_of
+    from archlint.analysis.availability.lost_writes import rpo_of
 
     return rpo_of(topic.broker, "instance") == 0
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.changes import classes_of, is_of_database
+from archlint.analysis.availability.changes import classes_of, is_of_database
 from archlint.analysis.formulas.utilisation import BUSY
 from archlint.analysis.limits.connections import connection_limit, pools_at
 from archlint.analysis.limits.disks import disk_of, is_enlarged, share_of_a_node

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.changes import (
+from archlint.analysis.availability.changes import (
     classes_of,
     detection_time,
     exposed_share,

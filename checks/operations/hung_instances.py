@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.loss import hanging_share
 from archlint.analysis.load.instances import fewest
 from archlint.analysis.operations.probes import balancers_of
-from archlint.analysis.outages.loss import hanging_share
 from archlint.analysis.replication.rotation import has_no_probe, stays_in_rotation
 from archlint.plugin import INFO, WARNING, Evidence, Finding, Service, check, need, quoted_edit, show
 

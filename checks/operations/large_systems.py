@@ -8,7 +8,7 @@ from itertools import combinations
 from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.changes import classes_of, is_of_database
+from archlint.analysis.availability.changes import classes_of, is_of_database
 from archlint.analysis.formulas.thresholds import NEAR, at_most, exceeds, round_down
 from archlint.analysis.load.consumers import group_of
 from archlint.analysis.load.instances import greatest, rate_of_one

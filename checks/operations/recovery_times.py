@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.domains import Domain
-from archlint.analysis.failures.takeovers import is_proven, lacks_failover
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.takeovers import is_proven, lacks_failover
 from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down, round_up
 from archlint.analysis.operations.recovery_times import (
     Recovery,

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.availability.domains import WIDE, Domain
 from archlint.analysis.evidence import is_unchecked, of_protection, verification_of
-from archlint.analysis.failures.domains import WIDE, Domain
 from archlint.analysis.formulas.thresholds import exceeds, round_down, round_up
 from archlint.analysis.operations.backups import backup_of, copy_time, returns_without_restore
 from archlint.analysis.operations.derived_data import has_a_source

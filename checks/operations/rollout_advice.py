@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.analysis.failures.changes import detection_time
+from archlint.analysis.availability.changes import detection_time
 from archlint.analysis.formulas.thresholds import round_down, round_up
 from archlint.plugin import Remedy, System, edit, quoted_edit
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.changes import classes_of, is_of_database, reaches_all_at_once, time_to_restore
-from archlint.analysis.failures.downtime import Budget
+from archlint.analysis.availability.changes import classes_of, is_of_database, reaches_all_at_once, time_to_restore
+from archlint.analysis.availability.downtime import Budget
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.operations.rollout_targets import around_entry, behind_entries, crashed_by, flows_failing_with

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.lost_writes import lag_of
+from archlint.analysis.availability.lost_writes import lag_of
 from archlint.analysis.formulas.quorums import majority
 from archlint.analysis.replication.consistency_levels import level_of, stated_levels
 from archlint.analysis.replication.counts import replication_of

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.measurements import availability_bound, has_too_few_requests, measured_availability
+from archlint.analysis.availability.measurements import availability_bound, has_too_few_requests, measured_availability
+from archlint.analysis.cascades.held_slots import is_held_apart
 from archlint.analysis.limits.measures.topics import consumers
 from archlint.analysis.load.instances import fewest
 from archlint.analysis.load.mitigations import hides_slow_answers, limit_in_flight
 from archlint.analysis.load.waiting import limit_at_pool, requests_waiting
-from archlint.analysis.outages.held_slots import is_held_apart
 from archlint.analysis.primitives.lag import allowed_lag
 from archlint.analysis.settings.configuration import time
 from archlint.analysis.technology import runs

@@ -10,7 +10,6 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.redelivery import delivery_of
 from archlint.analysis.limits.crash_loss import SYNCED, CrashLoss, crash_loss
 from archlint.analysis.load.callers import calls_to
-from archlint.analysis.primitives.protections import tolerates_duplicates
 from archlint.analysis.primitives.steps import (
     calls_for,
     can_be_declined,
@@ -24,6 +23,7 @@ from archlint.analysis.primitives.steps import (
     timeout_of,
     total_time,
 )
+from archlint.analysis.primitives.unsafe_writes import tolerates_duplicates
 from archlint.analysis.technology import does, runs, runs_on_one_of
 from archlint.checks.summaries import fitted
 from archlint.plugin import (

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.outages.occupancy import FullPool
+from archlint.analysis.cascades.occupancy import FullPool
 from archlint.analysis.primitives.cold_caches import FLUSH, EntryLoss, entry_losses, pools_of_misses, readers_hold_back
 from archlint.plugin import ERROR, WARNING, Cache, Call, Evidence, Finding, Related, given, show
 

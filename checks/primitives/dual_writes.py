@@ -17,7 +17,7 @@ from archlint.analysis.primitives.joint_writes import (
     writes_with,
 )
 from archlint.analysis.primitives.message_loss import is_disposable, is_of_best_effort_flows, must_be_kept
-from archlint.analysis.primitives.protections import keys_of_consumers
+from archlint.analysis.primitives.unsafe_writes import keys_of_consumers
 from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.settings.configuration import flag
 from archlint.analysis.technology import behaves, reached_by

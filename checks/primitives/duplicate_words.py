@@ -32,7 +32,7 @@ from archlint.analysis.primitives.idempotency import (
     takes_no_key,
     unsafe_write_behind,
 )
-from archlint.analysis.primitives.protections import keys_downstream, only_reads
+from archlint.analysis.primitives.unsafe_writes import keys_downstream, only_reads
 from archlint.analysis.protections import duplicates as gaps
 from archlint.analysis.protections.model import Shortfall, assumed_by
 from archlint.analysis.requests.kinds import consumes_causing

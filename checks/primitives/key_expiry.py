@@ -11,8 +11,8 @@ from archlint.analysis.primitives.deliveries import deliveries_of, lease_of
 from archlint.analysis.primitives.idempotency import skips_resent_messages
 from archlint.analysis.primitives.message_ids import is_given_by_broker
 from archlint.analysis.primitives.messages import least_redelivery
-from archlint.analysis.primitives.protections import has_only_safe_effects
 from archlint.analysis.primitives.repeats import consumes_behind
+from archlint.analysis.primitives.unsafe_writes import has_only_safe_effects
 from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.timing.retries import time_of_deliveries
 from archlint.checks.summaries import fitted

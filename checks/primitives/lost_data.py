@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.lost_writes import rpo_of
+from archlint.analysis.availability.lost_writes import rpo_of
 from archlint.analysis.formulas.thresholds import at_least, exceeds
 from archlint.analysis.limits.crash_loss import scopes_without_copy
 from archlint.analysis.load.callers import calls_to

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.availability.lost_writes import rpo_of
 from archlint.analysis.capabilities.guaranteed import missing
-from archlint.analysis.failures.lost_writes import rpo_of
 from archlint.analysis.formulas.thresholds import round_down
 from archlint.analysis.primitives.joint_writes import keeps_objects
 from archlint.analysis.replication.writes import (

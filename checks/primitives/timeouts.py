@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.background import may_be_late
+from archlint.analysis.cascades.held_slots import holds_a_slot, is_held_apart
 from archlint.analysis.limits.run_limits import run_limit
 from archlint.analysis.load.breakers import FEW
 from archlint.analysis.load.callers import calls_to
-from archlint.analysis.outages.held_slots import holds_a_slot, is_held_apart
 from archlint.analysis.requests.kinds import may_cause
 from archlint.analysis.technology import stays_open, technology_of
 from archlint.analysis.timing.library_defaults import client_retries

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.availability.downtime import Budget
 from archlint.analysis.evidence import is_unchecked
-from archlint.analysis.failures.downtime import Budget
 from archlint.analysis.operations.signals import shows
 from archlint.analysis.replication.counts import members_of
 from archlint.analysis.replication.members import replicates_itself

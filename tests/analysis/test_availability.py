@@ -13,7 +13,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.availability import FlowAvailability
+from archlint.analysis.availability.flow_availability import FlowAvailability
 from archlint.analysis.formulas import structure
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load

@@ -5,8 +5,8 @@ from __future__ import annotations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from archlint.analysis.failures.bootstrap import Need, unmet
-from archlint.analysis.failures.bootstrap import unmet_cycles as circles
+from archlint.analysis.availability.bootstrap import Need, unmet
+from archlint.analysis.availability.bootstrap import unmet_cycles as circles
 
 Plain = Need[int, bool]
 NODES = range(7)

@@ -12,8 +12,8 @@ from typing import Any
 import pytest
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.domains import Domain
-from archlint.analysis.outages.cascade import Cascade, Loss, cascade
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.cascades.cascade import Cascade, Loss, cascade
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.system.workspace import link

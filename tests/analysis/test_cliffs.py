@@ -28,7 +28,7 @@ def test_rounded_ages_give_an_upper_bound_and_say_so(monkeypatch) -> None:
 
     is_cut, exact, parts = solved()
     assert not is_cut
-    monkeypatch.setattr("archlint.analysis.failures.needs.SPANS", 0.005)
+    monkeypatch.setattr("archlint.analysis.availability.needs.SPANS", 0.005)
     is_cut, rounded, fewer = solved()
     assert is_cut
     assert fewer < parts

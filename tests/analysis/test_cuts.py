@@ -11,10 +11,10 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures import cuts
-from archlint.analysis.failures.cuts import SingleFailures
-from archlint.analysis.failures.domains import Domain
-from archlint.analysis.failures.losses import Instance
+from archlint.analysis.availability import cuts
+from archlint.analysis.availability.cuts import SingleFailures
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.losses import Instance
 from archlint.analysis.values import Unknown
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load

@@ -6,7 +6,7 @@ import json
 from itertools import permutations
 from typing import Any
 
-from archlint.analysis.failures.cycles import Cycle, dependency_cycles
+from archlint.analysis.availability.cycles import Cycle, dependency_cycles
 from archlint.manifest.loading import load
 from archlint.system.workspace import link
 

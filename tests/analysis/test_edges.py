@@ -8,7 +8,7 @@ from fractions import Fraction
 
 import pytest
 
-from archlint.analysis.failures.downtime import Budget, Failure
+from archlint.analysis.availability.downtime import Budget, Failure
 from archlint.analysis.formulas.mesh import held_by_each, in_largest_cell, most_members, pairs
 from archlint.analysis.formulas.queueing import MMc, erlang_b, erlang_c
 from archlint.analysis.formulas.quorums import byzantine_tolerated as byzantine_faults

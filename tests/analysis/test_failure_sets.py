@@ -11,11 +11,11 @@ from typing import Any
 import pytest
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.domains import Domain
-from archlint.analysis.failures.losses import Instance
-from archlint.analysis.outages.answers import FailureRates
-from archlint.analysis.outages.cascade import Loss, cascade
-from archlint.analysis.outages.minimal_sets import failure_sets
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.losses import Instance
+from archlint.analysis.cascades.answers import FailureRates
+from archlint.analysis.cascades.cascade import Loss, cascade
+from archlint.analysis.cascades.minimal_sets import failure_sets
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.knowledge.catalogue import Catalogue

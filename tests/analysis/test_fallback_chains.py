@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.availability import FlowAvailability
+from archlint.analysis.availability.flow_availability import FlowAvailability
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.system.workspace import link

@@ -9,10 +9,10 @@ from pathlib import Path
 
 import pytest
 
+from archlint.analysis.cascades.supplies import supplies
 from archlint.analysis.formulas.onset import crossing, onset
 from archlint.analysis.formulas.polyline import Polyline
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
-from archlint.analysis.outages.supplies import supplies
 from archlint.compat.unused import too_few_from
 from archlint.engine.linting import analyses_with_multiplier, settings_finder
 from archlint.engine.loading import load_workspace

@@ -11,7 +11,7 @@ from collections import deque
 from dataclasses import dataclass
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.outages.cascade import Loss, cascade
+from archlint.analysis.cascades.cascade import Loss, cascade
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.system.workspace import link

@@ -12,7 +12,7 @@ import networkx as nx
 import pytest
 import yaml
 
-from archlint.analysis.failures.downtime import Budget, Failure
+from archlint.analysis.availability.downtime import Budget, Failure
 from archlint.analysis.formulas.queueing import MMc, erlang_b, littles_concurrency
 from archlint.analysis.formulas.quorums import byzantine_tolerated as byzantine_faults
 from archlint.analysis.formulas.quorums import crashes_tolerated as crashes_survived

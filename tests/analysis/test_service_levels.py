@@ -7,7 +7,7 @@ import datetime
 import pytest
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.service_levels import ServiceLevel, service_level
+from archlint.analysis.availability.service_levels import ServiceLevel, service_level
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.system.workspace import link

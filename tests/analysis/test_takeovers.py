@@ -8,8 +8,8 @@ import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
-from archlint.analysis.failures.downtime import Budget, Failure
-from archlint.analysis.failures.takeovers import Takeover
+from archlint.analysis.availability.downtime import Budget, Failure
+from archlint.analysis.availability.takeovers import Takeover
 from archlint.time_units import YEAR
 
 MONTH = 30 * 86400.0

@@ -11,7 +11,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.availability import FlowAvailability
+from archlint.analysis.availability.flow_availability import FlowAvailability
 from archlint.checks.laws.failures.end_to_end import availability_below_slo
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load

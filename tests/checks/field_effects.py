@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.loss import Loss
 from archlint.analysis.operations.outage_timeline import timeline
-from archlint.analysis.outages.loss import Loss
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.judging import SystemChecker
 from archlint.engine.linting import link_files

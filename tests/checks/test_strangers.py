@@ -143,7 +143,7 @@ def test_a_large_flow_keeps_its_error_beside_a_stranger(flows: int) -> None:
 )
 def test_a_flow_that_was_cut_short_says_so(monkeypatch, followed: int, severity: Severity, words: str) -> None:
     for name in ("ONE_BY_ONE", "FEWEST_FOLLOWED", "SMALL"):
-        monkeypatch.setattr(f"archlint.analysis.failures.availability.{name}", followed)
+        monkeypatch.setattr(f"archlint.analysis.availability.flow_availability.{name}", followed)
     (finding,) = (finding for finding in lint(shop(90)).findings if finding.code == "LAW100")
     assert finding.severity == severity
     assert "followed only in part" in finding.message
@@ -199,7 +199,7 @@ def test_answers_do_not_change_beside_a_large_stranger(tmp_path: Path, monkeypat
     small = {"slo.LARGE": 10, "slo.WORK_OF_ONE": 0, "slo.NEAREST": 0, "slo.SHARES": 100, "review.WORK": 16}
     for name, value in {**small, "runbook.pages.WORK": 16}.items():
         monkeypatch.setattr(f"archlint.queries.{name}", value)
-    monkeypatch.setattr("archlint.analysis.outages.minimal_sets.WORK_BESIDE", 40)
+    monkeypatch.setattr("archlint.analysis.cascades.minimal_sets.WORK_BESIDE", 40)
     alone = answers_of("films", tmp_path / "alone", FALLS_BACK, NOBODY)
     assert answers_of("films", tmp_path / "beside", wiki(20), FALLS_BACK, shop(20)) == alone
     (flow,) = alone["slo"]
@@ -208,7 +208,7 @@ def test_answers_do_not_change_beside_a_large_stranger(tmp_path: Path, monkeypat
 
 
 def test_a_flow_says_that_not_every_loss_was_tried(tmp_path: Path, monkeypatch, capsys) -> None:
-    monkeypatch.setattr("archlint.analysis.outages.minimal_sets.WORK_BESIDE", 0)
+    monkeypatch.setattr("archlint.analysis.cascades.minimal_sets.WORK_BESIDE", 0)
     (file := tmp_path / "archlint.yaml").write_text(FALLS_BACK.replace("replicas: 3,", "own: {availability: 100%},"))
     main(["slo", str(file)])
     assert "Not every loss was tried for overload" in capsys.readouterr().out

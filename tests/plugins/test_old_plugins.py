@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.analysis.failures.cuts import SingleFailures
+from archlint.analysis.availability.cuts import SingleFailures
 from archlint.engine.loading import load_workspace
 from archlint.engine.registration import registry_of
 from archlint.engine.request import Request

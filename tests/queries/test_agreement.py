@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.cascade import Loss
 from archlint.analysis.costs.usage import kept
-from archlint.analysis.outages.cascade import Loss
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.engine.session import run

@@ -6,9 +6,9 @@ import datetime
 
 import pytest
 
-from archlint.analysis.failures.domains import Domain
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.cascades.cascade import Loss
 from archlint.analysis.formulas.windows import Failing, chance_kept
-from archlint.analysis.outages.cascade import Loss
 from archlint.compat.formulas import of_average
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.outages.cascade import Loss
+from archlint.analysis.cascades.cascade import Loss
 from archlint.engine.registration import load_registry
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load

@@ -6,8 +6,8 @@ from random import Random
 
 import pytest
 
-from archlint.analysis.outages import answers, minimal_sets
-from archlint.analysis.outages.cascade import Loss
+from archlint.analysis.cascades import answers, minimal_sets
+from archlint.analysis.cascades.cascade import Loss
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.queries.impact import impact

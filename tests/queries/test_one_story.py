@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from archlint.analysis.outages.minimal_sets import loss_of
-from archlint.analysis.outages.stopping import SharedFate
+from archlint.analysis.cascades.minimal_sets import loss_of
+from archlint.analysis.cascades.stopping import SharedFate
 from archlint.cli.main import main
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request

@@ -8,9 +8,9 @@ import math
 
 import pytest
 
-from archlint.analysis.failures.parts import Brief
+from archlint.analysis.availability.parts import Brief
+from archlint.analysis.cascades import minimal_sets
 from archlint.analysis.formulas.structure import StructureFunction
-from archlint.analysis.outages import minimal_sets
 from archlint.cli.main import main
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
@@ -271,9 +271,9 @@ def test_an_outage_is_divided_only_by_the_cached_answers_that_stand_before_it():
 
 def test_a_flow_among_many_has_two_ends_and_is_exact_alone(monkeypatch):
     """Six services in a row lose 0.01% each. Followed through three, the flow loses at most the sum."""
-    monkeypatch.setattr("archlint.analysis.failures.availability.FEWEST_FOLLOWED", 3)
-    monkeypatch.setattr("archlint.analysis.failures.availability.ONE_BY_ONE", 6)
-    monkeypatch.setattr("archlint.analysis.failures.availability.SMALL", 3)
+    monkeypatch.setattr("archlint.analysis.availability.flow_availability.FEWEST_FOLLOWED", 3)
+    monkeypatch.setattr("archlint.analysis.availability.flow_availability.ONE_BY_ONE", 6)
+    monkeypatch.setattr("archlint.analysis.availability.flow_availability.SMALL", 3)
     chain = ", ".join(f"s{n}: {{own: {{availability: 99.99%}}, calls: [{f's{n + 1}' * (n < 5)}]}}" for n in range(6))
     flows = "flows: {a: {entry: s0, slo: 99.9%}, b: {entry: s5, slo: 99.9%}}"
     text = f"archlint: 1\nsystem: {{name: s}}\nservices: {{{chain}}}\n{flows}"

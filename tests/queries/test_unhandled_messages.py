@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.analysis.outages.cascade import Loss
+from archlint.analysis.cascades.cascade import Loss
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.queries.impact import impact

@@ -32,7 +32,7 @@ from archlint.analysis.primitives.effects import is_only_way_in, stays_in_a_stor
 from archlint.analysis.primitives.guards import is_guarded
 from archlint.analysis.primitives.idempotency import idempotency_of, shortfall_of_dedupe, unsafe_write_behind
 from archlint.analysis.primitives.key_stores import share_no_keys
-from archlint.analysis.primitives.protections import (
+from archlint.analysis.primitives.unsafe_writes import (
     beyond_saved_ids,
     causes_only_unsafe_writes,
     causes_write_at_vendor,

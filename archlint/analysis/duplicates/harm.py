@@ -8,8 +8,8 @@ from enum import IntEnum
 from archlint.analysis.primitives.effects import effects_behind, stated_duplicates
 from archlint.analysis.primitives.idempotency import UNSAFE_WRITES, is_unsafe, skips_resent_messages
 from archlint.analysis.primitives.message_loss import SHORT_LIFE, is_guaranteed
-from archlint.analysis.primitives.protections import exposed_effects, is_exposed, is_sent_once
 from archlint.analysis.primitives.repeats import Sent, Trail, consumes_behind, workers_behind
+from archlint.analysis.primitives.unsafe_writes import exposed_effects, is_exposed, is_sent_once
 from archlint.analysis.replication.failover import coordinates
 from archlint.analysis.requests.slo_scope import is_critical
 from archlint.analysis.technology import behaves, known_technology

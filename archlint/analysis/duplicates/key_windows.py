@@ -18,7 +18,7 @@ from archlint.analysis.primitives.guards import is_guarded
 from archlint.analysis.primitives.idempotency import has_key, idempotency_of, skips_resent_messages
 from archlint.analysis.primitives.message_ids import is_deduplicated
 from archlint.analysis.primitives.messages import least_redelivery
-from archlint.analysis.primitives.protections import consumes_of
+from archlint.analysis.primitives.unsafe_writes import consumes_of
 from archlint.analysis.requests.kinds import call_flows, consumes_causing, may_follow_a_message
 from archlint.analysis.technology import known_technology
 from archlint.analysis.timing.library_defaults import default_retry_period

@@ -10,7 +10,7 @@ from archlint.analysis.duplicates.resending import restart_of
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.primitives.effects import effects_of_messages
 from archlint.analysis.primitives.message_ids import ACKNOWLEDGED_BY_CHOICE, is_deduplicated
-from archlint.analysis.primitives.protections import (
+from archlint.analysis.primitives.unsafe_writes import (
     exposed_effects,
     is_sent_once,
     is_stated_harmful,

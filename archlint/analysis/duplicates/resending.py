@@ -7,7 +7,7 @@ from archlint.analysis.orchestration import is_scheduled
 from archlint.analysis.primitives.effects import effects_of_messages, servers_of, stays_in_a_store
 from archlint.analysis.primitives.joint_writes import in_one_request, transactions_over
 from archlint.analysis.primitives.key_stores import share_no_keys
-from archlint.analysis.primitives.protections import consumes_of
+from archlint.analysis.primitives.unsafe_writes import consumes_of
 from archlint.analysis.settings.configuration import flag, named_setting
 from archlint.analysis.settings.meanings import setting_for
 from archlint.analysis.technology import runs

@@ -35,7 +35,7 @@ from archlint.analysis.primitives.guards import (
 from archlint.analysis.primitives.idempotency import contradicting_write, has_key, idempotency_of, shortfall_of_dedupe
 from archlint.analysis.primitives.key_stores import share_no_keys
 from archlint.analysis.primitives.message_ids import is_given_by_broker
-from archlint.analysis.primitives.protections import (
+from archlint.analysis.primitives.unsafe_writes import (
     consumes_of,
     keys_downstream,
     uses_transaction,

@@ -6,11 +6,11 @@ import math
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
 
+from archlint.analysis.cascades.supplies import Growth, Supply, request_rate_supply, supplies
 from archlint.analysis.formulas.onset import Use
 from archlint.analysis.growing.drivers import replica_steps
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.analysis.load.instances import fullest_zone
-from archlint.analysis.outages.supplies import Growth, Supply, request_rate_supply, supplies
 from archlint.records import dataclass, replace
 from archlint.system.elements import Component
 

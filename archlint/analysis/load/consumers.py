@@ -15,7 +15,7 @@ from archlint.analysis.load.instances import (
     zones,
 )
 from archlint.analysis.load.partition_keys import key_of
-from archlint.analysis.load.protections import (
+from archlint.analysis.load.plausibility import (
     Assignment,
     Believed,
     ConsumerGroup,

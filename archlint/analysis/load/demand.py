@@ -14,8 +14,8 @@ from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.load.coinciding_peaks import CoincidingPeaks
 from archlint.analysis.load.known_load import KnownLoad, as_whole_solution
 from archlint.analysis.load.offered_load import STORES, Load, load_fields, states_mean, states_peak
+from archlint.analysis.load.plausibility import RateLimit, StatedLoad, believe
 from archlint.analysis.load.propagation import MISSING, Amount, RunningSum, Solution
-from archlint.analysis.load.protections import RateLimit, StatedLoad, believe
 from archlint.analysis.load.provenance import was_measured
 from archlint.analysis.load.rate_limits import admitted
 from archlint.analysis.memo import LazyMapping

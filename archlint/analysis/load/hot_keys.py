@@ -14,7 +14,7 @@ from archlint.analysis.load.key_names import may_be_same_key
 from archlint.analysis.load.keyed_messages import share_from_topic, topics_with_key
 from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.partition_keys import OWN_KEY, HotKey, Key, key_of, keys_of, splits_by_range
-from archlint.analysis.load.protections import (
+from archlint.analysis.load.plausibility import (
     CacheInFront,
     KeyOfMessages,
     Split,

@@ -17,7 +17,7 @@ from archlint.analysis.load.consumers import (
 from archlint.analysis.load.hot_keys import assumed_shards, can_have_hot_key, hot_key, partitions_of
 from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.partition_keys import HotKey, splits_by_range
-from archlint.analysis.load.protections import (
+from archlint.analysis.load.plausibility import (
     Believed,
     Partitions,
     believe,

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Literal
 
 from archlint.analysis.load.key_names import KeyPart, name_of_key, parts_of
-from archlint.analysis.load.protections import Believed, HottestShare, Split, believe, states_order
+from archlint.analysis.load.plausibility import Believed, HottestShare, Split, believe, states_order
 from archlint.analysis.memo import once
 from archlint.analysis.protections.model import Shortfall
 from archlint.analysis.settings.meanings import counts_for

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from archlint.analysis.load.key_names import KeyPart, lists_its_parts
 from archlint.analysis.load.partition_keys import HotKey, Key
-from archlint.analysis.load.protections import Believed, GrowingKey, believe
+from archlint.analysis.load.plausibility import Believed, GrowingKey, believe
 from archlint.analysis.protections.ceilings import SPLIT_AFTER_RISING_PART
 
 

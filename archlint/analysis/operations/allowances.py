@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.analysis.failures.downtime import Budget
+from archlint.analysis.availability.downtime import Budget
 from archlint.records import dataclass
 from archlint.system.elements import Flow
 from archlint.time_units import THIRTY_DAYS

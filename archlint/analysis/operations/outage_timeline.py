@@ -6,11 +6,11 @@ import math
 from collections.abc import Iterator
 from typing import Literal
 
-from archlint.analysis.failures.zone_capacity import growth_time
-from archlint.analysis.outages.answers import entries_last
-from archlint.analysis.outages.cascade import Cascade, Loss, OutageModel, cascade
-from archlint.analysis.outages.loss import partly_lost, with_guests
-from archlint.analysis.outages.transitions import cached_for, failing_over, scaling_up
+from archlint.analysis.cascades.answers import entries_last
+from archlint.analysis.cascades.cascade import Cascade, Loss, OutageModel, cascade
+from archlint.analysis.cascades.loss import partly_lost, with_guests
+from archlint.analysis.cascades.transitions import cached_for, failing_over, scaling_up
+from archlint.analysis.cascades.zone_capacity import growth_time
 from archlint.analysis.replication.failover import fails_over_within_region, has_two_failovers, is_automatic
 from archlint.analysis.replication.recovery import failover_time, node_failover_time, response_time
 from archlint.analysis.replication.rotation import dead_share, is_unprobed, removal_of

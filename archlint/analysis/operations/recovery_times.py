@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
-from archlint.analysis.failures.survival import REACH
+from archlint.analysis.availability.survival import REACH
 from archlint.analysis.load.instances import zones
 from archlint.analysis.operations.backups import returns_without_restore
 from archlint.analysis.replication.failover import fails_over_within_region

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.analysis.failures.changes import reaches
+from archlint.analysis.availability.changes import reaches
 from archlint.analysis.memo import once
 from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.requests.slo_scope import SloScope

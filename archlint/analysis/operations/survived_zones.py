@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from archlint.analysis.failures.domains import Domain
+from archlint.analysis.availability.domains import Domain
 from archlint.system.elements import stated
 
 if TYPE_CHECKING:
-    from archlint.analysis.failures.cuts import SingleFailures
+    from archlint.analysis.availability.cuts import SingleFailures
     from archlint.system.elements import Flow
 
 

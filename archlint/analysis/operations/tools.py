@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-from archlint.analysis.failures.domains import Domain
+from archlint.analysis.availability.domains import Domain
 from archlint.analysis.memo import once
 from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.requests.paths import Entry
 from archlint.system.elements import NONE, Client, Component, System, is_stated, stated
 
 if TYPE_CHECKING:
-    from archlint.analysis.failures.cuts import SingleFailures
+    from archlint.analysis.availability.cuts import SingleFailures
 
 
 @once

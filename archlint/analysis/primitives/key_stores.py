@@ -140,7 +140,7 @@ def _is_stated_in_memory(store: Datastore | Cache) -> bool | None:
 
 
 def _usual_failover_loses_writes(store: Datastore | Cache) -> bool:
-    from archlint.analysis.failures.lost_writes import has_failover, losses_without_a_current_copy
+    from archlint.analysis.availability.lost_writes import has_failover, losses_without_a_current_copy
     from archlint.analysis.geography.gravity import Geography
 
     if not has_failover(store):

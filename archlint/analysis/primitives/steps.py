@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from archlint.analysis.primitives.protections import causes_only_unsafe_writes, writes_unsafely
+from archlint.analysis.primitives.unsafe_writes import causes_only_unsafe_writes, writes_unsafely
 from archlint.analysis.timing.retry_policy import attempts, has_deadline, retries_timeouts, try_limit
 from archlint.analysis.values import Known
 from archlint.system.elements import (

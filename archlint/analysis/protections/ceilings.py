@@ -1,4 +1,4 @@
-"""What protects against a partition that is beyond its ceiling. `analysis/load/protections.py` judges each."""
+"""What protects against a partition that is beyond its ceiling. `analysis/load/plausibility.py` judges each."""
 
 from __future__ import annotations
 

@@ -15,8 +15,8 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
-    from archlint.analysis.failures.domains import Domain
-    from archlint.analysis.outages.loss import Loss
+    from archlint.analysis.availability.domains import Domain
+    from archlint.analysis.cascades.loss import Loss
     from archlint.system.elements import Component
 
 
@@ -115,7 +115,7 @@ def _find_flow(analyses: Analyses, name: str) -> Any:
 
 def _loss_of_names(analyses: Analyses, names: list[str], kind: str | None, *, slow: bool) -> Loss:
     """Return the failure of the named components, instances and domains. Raises UsageError for an unknown name."""
-    from archlint.analysis.outages.loss import Loss
+    from archlint.analysis.cascades.loss import Loss
 
     losses = analyses.single_failures.losses
     by_name: dict[str, Component | Domain] = {}

@@ -24,8 +24,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache, reduce
 from operator import or_
 
-from archlint.analysis.failures.cuts import is_followed_with_others
-from archlint.analysis.failures.downtime import Budget, Failure
+from archlint.analysis.availability.cuts import is_followed_with_others
+from archlint.analysis.availability.downtime import Budget, Failure
 from archlint.analysis.formulas.closures.bits import chosen
 from archlint.analysis.formulas.graph import Graph, cyclic_components, strongly_connected_components
 from archlint.engine.caching.outlines import ALL_SYSTEMS, CREDENTIALS, SYSTEM, WHOLE_SYSTEM, Link, Outline

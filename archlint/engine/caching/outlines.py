@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
-from archlint.analysis.failures.domains import Domain
-from archlint.analysis.failures.downtime import Budget, Failure, Failures, with_stated_recovery
-from archlint.analysis.failures.extents import EDGES_OF_ONE
-from archlint.analysis.failures.losses import Instance, Losses, Node
-from archlint.analysis.failures.planes import is_control
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.downtime import Budget, Failure, Failures, with_stated_recovery
+from archlint.analysis.availability.extents import EDGES_OF_ONE
+from archlint.analysis.availability.losses import Instance, Losses, Node
+from archlint.analysis.availability.planes import is_control
 from archlint.analysis.limits.filling import read_settings
 from archlint.analysis.requests.slo_scope import SloScope, is_critical
 from archlint.analysis.technology import is_proxy, running

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.availability.lost_writes import rpo_of, seconds_lost_in_failover
 from archlint.analysis.evidence import (
     Evidence,
     is_uniform,
@@ -14,7 +15,6 @@ from archlint.analysis.evidence import (
     of_rehearsals,
     verification_of,
 )
-from archlint.analysis.failures.lost_writes import rpo_of, seconds_lost_in_failover
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.operations.backups import configured_backup
 from archlint.analysis.replication.failover import provider_fails_over

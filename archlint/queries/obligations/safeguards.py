@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.zone_capacity import growth_time
 from archlint.analysis.evidence import latest, of_control, of_rehearsals
-from archlint.analysis.failures.zone_capacity import growth_time
 from archlint.analysis.values import Known
 from archlint.engine.priority import reach
 from archlint.plugin import show

@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.recovery_cycles import needed_to_start
+from archlint.analysis.availability.recovery_cycles import needed_to_start
 from archlint.analysis.limits.connections import connection_rooms
 from archlint.analysis.load.consumers import parallelism
 from archlint.analysis.load.instances import fewest, greatest

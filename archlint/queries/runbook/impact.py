@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.recovery_cycles import needed_to_start
+from archlint.analysis.availability.recovery_cycles import needed_to_start
+from archlint.analysis.cascades.cascade import Loss
 from archlint.analysis.operations.allowances import allowance_of
-from archlint.analysis.outages.cascade import Loss
 from archlint.analysis.unhandled_messages import unhandled
 from archlint.phrases import listed
 from archlint.plugin import show

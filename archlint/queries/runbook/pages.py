@@ -6,8 +6,8 @@ import math
 from collections.abc import Iterator, Mapping
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.supplies import share_used
 from archlint.analysis.limits.disks import disk_use
-from archlint.analysis.outages.supplies import share_used
 from archlint.analysis.technology import known_technology
 from archlint.analysis.values import Known
 from archlint.engine.request import Request

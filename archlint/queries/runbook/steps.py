@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.lost_writes import seconds_lost_in_failover
+from archlint.analysis.availability.lost_writes import seconds_lost_in_failover
 from archlint.analysis.load.instances import fewest
 from archlint.analysis.operations.backups import backup_of, configured_backup
 from archlint.analysis.orchestration import is_platform

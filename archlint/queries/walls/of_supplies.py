@@ -6,12 +6,12 @@ import math
 from collections.abc import Iterator, Mapping
 from functools import partial
 
-from archlint.analysis.failures.zone_capacity import ZoneLoss
+from archlint.analysis.cascades.supplies import Supply
+from archlint.analysis.cascades.zone_capacity import ZoneLoss
 from archlint.analysis.formulas.thresholds import at_least, fewest
 from archlint.analysis.growing.supply_curves import SupplyCurve, supply_curves
 from archlint.analysis.load.consumers import in_zone, rate_in_group, sharing
 from archlint.analysis.load.instances import zones
-from archlint.analysis.outages.supplies import Supply
 from archlint.analysis.values import Known
 from archlint.engine.running.outcomes import Raised
 from archlint.engine.running.subsumption import place_of

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.cycles import Cycle
+from archlint.analysis.availability.cycles import Cycle
 from archlint.plugin import (
     ERROR,
     INFO,

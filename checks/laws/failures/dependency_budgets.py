@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.budget_owners import DependencyLimit, over
-from archlint.analysis.failures.losses import bridge_of
-from archlint.analysis.failures.service_levels import service_level
+from archlint.analysis.availability.budget_owners import DependencyLimit, over
+from archlint.analysis.availability.losses import bridge_of
+from archlint.analysis.availability.service_levels import service_level
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.technology import catalogue_of
 from archlint.checks.alternatives import accept_risk

@@ -5,19 +5,19 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.availability import TIGHT, Contribution, FlowAvailability
-from archlint.analysis.failures.budget_owners import DependencyLimit, kept_in_likely_states, over, spent
-from archlint.analysis.failures.budget_owners import surely_kept as _surely_kept
-from archlint.analysis.failures.changes import Change
-from archlint.analysis.failures.domains import Domain
-from archlint.analysis.failures.downtime import Budget
-from archlint.analysis.failures.misses import (
+from archlint.analysis.availability.budget_owners import DependencyLimit, kept_in_likely_states, over, spent
+from archlint.analysis.availability.budget_owners import surely_kept as _surely_kept
+from archlint.analysis.availability.changes import Change
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.downtime import Budget
+from archlint.analysis.availability.flow_availability import TIGHT, Contribution, FlowAvailability
+from archlint.analysis.availability.misses import (
     SURELY_MISSED,
     depends_on_published_slas,
     estimate_behind_miss,
     is_certain_miss,
 )
-from archlint.analysis.failures.parts import Own
+from archlint.analysis.availability.parts import Own
 from archlint.analysis.formulas.blocks import Interval
 from archlint.checks.alternatives import quoted_on_each
 from archlint.checks.laws.failures.providers import is_run_by_a_provider

@@ -6,10 +6,10 @@ import math
 from typing import TYPE_CHECKING, Any
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.availability import FlowAvailability
-from archlint.analysis.failures.budget_owners import spent
-from archlint.analysis.failures.changes import QUANTITIES, Change, classes_of, detection_time
-from archlint.analysis.failures.parts import Leader, Own
+from archlint.analysis.availability.budget_owners import spent
+from archlint.analysis.availability.changes import QUANTITIES, Change, classes_of, detection_time
+from archlint.analysis.availability.flow_availability import FlowAvailability
+from archlint.analysis.availability.parts import Leader, Own
 from archlint.analysis.formulas.thresholds import at_most, exceeds
 from archlint.analysis.replication.failover import fails_over_itself, has_two_failovers
 from archlint.checks.laws.failures.end_to_end import promises_something, safe_release

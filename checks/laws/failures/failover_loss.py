@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.lost_writes import (
+from archlint.analysis.availability.lost_writes import (
     Store,
     elected_leader_writes_alone,
     has_failover,

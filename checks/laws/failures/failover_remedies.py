@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.cuts import SinglePoint
-from archlint.analysis.failures.domains import Domain
+from archlint.analysis.availability.cuts import SinglePoint
+from archlint.analysis.availability.domains import Domain
 from archlint.analysis.operations.platforms import is_managed
 from archlint.analysis.replication.counts import keeps_data
 from archlint.analysis.replication.failover import provider_fails_over

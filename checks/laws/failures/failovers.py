@@ -5,9 +5,9 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.domains import Domain, places_known
-from archlint.analysis.failures.downtime import Budget
-from archlint.analysis.failures.takeovers import (
+from archlint.analysis.availability.domains import Domain, places_known
+from archlint.analysis.availability.downtime import Budget
+from archlint.analysis.availability.takeovers import (
     Takeover,
     elects_slowly,
     is_loss_rehearsed,

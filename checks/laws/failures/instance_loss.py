@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.one_instance import has_several_in_one_place, without_one_instance
+from archlint.analysis.cascades.supplies import Supply
 from archlint.analysis.formulas.thresholds import NEAR, at_least
 from archlint.analysis.load.instances import instances_field
-from archlint.analysis.outages.one_instance import has_several_in_one_place, without_one_instance
-from archlint.analysis.outages.supplies import Supply
 from archlint.analysis.primitives.lag import allowed_lag
 from archlint.checks.replica_counts import edit_instances
 from archlint.plugin import (

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.planes import Crossing, is_control, recovery_of
+from archlint.analysis.availability.planes import Crossing, is_control, recovery_of
 from archlint.analysis.formulas.thresholds import round_up
 from archlint.analysis.replication.failover import coordinates
 from archlint.checks.alternatives import quoted_on_each

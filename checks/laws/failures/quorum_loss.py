@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.cuts import SinglePoint
-from archlint.analysis.failures.domains import Domain
-from archlint.analysis.failures.survival import is_own
+from archlint.analysis.availability.cuts import SinglePoint
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.survival import is_own
 from archlint.analysis.replication.counts import DATA_SECTIONS, keeps_data
 from archlint.analysis.replication.members import is_quorum_queue
 from archlint.analysis.replication.redundancy import redundancy

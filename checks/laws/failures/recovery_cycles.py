@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.recovery_cycles import ComponentNeed, RecoveryCycle
-from archlint.analysis.failures.takeovers import is_proven, is_rehearsed
+from archlint.analysis.availability.recovery_cycles import ComponentNeed, RecoveryCycle
+from archlint.analysis.availability.takeovers import is_proven, is_rehearsed
 from archlint.analysis.technology import is_proxy
 from archlint.plugin import (
     ERROR,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.domains import Domain
+from archlint.analysis.availability.domains import Domain
 from archlint.checks.laws.failures.single_points.phrases import listed
 from archlint.checks.laws.failures.ways_around import work_without
 from archlint.plugin import INFO, WARNING, Call, Component, Evidence, Finding, Flow, Related, either, stated

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.availability.cuts import SinglePoint
+from archlint.analysis.availability.domains import Domain
 from archlint.analysis.capabilities.places import unknown_at
-from archlint.analysis.failures.cuts import SinglePoint
-from archlint.analysis.failures.domains import Domain
 from archlint.checks.laws.failures.single_points.causes import (
     Loss,
     StopsFlows,

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.strong_writes import StrongWrite, StrongWrites
 from archlint.analysis.formulas.thresholds import at_least, exceeds
 from archlint.analysis.ownership import calls_of_teams
 from archlint.analysis.replication.partitions import STRONG
+from archlint.analysis.replication.strong_writes import StrongWrite, StrongWrites
 from archlint.analysis.replication.writes import waits_for_copies
 from archlint.checks.alternatives import quoted_on_each
 from archlint.plugin import (

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.zone_capacity import ZoneLoss
 from archlint.analysis.evidence import of_control
-from archlint.analysis.failures.zone_capacity import ZoneLoss
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, exceeds
 from archlint.analysis.load.instances import measured_rate, placement, possible_zones, scale
 from archlint.checks.replica_counts import edit_instances

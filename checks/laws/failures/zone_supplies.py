@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.supplies import Supply, supplies
 from archlint.analysis.formulas.thresholds import NEAR, at_least
 from archlint.analysis.load.consumers import sharing
 from archlint.analysis.load.instances import possible_zones
-from archlint.analysis.outages.supplies import Supply, supplies
 from archlint.checks.laws.failures.instance_loss import severity_of_shortage
 from archlint.checks.laws.load.connections import Ports
 from archlint.checks.replica_counts import count_that_leaves, edit_instances, run_consumers

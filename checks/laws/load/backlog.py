@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.catching_up import Brake, brake_of
 from archlint.analysis.formulas.thresholds import at_least, exceeds, round_up
 from archlint.analysis.load.consumers import CatchUp, Group, group_of
 from archlint.analysis.operations.buffers import length_of
-from archlint.analysis.outages.catching_up import Brake, brake_of
 from archlint.analysis.primitives.messages import expiry_of
 from archlint.analysis.replication.recovery import (
     RESPONSE,

@@ -6,12 +6,12 @@ import math
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.fallback_load import TakenOver, taken_over
 from archlint.analysis.formulas.thresholds import at_least, exceeds, fewest, round_up
 from archlint.analysis.limits.slow_answers import slowest_answer
 from archlint.analysis.load.instances import estimated_rate, greatest, instances_field, is_estimated
 from archlint.analysis.operations.deploys import ROLLING
 from archlint.analysis.orchestration import is_scheduled
-from archlint.analysis.outages.fallback_load import TakenOver, taken_over
 from archlint.checks.alternatives import quoted_on_each
 from archlint.checks.replica_counts import scale_to
 from archlint.checks.timeouts import with_margin

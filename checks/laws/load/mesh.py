@@ -6,6 +6,7 @@ import math
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.limits import use_at_peak
 from archlint.analysis.formulas.mesh import held_by_each, in_largest_cell, most_members, pairs
 from archlint.analysis.formulas.thresholds import at_least, exceeds, round_down, round_up
 from archlint.analysis.formulas.utilisation import BUSY
@@ -19,7 +20,6 @@ from archlint.analysis.load.instances import (
     surge,
 )
 from archlint.analysis.load.rate_limits import rate_limit
-from archlint.analysis.outages.limits import use_at_peak
 from archlint.fix import named_edit
 from archlint.plugin import (
     ERROR,

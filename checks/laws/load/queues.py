@@ -28,7 +28,7 @@ from archlint.analysis.load.consumers import (
 )
 from archlint.analysis.load.instances import greatest, is_function, rate_of_one
 from archlint.analysis.load.mitigations import limit_in_flight, sheds_load
-from archlint.analysis.load.protections import Backlog, MoreConsumers, SharedService, believe
+from archlint.analysis.load.plausibility import Backlog, MoreConsumers, SharedService, believe
 from archlint.analysis.load.rate_limits import limiters
 from archlint.analysis.operations.buffers import length_of
 from archlint.analysis.primitives.lag import strictest_lag

@@ -7,14 +7,14 @@ from collections.abc import Iterable, Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.background import may_be_late
+from archlint.analysis.cascades.held_slots import fills_its_bulkhead, holds_a_slot, is_held_apart
+from archlint.analysis.cascades.occupancy import Demand, Occupancy, occupancy
 from archlint.analysis.formulas.tail import slowest_healthy
 from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
 from archlint.analysis.load.breakers import FEW, largest_single_cause
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.storms import queue_wait
 from archlint.analysis.load.waiting import requests_making, requests_waiting
-from archlint.analysis.outages.held_slots import fills_its_bulkhead, holds_a_slot, is_held_apart
-from archlint.analysis.outages.occupancy import Demand, Occupancy, occupancy
 from archlint.analysis.timing.retry_policy import try_limit, waits
 from archlint.analysis.timing.slow_targets import rounds, time_held, time_waited, tries_of_slow
 from archlint.analysis.values import stated as value_of

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.cascades.supplies import supplies
 from archlint.analysis.formulas.queueing import MOST_SERVERS, MMc
 from archlint.analysis.formulas.tail import NAMES
 from archlint.analysis.formulas.thresholds import at_least, exceeds, fewest, round_up
@@ -22,7 +23,6 @@ from archlint.analysis.load.instances import (
 )
 from archlint.analysis.load.mitigations import refuses_excess, sheds_load
 from archlint.analysis.load.rate_limits import admitted_in_a_second
-from archlint.analysis.outages.supplies import supplies
 from archlint.analysis.requests.objectives import LATENCY_GOALS, LatencyLimit, limits_of
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.timing.balancers import method_before

@@ -9,7 +9,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.slow_answers import flows_through, slowest_answer
 from archlint.analysis.load.callers import calls_at
 from archlint.analysis.load.instances import fewest, greatest
-from archlint.analysis.primitives.protections import is_exposed
+from archlint.analysis.primitives.unsafe_writes import is_exposed
 from archlint.analysis.protections.duplicates import RETRIES_LOST_CONNECTIONS
 from archlint.analysis.technology import behaves
 from archlint.analysis.timing.balancers import Balancer, Failure, as_balancer, assumed_of, balancer_of

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.cycles import cycle_through
+from archlint.analysis.availability.cycles import cycle_through
 from archlint.analysis.ownership import acts_for_a_team, calls_of_teams, is_for_all_teams
 from archlint.plugin import (
     INFO,

@@ -10,7 +10,7 @@ from random import Random
 
 import pytest
 
-from archlint.analysis.failures import cuts
+from archlint.analysis.availability import cuts
 from archlint.engine.caching.encoding import from_json_data
 from archlint.engine.caching.neighbourhoods import find_neighbourhoods, full_neighbourhood
 from archlint.engine.caching.outlines import outline_of

@@ -7,11 +7,11 @@ from enum import Enum, auto
 from typing import TYPE_CHECKING, TypeAlias
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.cuts import SinglePoint, is_wide
-from archlint.analysis.failures.domains import HOST, Domain
-from archlint.analysis.failures.downtime import Failure
-from archlint.analysis.failures.lapses import Lapse
-from archlint.analysis.failures.losses import Instance
+from archlint.analysis.availability.cuts import SinglePoint, is_wide
+from archlint.analysis.availability.domains import HOST, Domain
+from archlint.analysis.availability.downtime import Failure
+from archlint.analysis.availability.lapses import Lapse
+from archlint.analysis.availability.losses import Instance
 from archlint.analysis.formulas.requirements import Group
 from archlint.analysis.full_queues import lapse_by_full_queue
 from archlint.analysis.load.consumers import sharing
@@ -51,7 +51,7 @@ from archlint.plugin import (
 from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
-    from archlint.analysis.failures.budget_owners import DependencyLimit
+    from archlint.analysis.availability.budget_owners import DependencyLimit
 
 
 class Weakness(Enum):

@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from typing import assert_never
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.failures.cuts import SinglePoint, is_wide
-from archlint.analysis.failures.domains import Domain
-from archlint.analysis.failures.downtime import Failure, share_of_one_node
-from archlint.analysis.failures.measurements import availability_bound
+from archlint.analysis.availability.cuts import SinglePoint, is_wide
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.downtime import Failure, share_of_one_node
+from archlint.analysis.availability.measurements import availability_bound
 from archlint.analysis.other_instances import DespiteCopies
 from archlint.analysis.primitives.lag import AllowedLag
 from archlint.analysis.protections.single_points import TOO_LATE

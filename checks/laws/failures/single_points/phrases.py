@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint import phrases
-from archlint.analysis.failures.cuts import Hit, SinglePoint
+from archlint.analysis.availability.cuts import Hit, SinglePoint
 from archlint.checks.summaries import fitting
 from archlint.plugin import Component, Datastore, Evidence, Related, show
 from archlint.records import replace

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.analysis.failures.cuts import SinglePoint
-from archlint.analysis.failures.domains import HOST, Domain
+from archlint.analysis.availability.cuts import SinglePoint
+from archlint.analysis.availability.domains import HOST, Domain
 from archlint.analysis.load.instances import zones
 from archlint.analysis.replication.counts import keeps_data, least_instances
 from archlint.analysis.replication.failover import provider_fails_over

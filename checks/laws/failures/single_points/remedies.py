@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 
-from archlint.analysis.failures.domains import HOST
+from archlint.analysis.availability.domains import HOST
 from archlint.analysis.formulas.quorums import majority
 from archlint.analysis.load.instances import instances_field, zones
 from archlint.analysis.other_instances import DespiteCopies

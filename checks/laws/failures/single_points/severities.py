@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from enum import Enum, auto
 
-from archlint.analysis.failures.cuts import SinglePoint, is_wide
-from archlint.analysis.failures.domains import SOFTWARE, Domain
-from archlint.analysis.failures.survival import may_be_bypassed
+from archlint.analysis.availability.cuts import SinglePoint, is_wide
+from archlint.analysis.availability.domains import SOFTWARE, Domain
+from archlint.analysis.availability.survival import may_be_bypassed
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.other_instances import DespiteCopies
 from archlint.analysis.protections.single_points import MESSAGES_EXPIRE, QUEUE_DROPS

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.analysis.failures.domains import Domain, Topologies
+from archlint.analysis.availability.domains import Domain, Topologies
 from archlint.analysis.load.instances import zones
 from archlint.analysis.memo import once
 from archlint.plugin import Component, Remedy, System, implied_edit, quoted_edit, stated

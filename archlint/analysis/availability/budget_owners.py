@@ -1,0 +1,315 @@
+"""Finds what uses the error budgets of flows: dependencies, changes, and single failures.
+
+Each has a check of its own. LAW100 adds all of them up, and reports only what none of these explains.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import cached_property
+from math import prod
+from typing import Literal
+
+from archlint.analysis.availability.changes import Change
+from archlint.analysis.availability.cuts import SingleFailures
+from archlint.analysis.availability.domains import WIDE, Domain
+from archlint.analysis.availability.downtime import Budget
+from archlint.analysis.availability.element_availability import Basis
+from archlint.analysis.availability.flow_availability import TIGHT, Availability, FlowAvailability
+from archlint.analysis.availability.losses import Instance, Undecided
+from archlint.analysis.availability.parts import FalliblePart, Own
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.requests.graph import shared_graph
+from archlint.analysis.requests.paths import passed_by, with_callers
+from archlint.records import dataclass
+from archlint.system.elements import Component, Flow, Service, System, stated
+from archlint.time_units import YEAR
+
+PARTS = 1_000
+"""The most parts of one flow that are examined. With more parts, an objective is never missed narrowly."""
+
+RARE = 0.01
+"""The share of an error budget that the rarest states of failure domains may use without being computed."""
+
+
+@dataclass(frozen=True, slots=True)
+class DependencyLimit:
+    """The availability that a flow can reach at most because of a dependency, and where that figure comes from.
+
+    The basis "promise" is the `slo` of the dependency itself. `source` names who promises it, if not the manifest.
+    `if_retried` is the ceiling if its failures are single requests, which retries repair, and no outages.
+    """
+
+    flow: Flow
+    dependency: Component
+    ceiling: float
+    basis: Basis | Literal["promise"]
+    budget: Budget
+    source: str = ""
+    if_retried: float | None = None
+    is_always_needed: bool = True
+
+    @property
+    def exposure(self) -> float:
+        """Return the share of the flow's error budget that the dependency uses."""
+        return spent(1.0 - self.ceiling, self.budget)
+
+
+def spent(unavailability: float, budget: Budget) -> float:
+    """Return the share of an error budget that an unavailability uses: 1 is all of it."""
+    allowed = budget.in_year / YEAR
+    if allowed <= 0:
+        return float("inf") if unavailability > 0 else 0.0
+    return unavailability / allowed
+
+
+def over(availability: float, budget: Budget) -> bool:
+    """Return whether an availability is below the objective of the budget, ignoring rounding errors."""
+    return exceeds(1.0 - availability, budget.in_year / YEAR)
+
+
+def surely_kept(found: FlowAvailability, budget: Budget) -> bool:
+    """Return whether a quick upper bound on the flow's downtime already fits into the error budget."""
+    return not exceeds(found.lost_at_most, (1 - TIGHT) * budget.in_year / YEAR)
+
+
+def kept_in_likely_states(flow: FlowAvailability, budget: Budget) -> bool:
+    """Return whether the flow meets its objective even if all rare states of its failure domains are outages."""
+    # Twenty zones have thousands of states in which three or four are lost at once.
+    return not over(flow.at_least(RARE * budget.in_year / YEAR), budget)
+
+
+def _availability_objective(component: Component) -> float | None:
+    objective = stated(component.spec, "slo.availability")
+    return objective if isinstance(objective, float) else None
+
+
+class BudgetOwners:
+    """What uses the error budget of every flow with an availability objective."""
+
+    def __init__(self, availability: Availability, single_failures: SingleFailures) -> None:
+        self._availability = availability
+        self._single_failures = single_failures
+
+    @cached_property
+    def flows(self) -> tuple[FlowAvailability, ...]:
+        """Return the availability of each flow that has an availability objective."""
+        availabilities = (self._availability.of(flow) for flow in self._availability.promises.of_availability)
+        return tuple(flow for flow in availabilities if flow.budget is not None)
+
+    def flows_of(self, system: System) -> tuple[FlowAvailability, ...]:
+        """Return the availability of each flow of the system that has an availability objective."""
+        return self._flows_by_system.get(system, ())
+
+    @cached_property
+    def _flows_by_system(self) -> dict[System, tuple[FlowAvailability, ...]]:
+        by_system: dict[System, list[FlowAvailability]] = {}
+        for flow in self.flows:
+            by_system.setdefault(flow.flow.system, []).append(flow)
+        return {system: tuple(flows) for system, flows in by_system.items()}
+
+    def of_dependency(self, component: Component) -> tuple[DependencyLimit, ...]:
+        """Return the limits that a dependency puts on flows, the largest share of an error budget first."""
+        return tuple(sorted(self._limits_by_dependency.get(component, ()), key=lambda limit: -limit.exposure))
+
+    @cached_property
+    def _limits_by_dependency(self) -> dict[Component, list[DependencyLimit]]:
+        limits: dict[Component, list[DependencyLimit]] = {}
+        for flow in self._flows_with_overall_figures:
+            for limit in self._dependency_limits(flow):
+                limits.setdefault(limit.dependency, []).append(limit)
+        return limits
+
+    @cached_property
+    def _flows_with_overall_figures(self) -> tuple[FlowAvailability, ...]:
+        """Return the flows that may need a component with one overall availability figure. Only they must be solved."""
+        components = self._availability.losses.components
+        dependants = with_callers(filter(self._availability.parts.is_whole, components))
+
+        def may_need_one(flow: Flow) -> bool:
+            # The figure of the entry itself is that of no dependency.
+            if flow.entry in dependants and flow.entry.outgoing:
+                return True
+            return any(network in dependants for network in passed_by(flow))
+
+        return tuple(availability for availability in self.flows if may_need_one(availability.flow))
+
+    def _dependency_limits(self, flow: FlowAvailability) -> Iterator[DependencyLimit]:
+        """Yield the availability limit that each dependency with an overall figure or an objective puts on the flow."""
+        assert flow.budget is not None
+        # A service that states no replicas is no part with a figure, but it may have an objective.
+        uncounted = (
+            node.of for node in flow.required if isinstance(node, Undecided) and node.of is not flow.flow.entry
+        )
+        wholes = {
+            Own(component): True
+            for component in uncounted
+            if isinstance(component, Service) or _availability_objective(component)
+        } | dict(flow.wholes)
+        for part, required in wholes.items():
+            figure = self._availability.figures.whole(part.of)
+            promise = _availability_objective(part.of)
+            if figure is not None:
+                ceiling = figure.at("usual") if required else flow.ceiling(part)
+                retried = ceiling if required or figure.basis != "measured" else flow.ceiling(part, retried=True)
+                yield DependencyLimit(
+                    flow.flow, part.of, ceiling, figure.basis, flow.budget, figure.source, retried, required
+                )
+            elif required and isinstance(promise, float):
+                yield DependencyLimit(flow.flow, part.of, promise, "promise", flow.budget)
+        yield from self._promises_of_some_requests(flow)
+
+    def _promises_of_some_requests(self, flow: FlowAvailability) -> Iterator[DependencyLimit]:
+        """Yield the limit that the objective of each dependency puts on the flow, where only some requests need it."""
+        assert flow.budget is not None
+        counted = {flow.flow.entry, *(part.of for part in flow.required if isinstance(part, Own | Undecided))}
+        for part in flow.parts:
+            if not isinstance(part, Own | Undecided) or part.of in counted:
+                continue
+            counted.add(part.of)
+            promise = _availability_objective(part.of)
+            if promise is None or self._availability.figures.whole(part.of) is not None:
+                continue
+            ceiling = flow.ceiling(part, promised=promise)
+            if exceeds(1.0, ceiling):
+                yield DependencyLimit(flow.flow, part.of, ceiling, "promise", flow.budget, is_always_needed=False)
+
+    def promised_in_series(self, flow: Flow) -> list[DependencyLimit]:
+        """Return the dependencies whose objectives each fit the flow's budget, but not together; lowest first."""
+        limits = self._objective_limits_by_flow.get(flow, [])
+        if sum(dependency_limit.exposure for dependency_limit in limits) <= 1 or any(
+            exceeds(dependency_limit.exposure, 1.0) for dependency_limit in limits
+        ):
+            return []
+        # An objective includes what its component needs, so that does not count again.
+        needed_by_dependencies = shared_graph().needed_by(
+            target
+            for limit in limits
+            for edge in limit.dependency.outgoing
+            if edge.fails_requests
+            for target in edge.targets
+        )
+        independent = sorted(
+            (
+                dependency_limit
+                for dependency_limit in limits
+                if dependency_limit.dependency not in needed_by_dependencies
+            ),
+            key=lambda dependency_limit: (dependency_limit.ceiling, dependency_limit.dependency.label),
+        )
+        return (
+            independent
+            if over(prod(dependency_limit.ceiling for dependency_limit in independent), limits[0].budget)
+            else []
+        )
+
+    def promising_less(self, flow: Flow) -> list[DependencyLimit]:
+        """Return the dependencies whose objectives, alone or together, allow less than that of the flow."""
+        limits = self._objective_limits_by_flow.get(flow, [])
+        return [limit for limit in limits if exceeds(limit.exposure, 1.0)] or self.promised_in_series(flow)
+
+    @cached_property
+    def _objective_limits_by_flow(self) -> dict[Flow, list[DependencyLimit]]:
+        """Return, for each flow, the limits that come from the objectives of its dependencies."""
+        by_flow: dict[Flow, list[DependencyLimit]] = {}
+        for limits in self._limits_by_dependency.values():
+            for limit in limits:
+                if limit.basis == "promise":
+                    by_flow.setdefault(limit.flow, []).append(limit)
+        return by_flow
+
+    def unknown(self, component: Component) -> bool:
+        """Return whether a flow needs the component, and nothing is known about the component's availability."""
+        return component in self._needed_with_unknown_availability
+
+    @cached_property
+    def _needed_with_unknown_availability(self) -> frozenset[Component]:
+        components = set()
+        for flow in self._flows_with_overall_figures:
+            for part, required in flow.wholes:
+                figure = self._availability.parts.figure_of_whole(part)
+                if required and figure is not None and figure.basis == "unknown":
+                    components.add(part.of)
+        return frozenset(components)
+
+    def changes(self, system: System) -> list[tuple[FlowAvailability, tuple[Change, ...], float]]:
+        """Return the system's flows, each with its changes and the share of its budget they use; largest first."""
+        rows = [
+            (flow, flow.felt_changes, spent(sum(change.downtime for change in flow.felt_changes) / YEAR, flow.budget))
+            for flow in self.flows_of(system)
+            if flow.budget is not None
+        ]
+        return sorted(rows, key=lambda row: -row[2])
+
+    def explains(self, flow: Flow) -> bool:
+        """Return whether the flow would meet its objective without the causes that other checks report."""
+        availability = self._availability.of(flow)
+        if availability.budget is None:
+            return False
+        dependencies = [Own(limit.dependency) for limit in self._dependency_limits(availability) if limit.exposure > 1]
+        changes = list(availability.changes)
+        if not exceeds(sum(change.downtime for change in availability.changes), availability.budget.in_year):
+            changes = []
+        reported = frozenset((*dependencies, *changes, *self._single_points(availability)))
+        if self._meets_objective_without(availability, reported):
+            return True
+        # Next to a dependency that alone is over the budget, the published SLAs of the other parts are no second cause:
+        # providers usually deliver more than they promise.
+        return bool(dependencies) and self._meets_objective_without(
+            availability, reported | self.with_published_slas(availability)
+        )
+
+    def with_published_slas(self, flow: FlowAvailability) -> frozenset[FalliblePart]:
+        """Return the parts of the flow for which only the SLA of their managed technology is known."""
+        figures = (
+            (contribution.part, self._availability.parts.figure_of_whole(contribution.part))
+            for contribution in flow.contributions(PARTS)
+        )
+        return frozenset(part for part, figure in figures if figure and figure.basis == "contract" and figure.source)
+
+    def with_default_rates(self, flow: FlowAvailability) -> frozenset[FalliblePart]:
+        """Return the flow's instances and domains that have only a default availability.
+
+        Domains that the overall figure of a component includes are left out.
+        """
+        parts = self._availability.parts
+        figures = (
+            (contribution.part, parts.figure_of_whole(contribution.part)) for contribution in flow.contributions(PARTS)
+        )
+        included = (domain for part in flow.parts if isinstance(part, Own) for domain in parts.whole_domains(part.of))
+        return frozenset(part for part, figure in figures if not figure or figure.basis == "default").difference(
+            included
+        )
+
+    def single_failures_explain(self, flow: Flow) -> bool:
+        """Return whether the flow would meet its objective without the single failures that alone exceed its budget."""
+        availability = self._availability.of(flow)
+        return self._meets_objective_without(availability, frozenset(self._single_points(availability)))
+
+    def _meets_objective_without(self, flow: FlowAvailability, perfect: frozenset[FalliblePart]) -> bool:
+        """Return whether the flow can meet its objective if the `perfect` parts never fail; False if there are none."""
+        if flow.budget is None or not perfect:
+            return False
+        return not over(flow.at("usual", perfect).high, flow.budget)
+
+    def _single_points(self, flow: FlowAvailability) -> Iterator[FalliblePart]:
+        """Yield the parts whose single loss exceeds the flow's budget; for an instance, also its small domains."""
+        for point in self._losses_over_budget.get(flow.flow, ()):
+            if isinstance(point, Domain):
+                yield point
+                continue
+            yield Own(point.of)
+            yield point
+            # A second instance is also the remedy for the domains that the only instance is in.
+            shares = self._availability.losses.shares(point.of)
+            yield from (domain for domain, share in shares.items() if share.whole and domain.kind not in WIDE)
+
+    @cached_property
+    def _losses_over_budget(self) -> dict[Flow, list[Instance | Domain]]:
+        """Return, for each flow, the single losses that exceed its budget. LAW120, LAW121 and others report them."""
+        by_flow: dict[Flow, list[Instance | Domain]] = {}
+        for point in self._single_failures.points:
+            for hit in point.hits:
+                if hit.flow is not None and not point.draft and exceeds(point.spent_of(hit), 1.0):
+                    by_flow.setdefault(hit.flow, []).append(point.element)
+        return by_flow

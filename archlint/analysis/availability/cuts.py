@@ -1,0 +1,702 @@
+"""Finds single losses that stop a flow with an objective: its cut sets of order one.
+
+What can be lost is an instance of a component, or a failure domain. A component needs its instances (if losing one
+stops it), the domains whose loss alone stops it, and one alternative of each hard edge. A failover target is an
+alternative too.
+In a draft, where no flow of a system has an objective, every service that nothing calls is an entry. These are entries
+too, if no other entry needs them: a critical component, the entry of a flow without an objective, and a store that may
+be needed.
+A domain is reported for each system in which it stops something, so systems that only run in the same zone do not
+change each other's findings.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Set
+from functools import cached_property
+from operator import attrgetter
+from typing import TYPE_CHECKING, Literal, TypeAlias
+
+from archlint.analysis.availability.cycles import Cycle, dependency_cycles
+from archlint.analysis.availability.domains import HOST, SOFTWARE, WIDE, Domain
+from archlint.analysis.availability.downtime import Budget, Failure, Failures, share_of_one_node, with_stated_recovery
+from archlint.analysis.availability.losses import Instance, Losses, Node, Together, Undecided
+from archlint.analysis.availability.measurements import has_too_few_requests
+from archlint.analysis.availability.survival import is_own
+from archlint.analysis.formulas.requirements import Requirements
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.replication.leaders import StoreLeader
+from archlint.analysis.replication.recovery import recovery_time
+from archlint.analysis.requests.graph import Reached, reach
+from archlint.analysis.requests.paths import Entry, Reliance, alternatives, entries_of_draft, passed_by
+from archlint.analysis.requests.slo_scope import SloScope, fronts_of, is_best_effort
+from archlint.analysis.technology import behaves
+from archlint.analysis.values import Known, Unknown
+from archlint.records import dataclass, field, replace
+from archlint.system.elements import Component, Datastore, Dependency, External, Flow, System, given, stated
+
+if TYPE_CHECKING:
+    from archlint.knowledge.catalogue import Catalogue
+
+
+Cause: TypeAlias = Literal["replicas", "alternatives", "rescuer"]
+
+NEGLIGIBLE = 0.01
+"""The share of an error budget below which a loss is only information."""
+
+FEW = 0.1
+"""The share of requests below which a loss weighs less than one that stops them all."""
+
+ONE_BY_ONE = 50_000
+SMALL = 100
+"""An entry is followed alone if its extent has size <= SMALL, or size x entries <= ONE_BY_ONE.
+
+Other entries with the same objective are followed together, and only the one with the widest path is named. So large
+workspaces take linear time.
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Hit:
+    """A flow that a loss stops, and the share of its requests that need what is lost. `flow` is None in a draft."""
+
+    entry: Component
+    flow: Flow | None
+    share: float
+    budget: Budget | None
+
+
+@dataclass(frozen=True, slots=True)
+class SinglePoint:
+    """An instance or a domain whose loss alone stops flows.
+
+    `components` are those that this loss stops and no smaller loss does, in the order of the manifest.
+    `cause` is "replicas" if too many of their instances are in the domain; "alternatives" if they are fallbacks for
+    each other and are lost together; "rescuer" if their failover target is lost too.
+    `place` is the component to change first. `failure` is None if no failure rate is known.
+    `others` are domains of the same kind. Only the one with the leader matters, and nothing states which that is.
+    `bystanders` are lost with a host too, but no flow is known to need them.
+    `critical`: something other than the objective of a flow shows that the loss matters.
+    `planned`: a lost component states an `rto` for this kind of domain.
+    `best_effort`: only requests of that tier need what is lost.
+    """
+
+    element: Instance | Domain
+    place: Component
+    components: tuple[Component, ...]
+    cause: Cause
+    hits: tuple[Hit, ...]
+    failure: Failure | None
+    others: tuple[Domain, ...] = ()
+    bystanders: tuple[Component, ...] = ()
+    critical: bool = False
+    planned: bool = False
+    best_effort: bool = False
+    _worst: Hit | None = field(default=None, compare=False)
+
+    def __post_init__(self) -> None:
+        # Checks ask for it many times, and a loss may stop a thousand flows.
+        object.__setattr__(self, "_worst", max(self.hits, key=self.spent_of, default=None))
+
+    @property
+    def label(self) -> str:
+        """Return the name of what is lost."""
+        if isinstance(self.element, Instance):
+            return self.element.of.label
+        names = [domain.name for domain in (self.element, *self.others)]
+        return (
+            self.element.label if len(names) == 1 else f"the {self.element.kind} of the leader ({' or '.join(names)})"
+        )
+
+    @property
+    def draft(self) -> bool:
+        """Return whether the loss stops only entries that are no flows with an objective."""
+        return all(hit.flow is None for hit in self.hits)
+
+    @property
+    def scope(self) -> str:
+        """Return the kind of loss: "instance", "zone", "region", or "domain".
+
+        "domain" is for all other domains, and for any domain that also takes down a failover target.
+        """
+        if isinstance(self.element, Instance):
+            return "instance"
+        return self.element.kind if self.element.kind in ("zone", "region") and self.cause != "rescuer" else "domain"
+
+    @property
+    def worst(self) -> Hit:
+        """Return the hit that uses the largest share of its flow's error budget."""
+        return given(self._worst)
+
+    @property
+    def exposure(self) -> float | None:
+        """Return the share of the error budget that the worst hit uses; None without a budget or a failure rate."""
+        worst = self.worst
+        return None if worst.budget is None or self.failure is None else self.spent_of(worst)
+
+    @property
+    def is_over_budget(self) -> bool:
+        """Return whether the worst hit uses more than its error budget. To use all of it meets the objective."""
+        return exceeds(self.exposure or 0.0, 1.0)
+
+    @property
+    def is_minor(self) -> bool:
+        """Return whether the stated recovery is quick, or the loss costs little and is not of the only records."""
+        if self.failure is None or self.exposure is None:
+            return False
+        return self.failure.shown or (self._costs_little and not self._loses_needed_records)
+
+    @property
+    def matters_only_for_data(self) -> bool:
+        """Return whether the loss would be minor if it were not of the only copy of records."""
+        return self.exposure is not None and self._loses_needed_records and self._costs_little
+
+    @property
+    def _is_of_store(self) -> bool:
+        return isinstance(self.element, Instance) and isinstance(self.place, Datastore)
+
+    @property
+    def _costs_little(self) -> bool:
+        """Return whether no flow loses much of its error budget."""
+        # A lax objective does not excuse the only node of a store that many requests need.
+        if self._is_of_store and any(hit.share >= FEW for hit in self.hits):
+            return False
+        return all(self.spent_of(hit) < NEGLIGIBLE * (1 if hit.share < FEW else hit.share) for hit in self.hits)
+
+    @property
+    def _loses_needed_records(self) -> bool:
+        """Return whether the loss is of a store of record that a flow with an objective needs, at any share."""
+        has_objective = any(hit.budget is not None for hit in self.hits)
+        return self._is_of_store and has_objective and not behaves(self.place, "holds-derived-data")
+
+    def spent_of(self, hit: Hit) -> float:
+        """Return the share of the hit flow's error budget that this loss uses; -1 without a budget or a rate."""
+        return hit.budget.spent(self.failure, hit.share) if hit.budget is not None and self.failure else -1.0
+
+
+_DomainInSystem: TypeAlias = tuple[Domain, System]
+
+
+@dataclass(frozen=True, slots=True)
+class _DomainLoss:
+    """What a domain stops through one system. `elsewhere`: alternatives in other systems that are lost with it."""
+
+    hits: list[Hit]
+    elsewhere: set[Component]
+
+
+@dataclass(frozen=True, slots=True)
+class _Solution:
+    """The hits of each node and domain whose loss stops an entry, and all components that any entry uses."""
+
+    hits: dict[Node, list[Hit]]
+    domains: dict[_DomainInSystem, _DomainLoss]
+    used: dict[Component, None]
+
+
+class SingleFailures:
+    """The single losses that stop each flow with an objective: its cut sets of order one."""
+
+    def __init__(self, systems: Mapping[str, System], promises: SloScope, knowledge: Catalogue) -> None:
+        self._knowledge = knowledge
+        self._has_instance_loss: Callable[[Component], bool] | None = None
+        self.systems = systems
+        self.promises = promises
+        self.losses = Losses(systems, _entries(systems, promises))
+        self._budgets: dict[Flow, Budget | None] = {}
+        self.failures = Failures(knowledge, self.losses.topologies)
+
+    def is_used(self, component: Component) -> bool:
+        """Return whether any flow (in a draft: any entry) uses the component, also as an alternative."""
+        return component in self._used_components
+
+    def needs_leader(self, component: Component) -> bool:
+        """Return whether a flow stops while the store has no leader, as replicas do not serve all requests."""
+        return component not in self.losses.read_groups or StoreLeader(component) in self._hits
+
+    def instance(self, component: Component) -> SinglePoint | Unknown | None:
+        """Return what the loss of one instance stops; None if nothing, Unknown if a missing field decides."""
+        point = self._points[Instance(component)] if component in self._single_instance_components else None
+        return point or self._missing_fields(component, "instance")
+
+    def failure_of(self, component: Component) -> Failure:
+        """Return how often the loss of one instance stops the component, and for how long."""
+        return with_stated_recovery(self.failures.of_instance(component), [component], "instance")
+
+    def points_at(self, component: Component) -> tuple[SinglePoint, ...]:
+        """Return the single points for which the component is the one to change first: an instance, then domains."""
+        instance = self._points.get(Instance(component))
+        return (*([instance] if instance else []), *self._domain_points.get(component, ()))
+
+    def with_exposed(
+        self, exposed: Mapping[Dependency, Reliance], has_instance_loss: Callable[[Component], bool] | None = None
+    ) -> SingleFailures:
+        """Return the analysis for a time at which these edges have lost their protections.
+
+        The loss of an instance explains that of its zone only where `has_instance_loss` holds: it may be over by then.
+        """
+        later = SingleFailures(self.systems, self.promises, self._knowledge)
+        later.losses = self.losses.with_exposed(exposed)
+        later._has_instance_loss = has_instance_loss
+        return later
+
+    def zones(self, component: Component) -> tuple[SinglePoint, ...] | Unknown:
+        """Return the zones whose loss stops flows, and for which this component is the one to change first."""
+        return self._domain_points_in_scope(component, "zone")
+
+    def regions(self, component: Component) -> tuple[SinglePoint, ...] | Unknown:
+        """Return the regions whose loss stops flows, and for which this component is the one to change first."""
+        return self._domain_points_in_scope(component, "region")
+
+    def domains(self, component: Component) -> tuple[SinglePoint, ...] | Unknown:
+        """Return the other domains whose loss stops flows, and for which this component is the one to change first.
+
+        This includes zones and regions that also take down a failover target.
+        """
+        return self._domain_points_in_scope(component, "domain")
+
+    @cached_property
+    def cycles(self) -> tuple[Cycle, ...]:
+        """Return the cycles of run-time dependencies, one for each group of components that reach each other."""
+        return tuple(dependency_cycles(self.systems))
+
+    @property
+    def elements(self) -> tuple[Instance | Domain, ...]:
+        """Return every instance and domain whose loss stops something, even if a smaller loss does the same."""
+        return tuple(node for node in self._hits if isinstance(node, Instance | Domain))
+
+    @property
+    def points(self) -> tuple[SinglePoint, ...]:
+        """Return the single points of failure that no smaller, equally bad loss explains: instances, then domains."""
+        return tuple(self._points.values())
+
+    def hits(self, component: Component) -> tuple[Hit, ...]:
+        """Return the flows that stop when the component stops."""
+        return tuple(self._hits.get(component, ()))
+
+    @cached_property
+    def regions_with_data(self) -> Mapping[Flow | None, tuple[Domain, ...]]:
+        """Return, for each flow, the regions of the datastores without which the flow stops."""
+        by_flow: dict[Flow | None, dict[Domain, None]] = {}
+        for component in self._used_components:
+            if isinstance(component, Datastore):
+                regions = [domain for domain in self.losses.shares(component) if domain.kind == "region"]
+                for hit in self._hits.get(component, ()):
+                    by_flow.setdefault(hit.flow, {}).update(dict.fromkeys(regions))
+        return {flow: tuple(regions) for flow, regions in by_flow.items()}
+
+    def has_domains(self, component: Component) -> bool:
+        """Return whether a domain other than a zone or region may stop the component or its failover target.
+
+        It is also true if the component is the one to change first for any domain.
+        """
+        kinds = (domain.kind for domain in self.losses.shares(component))
+        return component in self._domain_points or any(kind not in ("zone", "region") for kind in kinds)
+
+    def leaves_too_few(self, point: SinglePoint) -> bool:
+        """Return whether each component that the domain stops has members elsewhere, but too few for a quorum."""
+        domain = point.element
+        if not isinstance(domain, Domain) or point.cause != "replicas":
+            return False
+        for component in point.components:
+            redundancy, share = self.losses.redundancy(component), self.losses.shares(component).get(domain)
+            if not isinstance(redundancy, Known) or redundancy.value.leader or share is None or share.whole:
+                return False
+        return True
+
+    def _domain_points_in_scope(self, component: Component, scope: str) -> tuple[SinglePoint, ...] | Unknown:
+        """Return the component's single points of failure of this scope, or Unknown if a missing field decides."""
+        points = tuple(point for point in self._domain_points.get(component, ()) if point.scope == scope)
+        return points or self._missing_fields(component, scope) or ()
+
+    def _missing_fields(self, component: Component, scope: str) -> Unknown | None:
+        """Return the missing fields that decide whether a loss of this scope stops a flow, or None."""
+        undecided = (node for node in self.losses.own[component] if isinstance(node, Undecided))
+        fields = [name for node in undecided if node.scope == scope and node in self._hits for name in node.fields]
+        return Unknown(*fields) if fields else None
+
+    @cached_property
+    def _solution(self) -> _Solution:
+        """Return which losses stop which entries, after following every entry through its needs."""
+        solution, followed_together, losses = _Solution({}, {}, {}), list[tuple[Entry, Component]](), self.losses
+        for entry, component in losses.entries:
+            extent = losses.extents.of(entry)
+            if is_followed_with_others(extent.size, extent.entries):
+                followed_together.append((entry, component))
+                continue
+            flow = entry if isinstance(entry, Flow) else None
+            requirements = losses.requirements_of(flow) if flow and extent.restricted else losses.requirements
+            self._add_hits(requirements, entry, reach(_entrances(component, flow), losses.graph), solution)
+        for members in _group_by_error_budget(followed_together, self.promises):
+            flows = [(component, entry if isinstance(entry, Flow) else None) for entry, component in members]
+            sources = [source for component, flow in flows for source in _entrances(component, flow)]
+            requirements = losses.followed_as_one([entry for entry, _ in members])
+            self._add_hits(requirements, Together(0), reach(sources, losses.graph), solution)
+        return solution
+
+    def _add_hits(
+        self, requirements: Requirements[Node], entry: Node, reach: Mapping[Component, Reached], solution: _Solution
+    ) -> None:
+        """Add a hit to `solution` for each node whose loss stops the entry."""
+        users = self._stopped_by_loss(reach)
+        critical: dict[Node, None] = {
+            component: None for component, reached in reach.items() if reached.entry is component
+        }
+        critical.update(dict.fromkeys(requirements.critical_elements(entry, [*reach, *users])))
+        hits = {
+            component: Hit(reached.entry, reached.flow, reached.share, self._error_budget(reached.flow))
+            for component, reached in reach.items()
+        }
+        for node in critical:
+            hit = hits[node] if isinstance(node, Component) else _widest_hit(users[node], hits)
+            solution.hits.setdefault(node, []).append(hit)
+            if isinstance(node, Domain):
+                for system, local_users in self._stopped_by_system(node, users[node], critical).items():
+                    loss = solution.domains.setdefault((node, system), _DomainLoss([], set()))
+                    loss.hits.append(hit if local_users is users[node] else _widest_hit(local_users, hits))
+                    loss.elsewhere.update(user for user in local_users if user.system is not system)
+        solution.used.update(dict.fromkeys(reach))
+
+    def _stopped_by_loss(self, components: Iterable[Component]) -> dict[Node, list[Component]]:
+        """Return, for each loss, which of these components it stops, in the order of the manifests."""
+        users: dict[Node, list[Component]] = {}
+        for component in sorted(self._manifest_position.keys() & components, key=self._manifest_position.__getitem__):
+            leader_nodes = (StoreLeader(component),) if component in self.losses.read_groups else ()
+            for node in (*leader_nodes, *self.losses.own[component]):
+                users.setdefault(node, []).append(component)
+        return users
+
+    def _stopped_by_system(
+        self, domain: Domain, users: list[Component], critical: Container[Node]
+    ) -> dict[System, list[Component]]:
+        """Return, by system, the needed components that the domain stops.
+
+        Alternatives that are lost together stay together.
+        """
+        if users[0].system is users[-1].system:
+            return {users[0].system: users}
+        by_system: dict[System, list[Component]] = {}
+        for user in users:
+            if user in critical and self.losses.is_stopped(user, domain):
+                by_system.setdefault(user.system, []).append(user)
+        return by_system or {_alternative_to_move(users).system: users}
+
+    def _error_budget(self, flow: Flow | None) -> Budget | None:
+        if flow is not None and flow not in self._budgets:
+            self._budgets[flow] = Budget.of(self.promises.objective(flow))
+        return None if flow is None else self._budgets[flow]
+
+    @cached_property
+    def _stopped_by_domain(self) -> dict[_DomainInSystem, list[Component]]:
+        """Return the components that each domain stops in each system, in the order of the manifests."""
+        by_domain: dict[_DomainInSystem, list[Component]] = {}
+        for component, nodes in self.losses.own.items():
+            for node in nodes:
+                if isinstance(node, Domain):
+                    by_domain.setdefault((node, component.system), []).append(component)
+        return by_domain
+
+    @property
+    def _places(self) -> list[_DomainInSystem]:
+        """Return the pairs of domain and system whose loss stops an entry."""
+        return [place for place in self._stopped_by_domain if place in self._solution.domains]
+
+    @cached_property
+    def _manifest_position(self) -> dict[Component, int]:
+        """Return the position of each component in the order of the manifests."""
+        return {component: position for position, component in enumerate(self.losses.components)}
+
+    @property
+    def _hits(self) -> dict[Node, list[Hit]]:
+        """Return, for each node, the flows that its loss stops."""
+        return self._solution.hits
+
+    @property
+    def _used_components(self) -> dict[Component, None]:
+        return self._solution.used
+
+    @cached_property
+    def _single_instance_components(self) -> set[Component]:
+        """Return the components for which the loss of one instance stops an entry."""
+        singles = {node.of for node in self._hits if isinstance(node, Instance)}
+        if self._has_instance_loss is not None:
+            singles = set(filter(self._has_instance_loss, singles))
+        by_host: dict[_DomainInSystem, list[Component]] = {}
+        for component in singles:
+            for domain, share in self.losses.shares(component).items():
+                if domain.kind == HOST and share.whole and (domain, component.system) in self._solution.domains:
+                    by_host.setdefault((domain, component.system), []).append(component)
+        # Components that share one host are lost together. The host is one loss, and explains theirs.
+        return singles.difference(*(lost for host, lost in by_host.items() if len(self._stopped_by_domain[host]) > 1))
+
+    @cached_property
+    def _points(self) -> dict[Instance | _DomainInSystem, SinglePoint]:
+        """Return the single points of failure to report, by instance or by pair of domain and system."""
+        points: dict[Instance | _DomainInSystem, SinglePoint] = {}
+        for component in self.losses.components:
+            if component in self._single_instance_components:
+                element = Instance(component)
+                failure = self.failure_of(component)
+                share = 1.0 if failure.summed else share_of_one_node(component)
+                hits = tuple(replace(hit, share=hit.share * share) if share < 1 else hit for hit in self._hits[element])
+                points[element] = SinglePoint(
+                    element,
+                    component,
+                    (component,),
+                    "replicas",
+                    hits,
+                    failure,
+                    critical=self.promises.matters(component),
+                    best_effort=self.promises.is_best_effort(component),
+                )
+        first_leader_domain: dict[tuple[str, tuple[Component, ...]], _DomainInSystem] = {}
+        for place in self._places:
+            domain, first = place[0], place
+            if (point := self._domain_point(place)) is None:
+                continue
+            if all(self._may_hold_leader(component, domain) for component in point.components):
+                first = first_leader_domain.setdefault((domain.kind, point.components), place)
+            if first is place:
+                points[place] = point
+            else:
+                points[first] = replace(points[first], others=(*points[first].others, domain))
+        return points | dict(self._costlier_than_explained(points))
+
+    def _may_hold_leader(self, component: Component, domain: Domain) -> bool:
+        """Return whether the domain matters only because the leader may be in it, as no `primary` is stated."""
+        redundancy, share = self.losses.redundancy(component), self.losses.shares(component).get(domain)
+        if not isinstance(redundancy, Known) or not redundancy.value.leader or share is None or share.whole:
+            return False
+        return stated(component.spec, "primary") is None
+
+    def _costlier_than_explained(
+        self, points: Mapping[Instance | _DomainInSystem, SinglePoint]
+    ) -> Iterator[tuple[_DomainInSystem, SinglePoint]]:
+        """Yield the domains that a smaller loss explains, but that cost more than that loss.
+
+        First those whose stated availability exceeds an error budget, then those that only a minor loss explains.
+        """
+        handled = {*points, *((other, point.place.system) for point in points.values() for other in point.others)}
+        all_points = list(points.values())
+        for is_bad in (_exceeds_as_stated, _is_major):
+            reported = {component for point in all_points if is_bad(point) for component in point.components}
+            for place in self._places:
+                point = None if place in handled else self._domain_point(place, reported)
+                if point is not None and is_bad(point) and point.exposure is not None:
+                    handled.add(place)
+                    reported.update(point.components)
+                    all_points.append(point)
+                    yield place, point
+
+    def _domain_point(
+        self, domain_in_system: _DomainInSystem, already_reported: Set[Component] | None = None
+    ) -> SinglePoint | None:
+        """Return the single point of failure of a domain in one system, or None if smaller losses explain all it stops.
+
+        With `already_reported`, return None if the domain stops only those components.
+        """
+        losses, domain, loss = self.losses, domain_in_system[0], self._solution.domains[domain_in_system]
+        members = sorted(
+            (*self._stopped_by_domain[domain_in_system], *loss.elsewhere), key=self._manifest_position.__getitem__
+        )
+        users = [user for user in members if user in self._used_components and losses.is_stopped(user, domain)]
+        stopped = [user for user in users if user in self._hits]
+        if stopped and already_reported is None and self._are_needed_only_by_own_objectives(stopped, users):
+            stopped = []
+        affected = (
+            [user for user in stopped if not self._is_stopped_by_smaller_loss(user, domain)] if stopped else users
+        )
+        if stopped and not affected and already_reported is None:
+            stopped, affected = [], self._needed_together([user for user in users if user not in stopped])
+        if already_reported is not None:
+            affected = [
+                user
+                for user in stopped
+                if is_own(user) and user not in already_reported and user.host not in already_reported
+            ]
+        hosts = set(affected)
+        affected = [user for user in affected if user.host is user or user.host not in hosts]
+        if not affected:
+            return None
+        cause: Cause = "replicas" if stopped else "alternatives"
+        if any(losses.failover_targets(user, domain) for user in affected):
+            cause = "rescuer"
+            affected.sort(key=lambda user: not losses.failover_targets(user, domain))
+        place = _alternative_to_move(affected) if cause == "alternatives" else affected[0]
+        bystanders: tuple[Component, ...] = ()
+        if domain.kind == HOST and cause == "replicas":  # all that runs there is equal: users enter at one of them
+            place = min(affected, key=lambda user: (not user.entered_by, user.label))
+            on_host = (user for user in members if user not in hosts and user.host is user)
+            bystanders = tuple(user for user in on_host if losses.is_stopped(user, domain))
+        hits, failure = tuple(loss.hits), self.failures.of_domain(domain)
+        if cause == "replicas" and stopped == users:
+            hits = self._limit_hits_to_stopped(stopped, hits)
+        failure = failure and with_stated_recovery(failure, affected, domain.kind)
+        planned = is_wide(domain) and any(recovery_time(user, domain.kind) for user in users)
+        return SinglePoint(
+            domain,
+            place,
+            tuple(affected),
+            cause,
+            hits,
+            failure,
+            bystanders=bystanders,
+            critical=any(map(self.promises.matters, affected)),
+            planned=planned,
+            best_effort=all(map(self.promises.is_best_effort, affected)),
+        )
+
+    def _are_needed_only_by_own_objectives(self, stopped: list[Component], lost: list[Component]) -> bool:
+        """Return whether the stopped components are alternatives lost together, each needed only as an entry."""
+        is_own_entry = all(hit.entry is user for user in stopped for hit in self._hits[user])
+        return is_own_entry and set(stopped) <= set(self._needed_together(lost))
+
+    def _needed_together(self, lost: list[Component]) -> list[Component]:
+        """Return the lost components that together are all alternatives of an edge that an entry needs."""
+        edges = (edge for component in lost for edge in component.incoming if edge.source in self._hits)
+        broken_options = (
+            options for edge in edges if (options := alternatives(edge)) and set(lost).issuperset(options)
+        )
+        needed = {component for options in broken_options for component in options}
+        return [component for component in lost if component in needed]
+
+    def first_to_move(self, point: SinglePoint) -> Component:
+        """Return the component to move first: `place`, or one that the worst flow needs if it is over budget.
+
+        The finding stays at `place`, by which baselines and waivers identify it.
+        """
+        if point.cause != "replicas" or not point.hits or (worst_share := point.spent_of(point.worst)) <= 1:
+            return point.place
+        flows = {hit.flow for hit in point.hits if point.spent_of(hit) == worst_share}
+        needed = (user for user in point.components if any(hit.flow in flows for hit in self._hits.get(user, ())))
+        return next(needed, point.place)
+
+    def _limit_hits_to_stopped(self, stopped: list[Component], hits: tuple[Hit, ...]) -> tuple[Hit, ...]:
+        """Return the hits with their shares limited to the requests that need a stopped component."""
+        # A component that fails over out of the domain stops no requests.
+        shares: dict[Component | Flow, float] = {}
+        for hit in (hit for component in stopped for hit in self._hits[component]):
+            shares[hit.flow or hit.entry] = max(hit.share, shares.get(hit.flow or hit.entry, 0.0))
+        return tuple(replace(hit, share=min(hit.share, shares.get(hit.flow or hit.entry, 1.0))) for hit in hits)
+
+    def _is_stopped_by_smaller_loss(self, component: Component, domain: Domain) -> bool:
+        """Return whether the loss of an instance, or of a zone inside the domain, already stops the component."""
+        if isinstance(component, External):  # what was measured includes its domains; a vendor is its own provider
+            is_itself = domain.kind == "provider" and len(self._stopped_by_domain[domain, component.system]) == 1
+            is_measured = stated(component.spec, "measured.availability") is not None
+            return is_itself or (is_measured and not has_too_few_requests(component))
+        if (
+            not is_own(component)
+            or component in self._single_instance_components
+            or component.host in self._single_instance_components
+        ):
+            return True
+        if domain.kind == "zone" or self.losses.failover_targets(component, domain):
+            return False
+        if not is_wide(domain) and stated(component.spec, f"domains.{domain.kind}") is not None:
+            return False  # a host or a rack is a risk of its own, also for a team that accepts its single zone
+        zones = (node for node in self.losses.own[component] if isinstance(node, Domain) and node.kind == "zone")
+        return any((zone, component.system) in self._solution.domains for zone in zones)
+
+    @cached_property
+    def _domain_points(self) -> dict[Component, tuple[SinglePoint, ...]]:
+        """Return the domains that are single points of failure, by the component to change first."""
+        by_component: dict[Component, list[SinglePoint]] = {}
+        for point in self._points.values():
+            if isinstance(point.element, Domain):
+                by_component.setdefault(point.place, []).append(point)
+        return {place: tuple(points) for place, points in by_component.items()}
+
+
+def _widest_hit(components: list[Component], hits: Mapping[Component, Hit]) -> Hit:
+    """Return the hit of the flow that reaches one of the components with the largest share; the first on a tie."""
+    if len(components) == 1:
+        return hits[components[0]]
+    return max(map(hits.__getitem__, components), key=attrgetter("share"))
+
+
+def is_followed_with_others(size: int, entries: int) -> bool:
+    """Return whether an extent of this size and number of entries is too large to follow each entry alone."""
+    return size > SMALL and size * entries > ONE_BY_ONE
+
+
+def _entries(systems: Mapping[str, System], promises: SloScope) -> tuple[tuple[Entry, Component], ...]:
+    """Return each entry with its first component: flows with an objective, or in a draft all that nothing calls."""
+    entries: dict[Entry, Component] = {flow: flow.entry for flow in promises.of_availability if flow.entry is not None}
+    systems_with_objective = {flow.system for flow in promises.of_availability}
+    for system in systems.values():
+        if system not in systems_with_objective:
+            entries.update({component: component for component in entries_of_draft(system)})
+    candidates = [*promises.critical]
+    candidates += [
+        candidate
+        for system in systems.values()
+        if system in systems_with_objective
+        for candidate in _entries_without_objective(system, promises)
+    ]
+    candidates += [
+        candidate
+        for system in systems.values()
+        for candidate in system.components.values()
+        if promises.may_be_needed(candidate)
+    ]
+    candidates += [front for system in systems.values() for front in fronts_of(system)]
+    needed = set(entries.values())
+    if not needed.issuperset(candidates):
+        needed.update(promises.graph.needed_by(entries, with_alternatives=True))
+    for component in candidates:
+        if component not in needed:
+            entries[component] = component
+            needed.update(promises.graph.needed_by([component], with_alternatives=True, besides=needed))
+    return tuple(entries.items())
+
+
+def _entries_without_objective(system: System, promises: SloScope) -> Iterator[Component]:
+    """Yield the components that would be entries if the system stated no objective."""
+    if not any(map(promises.objective, system.flows.values())):  # only single services promise something
+        yield from entries_of_draft(system)
+    for flow in system.flows.values():
+        if flow.entry is not None and flow.spec.slo is None and not (promises.objective(flow) or is_best_effort(flow)):
+            yield flow.entry
+
+
+def _entrances(component: Component, flow: Flow | None) -> list[tuple[Component, Flow | None]]:
+    """Return the entry and the networks before it, each with the flow. Requests need all of them."""
+    return [(component, flow), *((network, flow) for network in (passed_by(flow) if flow is not None else ()))]
+
+
+def _exceeds_as_stated(point: SinglePoint) -> bool:
+    """Return whether the loss exceeds an error budget by stated figures, and not by defaults."""
+    is_stated = point.failure is not None and (point.failure.summed or point.failure.has_stated_recovery)
+    return is_stated and point.is_over_budget
+
+
+def _is_major(point: SinglePoint) -> bool:
+    """Return whether the loss exceeds an error budget, or is neither minor nor of a wide or software domain."""
+    is_usual = isinstance(point.element, Domain) and (is_wide(point.element) or point.element.kind in SOFTWARE)
+    return point.is_over_budget or not (point.is_minor or is_usual)
+
+
+def is_wide(domain: Domain) -> bool:
+    """Return whether a domain of this kind usually holds whole systems."""
+    return domain.kind in WIDE
+
+
+def _group_by_error_budget(
+    entries: Iterable[tuple[Entry, Component]], promises: SloScope
+) -> Iterator[list[tuple[Entry, Component]]]:
+    """Yield the entries in groups with the same error budget, because a loss costs these the same."""
+    groups: dict[Budget | None, list[tuple[Entry, Component]]] = {}
+    for entry, component in entries:
+        budget = Budget.of(promises.objective(entry)) if isinstance(entry, Flow) else None
+        groups.setdefault(budget, []).append((entry, component))
+    yield from groups.values()
+
+
+def _alternative_to_move(components: list[Component]) -> Component:
+    """Return the component that is a fallback or failover target, or else the last one."""
+    for component in components:
+        for edge in component.incoming:
+            if edge.fallback is component or edge.kind in ("failover_to", "failover_controller"):
+                return component
+    return components[-1]

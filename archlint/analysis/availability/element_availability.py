@@ -1,0 +1,293 @@
+"""Gives the availability of single elements: as measured, else by contract, else as usual for their kind.
+
+Each figure is a range: an unfavourable end, the usual value, and a favourable end. A measured or stated figure has one
+value. A contract is no measurement, so its favourable end is 1. A default has the range of its sources.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Literal, TypeAlias
+
+from archlint.analysis.availability.changes import Change
+from archlint.analysis.availability.domains import Domain, Topologies
+from archlint.analysis.availability.measurements import (
+    FIELD,
+    availability_bound,
+    has_too_few_requests,
+    measured_availability,
+    own_availability,
+)
+from archlint.analysis.availability.service_levels import service_level
+from archlint.analysis.replication.failover import has_two_failovers
+from archlint.analysis.replication.recovery import (
+    RESPONSE,
+    node_failover_time,
+    recovery_time,
+    response_time,
+    restart_time,
+)
+from archlint.analysis.replication.redundancy import redundancy
+from archlint.analysis.replication.rotation import dead_share, is_unprobed, removal_of
+from archlint.analysis.values import Known
+from archlint.records import dataclass, replace
+from archlint.system.elements import Component, Service, System, Topic, stated
+from archlint.time_units import YEAR
+
+if TYPE_CHECKING:
+    from archlint.knowledge.catalogue import Catalogue
+    from archlint.knowledge.facts import FailureRate
+
+Basis: TypeAlias = Literal["measured", "contract", "stated", "default", "unknown"]
+
+View: TypeAlias = Literal["low", "doubtful", "usual", "high"]
+"""Which value of each figure counts. An unknown part counts as perfect in "usual", and as bad in "doubtful"."""
+
+USUAL_COMMON_CAUSE = 0.1
+"""The largest share of common causes in IEC 61508-6:2010, annex D: the unfavourable end where none is stated."""
+
+
+@dataclass(frozen=True, slots=True)
+class Figure:
+    """An availability between 0 and 1, as a range with a usual value.
+
+    `missing` are the fields that would replace the range by one value. `source` names where the figure comes from, if
+    not from the manifest.
+    """
+
+    low: float
+    usual: float
+    high: float
+    basis: Basis
+    missing: tuple[str, ...] = ()
+    source: str = ""
+
+    def at(self, view: View) -> float:
+        """Return the value that counts in this view."""
+        if view == "doubtful":
+            return self.usual
+        if view == "usual" and self.missing:
+            return self.high
+        return self.low if view == "low" else self.high if view == "high" else self.usual
+
+    def without(self, other: Figure) -> Figure:
+        """Return this availability divided by another that it includes, so that the other can count separately."""
+        ends = [min(1.0, total / included) for total, included in ((self.low, other.low), (self.usual, other.usual))]
+        return replace(self, low=ends[0], usual=ends[1], high=min(1.0, self.high / other.high))
+
+    def to_the(self, count: float) -> Figure:
+        """Return the availability to the power of `count`: the chance that so many such elements all work.
+
+        A `count` below 1 is the share of requests that need the element.
+        """
+        if count == 1:
+            return self
+        return Figure(self.low**count, self.usual**count, self.high**count, self.basis, self.missing)
+
+
+PERFECT = Figure(1.0, 1.0, 1.0, "stated")
+
+
+class ElementAvailabilities:
+    """The availabilities of the components, instances and domains of a run."""
+
+    def __init__(self, knowledge: Catalogue, topologies: Topologies) -> None:
+        self._rates_by_kind = {rate.element: rate for rate in knowledge.failure_rates()}
+        self._knowledge = knowledge
+        self._topologies = topologies
+        self._stated: dict[Component, Figure | None] = {}
+        self._promised: dict[Component, Figure | None] = {}
+        self._domains: dict[Domain, Figure | None] = {}
+        self._defaults: dict[tuple[str, float | None], Figure] = {}
+
+    def stated(self, component: Component) -> Figure | None:
+        """Return the measured or contractual availability of the component with all that it needs, or None."""
+        if component not in self._stated:
+            self._stated[component] = self._measured_or_contract(component)
+        return self._stated[component]
+
+    @staticmethod
+    def _measured_or_contract(component: Component) -> Figure | None:
+        """Return the component's measured availability, else its `sla`, else None."""
+        if getattr(component.spec, "measured", None) is None and getattr(component.spec, "sla", None) is None:
+            return None
+        if (measured := measured_availability(component)) is not None:
+            return Figure(measured, measured, measured, "measured")
+        bound = availability_bound(component)
+        if bound is not None and not has_too_few_requests(component):
+            return Figure(bound, bound, 1.0, "measured", (".".join(map(str, (*component.path, FIELD))),))
+        contract = stated(component.spec, "sla.availability")
+        if isinstance(contract, float | int) and not _is_customer_sla(component, contract):
+            return Figure(float(contract), float(contract), 1.0, "contract")
+        return None
+
+    def promised(self, component: Component) -> Figure | None:
+        """Return the availability of the component without its dependencies: `own`, or its technology's SLA.
+
+        Returns None if neither is known, or if `stated` has a figure.
+        """
+        if component not in self._promised:
+            self._promised[component] = (
+                None if self.stated(component) is not None else self._own_or_published_sla(component)
+            )
+        return self._promised[component]
+
+    def _own_or_published_sla(self, component: Component) -> Figure | None:
+        """Return the component's `own` availability, else the SLA of its technology, else None."""
+        availability = own_availability(component)
+        if availability is not None:
+            return Figure(
+                availability, availability, availability, "stated", source=f"its own {100 * availability:.6g}%"
+            )
+        level = service_level(component, self._knowledge)
+        if level is None:
+            return None
+        return Figure(level.availability, level.availability, 1.0, "contract", source=level.text)
+
+    def alone(self, component: Component) -> Figure | None:
+        """Return the component's `own` availability; None without one, or if an overall figure is stated."""
+        figure = self.promised(component)
+        return figure if figure is not None and figure.basis == "stated" else None
+
+    def in_promise(self, topic: Topic) -> bool:
+        """Return whether the SLA or `own` availability of the broker includes the topic."""
+        return self.promised(topic.broker) is not None
+
+    def whole(self, component: Component) -> Figure | None:
+        """Return one figure for the whole component: measured, `sla`, `own` or its technology's SLA; else None."""
+        figure = self.stated(component)
+        return self.promised(component) if figure is None else figure
+
+    def instance(self, component: Component) -> Figure:
+        """Return the availability of one instance, from the default failure rate and its recovery time."""
+        rate, restart = self._rates_by_kind["instance"], restart_time(component)
+        restarted, recovery = self._cached_default(rate, restart), self.instance_recovery(component)
+        if recovery == restart:
+            return restarted
+        return replace(
+            self._cached_default(rate, recovery), high=restarted.high
+        )  # at best each failure is only a restart
+
+    def instance_recovery(self, component: Component) -> float | None:
+        """Return the stated seconds until a lost instance is back, or None.
+
+        This is the restart time, or the longer recovery time of a component that needs all its instances.
+        """
+        time = recovery_time(component)
+        if time is not None and time.seconds > self.usual_repair("instance"):
+            size = redundancy(component)
+            if isinstance(size, Known) and size.value.needed == size.value.copies:
+                return time.seconds
+        return restart_time(component)
+
+    def domain(self, domain: Domain) -> Figure | None:
+        """Return the stated or default availability of a domain, or None if nothing is known about its kind."""
+        if domain not in self._domains:
+            self._domains[domain] = self._compute_domain_figure(domain)
+        return self._domains[domain]
+
+    def _compute_domain_figure(self, domain: Domain) -> Figure | None:
+        availability = self._topologies.availability(domain)
+        if availability is not None:
+            return Figure(float(availability), float(availability), float(availability), "stated")
+        usual = next(
+            (rate for kind, rate in self._rates_by_kind.items() if kind == domain.kind.replace("_", "-")), None
+        )
+        return None if usual is None or usual.recovery is None else self._cached_default(usual, None)
+
+    def usual_repair(self, kind: str, *, longest: bool = False) -> float:
+        """Return the seconds that a failure of this kind of element usually lasts, or at most with `longest`."""
+        recovery = self._rates_by_kind[kind.replace("_", "-")].recovery  # type: ignore[index]
+        assert recovery is not None
+        return recovery.high if longest else recovery.typical
+
+    def takeover(self, store: Component) -> Figure:
+        """Return the availability of the store's leader, from its failure rate and the time of a failover."""
+        return self._availability_with_interruptions(_failover_time(store))
+
+    def rotation(self, service: Component, count: int) -> Figure:
+        """Return the availability that is left while balancers send requests to a dead one of `count` instances.
+
+        If nothing states how soon a dead instance is taken out, that takes as long as a failover.
+        """
+        share = dead_share(service, 1, count) if count > 1 else 0.0
+        if not share:
+            return PERFECT
+        removal, down = removal_of(service, count, hangs=False), self.instance(service)
+        if removal is not None or not is_unprobed(service):
+            down = max(
+                down,
+                self._availability_with_interruptions(None if removal is None else removal.seconds),
+                key=lambda figure: figure.usual,
+            )
+        low, usual, high = (1.0 - count * share * (1.0 - end) for end in (down.low, down.usual, down.high))
+        return Figure(low, usual, high, "default")
+
+    def _availability_with_interruptions(self, time: float | None) -> Figure:
+        """Return the availability if each failure of an instance costs `time` seconds; None is a usual failover."""
+        usual = self._rates_by_kind["leader"].recovery
+        assert usual is not None
+        rate = self._rates_by_kind["instance"].failures_per_year
+        times = (usual.high, usual.typical, usual.low) if time is None else (time,) * 3
+        low, typical, high = (
+            1.0 - failures * seconds / YEAR
+            for failures, seconds in zip((rate.high, rate.typical, rate.low), times, strict=True)
+        )
+        return Figure(low, typical, high, "default")
+
+    def takeover_time(self, store: Component) -> float:
+        """Return the seconds until another node takes the writes, as stated or as usual."""
+        time = _failover_time(store)
+        return self.usual_repair("leader") if time is None else time
+
+    def _cached_default(self, rate: FailureRate, recovery: float | None) -> Figure:
+        """Return the cached result of `_figure_from_rate`."""
+        key = rate.element, recovery
+        if key not in self._defaults:
+            self._defaults[key] = self._figure_from_rate(rate, recovery)
+        return self._defaults[key]
+
+    @staticmethod
+    def _figure_from_rate(rate: FailureRate, recovery: float | None) -> Figure:
+        """Return the availability from a default failure rate and `recovery` seconds, or the usual recovery."""
+        usual, failures = rate.recovery, rate.failures_per_year
+        assert usual is not None
+        times = (usual.high, usual.typical, usual.low) if recovery is None else (recovery,) * 3
+        low, typical, high = (
+            max(0.0, 1.0 - number * time / YEAR)
+            for number, time in zip((failures.high, failures.typical, failures.low), times, strict=True)
+        )
+        return Figure(low, typical, high, "default")
+
+
+def _failover_time(store: Component) -> float | None:
+    """Return the seconds of a failover: as stated, else of a manual recovery; None if unknown."""
+    if (time := node_failover_time(store)) is not None:
+        return time.seconds
+    if has_two_failovers(store):
+        return None
+    # Unless the failover is stated to be automatic, people may have to act.
+    return None if stated(store.spec, "failover.automatic") else manual_recovery(store.system)
+
+
+def _is_customer_sla(component: Component, contract: float) -> bool:
+    """Return whether the SLA is the one that customers get: a front service states a higher objective."""
+    objective = stated(component.spec, "slo.availability")
+    at_front = isinstance(component, Service) and not any(
+        isinstance(edge.source, Service) for edge in component.incoming
+    )
+    return at_front and isinstance(objective, float) and objective > contract
+
+
+def of_change(change: Change) -> Figure:
+    """Return the availability that a class of changes leaves."""
+    least, most = change.downtime, change.worst_downtime
+    # Unless each step is stated to be watched, a change may reach all users before it is detected.
+    missing = (f"changes.{change.name}.bake",) if least < most else ()
+    worst = max(0.0, 1.0 - most / YEAR)
+    return Figure(worst, worst, max(0.0, 1.0 - least / YEAR), "stated", missing)
+
+
+def manual_recovery(system: System) -> float | None:
+    """Return the seconds to detect, acknowledge and mitigate an incident; None unless all three are stated."""
+    is_stated = all(isinstance(stated(system.manifest.operations, field), float | int) for field in RESPONSE)
+    return response_time(system) if is_stated else None

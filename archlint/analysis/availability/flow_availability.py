@@ -1,0 +1,685 @@
+"""Computes the availability of flows from copies, failure domains, calls, fallbacks and changes, each counted once.
+
+Within one state of the failure domains that hold only some copies of a component, the copies of different components
+fail independently. So each state is computed alone, with its structure function (structure.py). States that together
+matter less than 1e-15 are left out. Components fail together only through a stated domain, a common cause or a change.
+"""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
+from functools import cached_property
+from operator import attrgetter, itemgetter
+from typing import TYPE_CHECKING
+
+from archlint.analysis.availability.changes import Change, change, classes_of
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.downtime import Budget
+from archlint.analysis.availability.element_availability import ElementAvailabilities, View
+from archlint.analysis.availability.extents import Extents
+from archlint.analysis.availability.losses import Instance, Losses, Undecided
+from archlint.analysis.availability.needs import COMPOSED, Needs, Node
+from archlint.analysis.availability.parts import Brief, Copies, FalliblePart, Idle, Leader, Own, Parts, Retried, Whole
+from archlint.analysis.availability.union_bound import UnionBounds
+from archlint.analysis.formulas.blocks import Interval
+from archlint.analysis.formulas.graph import Graph, strongly_connected_components
+from archlint.analysis.formulas.requirements import Group
+from archlint.analysis.requests.paths import share_of
+from archlint.analysis.requests.slo_scope import SloScope
+from archlint.analysis.values import Unknown
+from archlint.records import dataclass, replace
+from archlint.system.elements import Client, Component, Flow, Job, given
+from archlint.time_units import YEAR
+
+if TYPE_CHECKING:
+    from archlint.analysis.formulas.structure import StructureFunction
+    from archlint.knowledge.catalogue import Catalogue
+
+NEGLIGIBLE = 1e-15
+"""The total probability of the domain states that are left out: less than the rounding of the result."""
+
+STATES = 20_000
+FEWEST_STATES = 64
+WORK = 150_000
+"""The budget for domain states times parts times entries. States beyond it widen the interval."""
+
+FEW_STATES = 16
+"""The number of states that take about as long to evaluate as a structure function takes to build."""
+
+MOST_CAUSES = 2
+"""The most common causes that are assumed to strike at the same time; more of them widen the interval."""
+
+ALL_NODES = 400_000
+FEWEST_NODES = 2_000
+"""Diagram nodes: for all entries of an extent (about a second of work), and the minimum for each flow."""
+
+ONE_BY_ONE = 12_000
+FEWEST_FOLLOWED = 100
+"""Components to visit: for all entries of an extent, and the minimum for each flow.
+
+Without this limit, the time would grow with the square of a workspace whose systems all need each other.
+"""
+
+SMALL = 300
+"""Size of an extent up to which a flow is always followed to its end."""
+
+TIGHT = 1e-9
+"""Width below which an interval is as good as a number: 30 milliseconds a year."""
+
+_NO_FAILURE = (Idle, Retried, Brief)
+
+
+@dataclass(frozen=True, slots=True)
+class Contribution:
+    """The seconds of downtime a year that a flow would not have if a part never failed."""
+
+    part: FalliblePart
+    downtime: float
+
+    @property
+    def label(self) -> str:
+        """Return the name of the part as a report shows it."""
+        part = self.part
+        if isinstance(part, Domain):
+            return part.label
+        if isinstance(part, Change):
+            return f"changes of {part.name}"
+        return part.of.label if isinstance(part, Own | Leader | Instance | Undecided) else "calls"
+
+
+class Availability:
+    """The expected availability of the flows of a run."""
+
+    def __init__(self, losses: Losses, promises: SloScope, knowledge: Catalogue) -> None:
+        self.losses = losses
+        self.promises = promises
+        self._knowledge = knowledge
+        self.figures = ElementAvailabilities(knowledge, losses.topologies)
+        self.parts = Parts(losses, self.figures)
+        self.union_bounds = UnionBounds(losses, self.figures, self.parts)
+        self.groups: dict[Component, Sequence[Group[Node]]] = {}
+        """What components need, where that is the same for all flows."""
+        self.extents = losses.extents
+        self.flows = 0
+        """Among how many flows the work is divided; 0: among the entries of the extent of each."""
+        self.most_followed = ONE_BY_ONE
+        self.models: dict[int, Whole | Copies] = {}
+        """Of the flows, by identity: thousands are looked up faster than by their figures."""
+        self.most_states = STATES
+        self.states: dict[Hashable, list[tuple[frozenset[object], float]]] = {}
+        self._chances_by_state: dict[tuple[View | None, frozenset[object]], _WorkingChances] = {}
+        self._flows: dict[Flow, FlowAvailability] = {}
+        self._first_by_shape: dict[Hashable, FlowAvailability] = {}
+
+    def among(self, flows: int) -> Availability:
+        """Return a copy that divides its budget of work among this number of flows."""
+        copy = Availability(self.losses, self.promises, self._knowledge)
+        copy.figures, copy.parts, copy.union_bounds = self.figures, self.parts, self.union_bounds
+        copy.flows = flows
+        return copy
+
+    def for_flows(self, flows: Iterable[Flow]) -> Availability:
+        """Return a copy in which only these flows share the budget of work of their extents."""
+        copy = self.among(0)
+        copy.extents = Extents(self.losses.graph, filter(None, (flow.entry for flow in flows)))
+        return copy
+
+    def briefly(self, flows: int, most_followed: int) -> Availability:
+        """Return a faster copy that follows few components of each flow, and loses at most one domain at a time."""
+        copy = self.among(flows)
+        copy.most_followed, copy.most_states = most_followed, 0
+        return copy
+
+    def of_full_answers(self, flow: Flow) -> FlowAvailability:
+        """Return the availability of the flow if an answer that a fallback degrades counts as a failure."""
+        return FlowAvailability(self, flow, fully=True)
+
+    def of(self, flow: Flow) -> FlowAvailability:
+        """Return the availability of a flow, whose entry must be known. Flows of the same shape are solved once."""
+        if flow not in self._flows:
+            availability = FlowAvailability(self, flow)
+            first_of_shape = self._first_by_shape.setdefault(availability.shape, availability)
+            self._flows[flow] = availability if first_of_shape is availability else Twin(self, flow, first_of_shape)
+        return self._flows[flow]
+
+    def works(self, view: View | None, lost: frozenset[object]) -> _WorkingChances:
+        """Return the probability that each model works if the domains in `lost` are down.
+
+        Without a view, nothing else fails.
+        """
+        if (view, lost) not in self._chances_by_state:
+            self._chances_by_state[view, lost] = _WorkingChances(self.models, view, lost)
+        return self._chances_by_state[view, lost]
+
+    @cached_property
+    def rings(self) -> dict[Component, int]:
+        """Return a group number for each component in a cycle of hard dependencies.
+
+        A group works or fails as a whole.
+        """
+        graph = Graph(self.losses.components)
+        for component in self.losses.components:
+            if self.figures.stated(component) is None and self.losses.graph.are_for_all(component):
+                for edge in component.outgoing:
+                    providers = self.losses.providers(edge)
+                    if len(providers) == 1 and isinstance(providers[0], Component) and share_of(edge, None) >= 1:
+                        graph.add_edge(component, providers[0])
+        rings = (nodes for nodes in strongly_connected_components(graph) if len(nodes) > 1)
+        return {component: number for number, nodes in enumerate(rings) for component in nodes}
+
+
+class _WorkingChances(dict[int, float]):
+    """The probability that each model works in one state, by `id(model)`. Each is computed on first use."""
+
+    def __init__(self, models: Mapping[int, Whole | Copies], view: View | None, lost: frozenset[object]) -> None:
+        super().__init__()
+        self._models = models
+        self._state = view, lost
+
+    def __missing__(self, key: int) -> float:
+        model, (view, lost) = self._models[key], self._state
+        if view is not None:
+            self[key] = model.works(view, lost)
+        else:
+            self[key] = model.without_failures(lost) if isinstance(model, Copies) else 1.0
+        return self[key]
+
+
+class FlowAvailability:
+    """The availability of one flow.
+
+    In the view "usual", defaults count with their usual values, and unknown parts count as perfect.
+    """
+
+    def __init__(self, run: Availability, flow: Flow, *, fully: bool = False) -> None:
+        self._run = run
+        self._parts = run.parts
+        self.flow = flow
+        shared_groups = None if fully else run.groups
+        self._extent = extent = run.extents.of(flow)
+        self._flows_sharing_work = run.flows or extent.entries
+        most_followed = max(SMALL if extent.size <= SMALL else FEWEST_FOLLOWED, ONE_BY_ONE // self._flows_sharing_work)
+        most_followed = min(most_followed, run.most_followed)
+        self._needs = Needs(
+            run.losses, run.figures, run.parts, flow, shared_groups, most_followed, fully=fully, size=extent.size
+        )
+        self._intervals: dict[tuple[View, frozenset[FalliblePart]], Interval] = {}
+        self._intervals_by_state: dict[tuple[View, frozenset[object], frozenset[FalliblePart]], Interval] = {}
+
+    @property
+    def losses(self) -> Losses:
+        """Return the model of what each loss stops, which all flows of the run share."""
+        return self._run.losses
+
+    @cached_property
+    def budget(self) -> Budget | None:
+        """Return the error budget of the flow, or None if it has no availability objective."""
+        return Budget.of_flow(self.flow)
+
+    @cached_property
+    def lost_at_most(self) -> float:
+        """Return a quick upper bound on the share of requests that fail, with usual figures and bad unknown parts."""
+        return self._run.union_bounds.of(self.flow, self.changes)
+
+    @property
+    def work(self) -> int:
+        """Return an estimate of the work to solve this flow, in the unit of `StructureFunction.work`."""
+        return round(self._structure_function.work * max(1.0, len(self._states("usual", frozenset())) / FEW_STATES))
+
+    def at(self, view: View, perfect: frozenset[FalliblePart] = frozenset()) -> Interval:
+        """Return the bounds of the share of requests that succeed, if the parts in `perfect` never fail."""
+        interval = self._availability_of_followed_parts(view, perfect)
+        return Interval(0.0, interval.high) if self._needs.cut and view == "usual" else interval
+
+    def at_least(self, negligible: float) -> float:
+        """Return a lower bound of the usual availability: rare states, of this total probability, count as outages."""
+        return 0.0 if self._needs.cut else self._sum_over_states("usual", frozenset(), negligible).low
+
+    def _availability_of_followed_parts(self, view: View, perfect: frozenset[FalliblePart]) -> Interval:
+        """Return the cached bounds of the availability, counting only the components that were followed."""
+        if (view, perfect) not in self._intervals:
+            self._intervals[view, perfect] = self._sum_over_states(view, perfect)
+        return self._intervals[view, perfect]
+
+    @cached_property
+    def exact(self) -> bool:
+        """Return whether the structure function stayed within its budget, so that it gives numbers and not bounds."""
+        return self._structure_function.exact
+
+    @property
+    def is_cut(self) -> bool:
+        """Return whether the budget of work cut the analysis short, so that the flow may be worse than computed."""
+        return self._needs.cut
+
+    @property
+    def is_in_part(self) -> bool:
+        """Return whether any budget of work ran out, so that the bounds are wider than the manifest requires."""
+        left_out = 1.0 - math.fsum(probability for _, probability in self._states("usual", frozenset()))
+        return self.is_cut or not self.exact or left_out > TIGHT
+
+    @cached_property
+    def shape(self) -> Hashable:
+        """Return a key that is equal for flows with the same needs, so that they are solved once.
+
+        Their entries either need each other, or are equal and needed by nothing else.
+        """
+        entry = self._entry
+        if self._extent.restricted:
+            return self.flow
+        if any(edge.source.incoming for edge in entry.incoming) and entry in self._run.rings:  # most are in none
+            return self._run.rings[entry], self.changes, *self.flow.through
+        if any(not isinstance(edge.source, Client | Job) for edge in entry.incoming):
+            return self.flow
+        return self._extent, *(
+            tuple(map(self._shape_of_node, group.alternatives)) for group in self._needs.as_stated(self.flow)
+        )
+
+    def _shape_of_node(self, node: Node) -> Hashable:
+        """Return the node itself, or for a part of the entry only its figures."""
+        if isinstance(node, Undecided) and node.of is self._entry:
+            figure = given(self._parts.figure_of_whole(node))
+            return node.scope, node.fields, replace(figure, missing=())
+        return (self._parts.of(node), 0) if isinstance(node, Own) and node.of is self._entry else (node, 1)
+
+    @cached_property
+    def parts(self) -> tuple[FalliblePart, ...]:
+        """Return all parts that can fail below the flow, in the order of the variables of its structure function."""
+        return tuple(node for node in self._structure_function.variables if not isinstance(node, COMPOSED))
+
+    @cached_property
+    def required(self) -> tuple[FalliblePart, ...]:
+        """Return the parts without which no request of the flow succeeds."""
+        return tuple(self.parts[position] for position in self._structure_function.required)
+
+    @cached_property
+    def wholes(self) -> tuple[tuple[Own, bool], ...]:
+        """Return the components below the entry that have one overall figure, and whether all requests need each."""
+        required = frozenset(self.required)
+        return tuple(
+            (part, part in required)
+            for part in self.parts
+            if isinstance(part, Own) and part.of is not self._entry and self._parts.is_whole(part.of)
+        )
+
+    @cached_property
+    def missing(self) -> tuple[str, ...]:
+        """Return the missing fields that would replace bounds by figures."""
+        fields = {field for model in self._models if isinstance(model, Whole) for field in model.figure.missing}
+        return tuple(sorted(fields))
+
+    @cached_property
+    def unquantified_changes(self) -> tuple[str, ...]:
+        """Return the missing fields that keep all classes of changes from being counted; empty if one is counted."""
+        if self.changes or self._run.figures.stated(self._entry) is not None:
+            return ()
+        system = self.flow.system
+        outcomes = [change(system, name, self._entry) for name in classes_of(system)]
+        fields = [field for outcome in outcomes if isinstance(outcome, Unknown) for field in outcome.fields]
+        return tuple(sorted(fields)) or (() if system.manifest.changes else ("changes",))
+
+    @property
+    def changes(self) -> tuple[Change, ...]:
+        """Return the classes of changes with figures that reach the flow; none if the entry states its availability."""
+        return self._needs.changes
+
+    @property
+    def felt_changes(self) -> tuple[Change, ...]:
+        """Return the classes of changes with figures that reach the flow, even if the entry is measured."""
+        return self._needs.felt
+
+    def ceiling(self, part: FalliblePart, *, retried: bool = False, promised: float | None = None) -> float:
+        """Return the availability that the flow reaches if only this part fails.
+
+        The part fails in outages. With `retried`, it fails in single requests, which retries can repair. `promised` is
+        an availability that replaces the part's own.
+        """
+        part_position = self._position_of_part.get(part)
+        if part_position is not None and part_position in self._required_positions:
+            return self._models[part_position].works("usual", frozenset()) if promised is None else promised
+        chances = list(self._chances_without_failures)
+        for position in () if retried else self._positions_of_retries:
+            chances[position] = 0.0
+        if part_position is not None and promised is not None:
+            chances[part_position] = promised
+        elif part_position is not None:
+            overall_figure = (
+                self._run.figures.whole(part.of) if isinstance(part, Own) else None
+            )  # with the domains it includes
+            chances[part_position] = (
+                self._models[part_position].works("usual", frozenset())
+                if overall_figure is None
+                else overall_figure.usual
+            )
+        return self._structure_function.probability(chances).high + self._shift_from_overlaps(chances).high
+
+    @cached_property
+    def _positions_of_retries(self) -> list[int]:
+        return [position for position, part in enumerate(self.parts) if isinstance(part, Retried)]
+
+    @cached_property
+    def _required_positions(self) -> frozenset[int]:
+        return frozenset(self._structure_function.required)
+
+    @cached_property
+    def _chances_without_failures(self) -> list[float]:
+        """Return the probability that each part holds if nothing fails: 1, except for Idle, Retried and Brief."""
+        return [
+            model.works("usual", frozenset()) if isinstance(part, _NO_FAILURE) else 1.0
+            for part, model in zip(self.parts, self._models, strict=True)
+        ]
+
+    def contributions(self, most: int = 3) -> list[Contribution]:
+        """Return the `most` parts that cause the most downtime, largest first."""
+        return self._contributions[:most]
+
+    @cached_property
+    def _contributions(self) -> list[Contribution]:
+        """Return all parts that cause downtime, largest first."""
+        gains = [0.0] * len(self.parts)
+        for lost, probability in self._states("usual", frozenset(), TIGHT):
+            chances = self._works("usual", lost, frozenset())
+            best = map(self._run.works(None, lost).__getitem__, self._model_ids)
+            rows = zip(gains, self._structure_function.derivatives(chances), best, chances, strict=True)
+            gains = [gain + probability * slope * (ideal - actual) for gain, slope, ideal, actual in rows]
+        for position, factor in self._overlaps.items():
+            gains[position] *= factor.high  # as the low end of the availability
+        for position, _ in self._partial_domain_positions:
+            gains[position] = 0.0
+        gains_by_part = [
+            (part, gain) for part, gain in zip(self.parts, gains, strict=True) if not isinstance(part, _NO_FAILURE)
+        ]
+        current_availability = self._availability_of_followed_parts("usual", frozenset()).low
+        gains_by_part.extend(
+            (domain, self._availability_of_followed_parts("usual", frozenset((domain,))).low - current_availability)
+            for domain in self._partial_domains
+        )
+        gains_by_part.sort(key=itemgetter(1), reverse=True)
+        return [Contribution(part, gain * YEAR) for part, gain in gains_by_part if gain > 0]
+
+    # Evaluation
+
+    @cached_property
+    def _models(self) -> tuple[Whole | Copies, ...]:
+        """Return the availability model of each part, in the order of the parts."""
+        return tuple(model for part in self.parts if (model := self._parts.of(part)) is not None)
+
+    @cached_property
+    def _partial_domains(self) -> tuple[Domain, ...]:
+        """Return the domains that hold some but not all copies of a component, in a fixed order."""
+        domains = frozenset[object]().union(*{model.domains for model in self._models})
+        return tuple(
+            sorted((domain for domain in domains if isinstance(domain, Domain)), key=attrgetter("kind", "name"))
+        )
+
+    def _sum_over_states(
+        self, view: View, perfect: frozenset[FalliblePart], negligible: float = NEGLIGIBLE
+    ) -> Interval:
+        """Return the bounds of the availability, summed over the states of the failure domains."""
+        low, high, probabilities = [], [], []
+        perfect_parts = perfect.difference(self._partial_domains)  # a perfect domain only takes states away
+        for lost, probability in self._states(view, perfect, negligible):
+            if (interval := self._intervals_by_state.get((view, lost, perfect_parts))) is None:
+                interval = self._intervals_by_state[view, lost, perfect_parts] = self._structure_function.probability(
+                    self._works(view, lost, perfect_parts)
+                )
+            low.append(probability * interval.low)
+            high.append(probability * interval.high)
+            probabilities.append(probability)
+        left_out = max(0.0, 1.0 - math.fsum(probabilities))
+        if self._overlaps:
+            shift = self._shift_from_overlaps(self._unconditional_chances(view, perfect))
+            low.append(shift.low)
+            high.append(shift.high)
+        return Interval(max(0.0, math.fsum(low)), math.fsum(high) + (left_out if left_out > 1e-12 else 0.0))
+
+    @cached_property
+    def overlapping(self) -> tuple[FalliblePart, ...]:
+        """Return the parts that several calls with a `share` lead to.
+
+        Whether the same requests make them is unknown.
+        """
+        return tuple(self.parts[position] for position in self._overlaps)
+
+    @cached_property
+    def _overlaps(self) -> dict[int, Interval]:
+        """Return, by position of each overlapping part, the bounds of the factor on the requests that it stops."""
+        idle = {position: 1.0 - part.share for position, part in enumerate(self.parts) if isinstance(part, Idle)}
+        if len(idle) < 2:
+            return {}
+        return self._structure_function.overlaps(
+            idle, {position for position, part in enumerate(self.parts) if isinstance(part, Brief | Retried)}
+        )
+
+    def _shift_from_overlaps(self, chances: Sequence[float]) -> Interval:
+        """Return the bounds of how the availability changes if calls with a `share` are not independent.
+
+        The low end is for different requests making the calls, the high end for the same requests. This is a
+        first-order estimate: the cost of each part grows with the share of requests that need it.
+        """
+        slopes = self._structure_function.derivatives(chances) if self._overlaps else []
+        costs = [(slopes[position] * (1.0 - chances[position]), factor) for position, factor in self._overlaps.items()]
+        return Interval(
+            math.fsum(cost * (1.0 - factor.high) for cost, factor in costs),
+            math.fsum(cost * (1.0 - factor.low) for cost, factor in costs),
+        )
+
+    def _unconditional_chances(self, view: View, perfect: frozenset[FalliblePart]) -> list[float]:
+        """Return the probability that each part works, with domains at their own figure instead of in one state."""
+        chances = self._works(view, frozenset(), perfect)
+        for position, domain in self._partial_domain_positions:
+            chances[position] = 1.0 if domain in perfect else self._models[position].works(view, frozenset())
+        return chances
+
+    @cached_property
+    def _model_ids(self) -> tuple[int, ...]:
+        """Return the `id` of each part's model, and register the models with the run."""
+        ids = tuple(map(id, self._models))
+        self._run.models.update(zip(ids, self._models, strict=True))
+        return ids
+
+    def _works(self, view: View, lost: frozenset[object], perfect: frozenset[FalliblePart]) -> list[float]:
+        """Return the probability that each part works if the `lost` domains are down and `perfect` parts never fail."""
+        chances = list(map(self._run.works(view, lost).__getitem__, self._model_ids))
+        for position, domain in self._partial_domain_positions:
+            chances[position] = float(domain not in lost)
+        for part in perfect:
+            if part in self._position_of_part:
+                chances[self._position_of_part[part]] = self._run.works(None, lost)[
+                    self._model_ids[self._position_of_part[part]]
+                ]
+        return chances
+
+    @cached_property
+    def _partial_domain_positions(self) -> list[tuple[int, Domain]]:
+        """Return the position and the domain of each partial domain that is also a part."""
+        return [
+            (self._position_of_part[domain], domain)
+            for domain in self._partial_domains
+            if domain in self._position_of_part
+        ]
+
+    @cached_property
+    def _position_of_part(self) -> dict[FalliblePart, int]:
+        return {part: position for position, part in enumerate(self.parts)}
+
+    def _states(
+        self, view: View, perfect: frozenset[FalliblePart], negligible: float = NEGLIGIBLE
+    ) -> list[tuple[frozenset[object], float]]:
+        """Return the sets of lost domains with their probabilities. Flows in the same domains share the result."""
+        domains = tuple(domain for domain in self._partial_domains if domain not in perfect)
+        key = domains, view, negligible, self._most_states, *self.common_causes.items()
+        if (states := self._run.states.get(key)) is None:
+            states = self._run.states[key] = list(self._states_with_common_causes(domains, view, negligible))
+        return states
+
+    def _states_with_common_causes(
+        self, domains: Sequence[Domain], view: View, negligible: float
+    ) -> Iterator[tuple[frozenset[object], float]]:
+        """Yield sets of lost domains with their probabilities; a set comes once for each common cause that leads to it.
+
+        A common cause changes which domains fail together, and not how often each fails.
+        """
+        figures = {domain: self._parts.figure_of_domain(domain) for domain in domains}
+        up = {domain: 1.0 if figure is None else figure.at(view) for domain, figure in figures.items()}
+        strike_chances = {}
+        for spread, cause in self.common_causes.items():
+            group = frozenset(domain for domain in spread if up.get(domain, 1.0) < 1)
+            if len(group) > 1 and (chance := cause * min(1.0 - up[domain] for domain in group)) < 1:
+                strike_chances[group] = chance
+                up.update({domain: min(1.0, up[domain] / (1.0 - chance)) for domain in group})
+        for count in range(min(len(strike_chances), MOST_CAUSES) + 1):
+            for struck in itertools.combinations(strike_chances, count):
+                weight = math.prod(
+                    chance if group in struck else 1.0 - chance for group, chance in strike_chances.items()
+                )
+                struck_domains = frozenset[object]().union(*struck)
+                other_domains = {domain: chance_up for domain, chance_up in up.items() if domain not in struck_domains}
+                yield from (
+                    (lost | struck_domains, chance)
+                    for lost, chance in self._independent_states(other_domains, weight, negligible)
+                )
+
+    @cached_property
+    def common_causes(self) -> dict[frozenset[Domain], float]:
+        """Return groups of domains of one kind that hold copies with a stated `common_cause`, each with the largest.
+
+        No domain is in two groups.
+        """
+        causes: dict[frozenset[Domain], float] = {}
+        for model in self._models:
+            if not isinstance(model, Copies) or model.common.basis != "stated" or model.common.usual >= 1:
+                continue
+            spread = [domain for domain in self._partial_domains if domain in model.domains]
+            for kind in dict.fromkeys(domain.kind for domain in spread):
+                group = frozenset(domain for domain in spread if domain.kind == kind)
+                joined = {other: causes.pop(other) for other in list(causes) if other & group}
+                causes[group.union(*joined)] = max((1.0 - model.common.usual, *joined.values()))
+        return causes
+
+    def _independent_states(
+        self, working: Mapping[Domain, float], weight: float, negligible: float
+    ) -> Iterator[tuple[frozenset[object], float]]:
+        """Yield sets of lost domains with their probabilities, for domains that fail independently.
+
+        Sets with few losses come first. `working` is the probability that each domain is up. The probabilities of all
+        sets add up to `weight`.
+        """
+        domains, up = list(working), list(working.values())
+        remaining, count = weight, 0
+        for losses in range(len(domains) + 1):
+            count += math.comb(len(domains), losses)
+            if remaining < negligible or (count > self._most_states and losses > 1):
+                return
+            for lost in itertools.combinations(range(len(domains)), losses):
+                probability = weight * math.prod(
+                    1.0 - chance_up if number in lost else chance_up for number, chance_up in enumerate(up)
+                )
+                if probability:
+                    yield frozenset(domains[number] for number in lost), probability
+                remaining -= probability
+
+    @cached_property
+    def _most_states(self) -> int:
+        """Return how many states of domains this flow may evaluate within its share of the budget."""
+        conditional = len(self._partial_domain_positions) + sum(1 for model in self._models if model.domains)
+        work = self._flows_sharing_work * max(1, conditional)
+        return min(self._run.most_states, max(FEWEST_STATES, WORK // work))
+
+    @cached_property
+    def _structure_function(self) -> StructureFunction[Node]:
+        from archlint.analysis.formulas.structure import BUDGET, StructureFunction  # a bound decides most flows
+
+        budget = min(BUDGET, max(FEWEST_NODES, ALL_NODES // self._flows_sharing_work))
+        return StructureFunction(self.flow, self._needs.groups, self._is_variable, budget)
+
+    def _is_variable(self, node: Node) -> bool:
+        """Return whether the node is a part with an availability model, and not a composition of other nodes."""
+        return not isinstance(node, COMPOSED) and self._parts.of(node) is not None
+
+    @property
+    def _entry(self) -> Component:
+        entry = self.flow.entry
+        assert entry is not None
+        return entry
+
+
+class Twin(FlowAvailability):
+    """A flow that reuses the solution of another flow, from which it differs at most in the entry."""
+
+    def __init__(self, run: Availability, flow: Flow, other: FlowAvailability) -> None:
+        super().__init__(run, flow)
+        self._other = other
+        self._same_parts = self._entry in run.rings
+
+    @cached_property
+    def lost_at_most(self) -> float:
+        return self._other.lost_at_most
+
+    @property
+    def work(self) -> int:
+        return len(self.parts)
+
+    def at(self, view: View, perfect: frozenset[FalliblePart] = frozenset()) -> Interval:
+        return self._other.at(view, frozenset(map(self._as_part_of_other_flow, perfect)))
+
+    def at_least(self, negligible: float) -> float:
+        return self._other.at_least(negligible)
+
+    @cached_property
+    def exact(self) -> bool:
+        return self._other.exact
+
+    @property
+    def is_cut(self) -> bool:
+        return self._other.is_cut
+
+    @property
+    def is_in_part(self) -> bool:
+        return self._other.is_in_part
+
+    @cached_property
+    def parts(self) -> tuple[FalliblePart, ...]:
+        return tuple(map(self._as_part_of_this_flow, self._other.parts))
+
+    @cached_property
+    def required(self) -> tuple[FalliblePart, ...]:
+        return tuple(map(self._as_part_of_this_flow, self._other.required))
+
+    @property
+    def wholes(self) -> tuple[tuple[Own, bool], ...]:
+        return self._other.wholes
+
+    @cached_property
+    def missing(self) -> tuple[str, ...]:
+        models = map(self._parts.of, self.parts)
+        return tuple(sorted({field for model in models if isinstance(model, Whole) for field in model.figure.missing}))
+
+    @cached_property
+    def overlapping(self) -> tuple[FalliblePart, ...]:
+        return tuple(map(self._as_part_of_this_flow, self._other.overlapping))
+
+    def ceiling(self, part: FalliblePart, *, retried: bool = False, promised: float | None = None) -> float:
+        return self._other.ceiling(self._as_part_of_other_flow(part), retried=retried, promised=promised)
+
+    def contributions(self, most: int = 3) -> list[Contribution]:
+        contributions = self._other.contributions(most)
+        return [
+            Contribution(self._as_part_of_this_flow(contribution.part), contribution.downtime)
+            for contribution in contributions
+        ]
+
+    def _as_part_of_this_flow(self, part: FalliblePart) -> FalliblePart:
+        """Return this flow's part that corresponds to a part of the other flow."""
+        return self._moved(part, self._other._entry, self._entry)
+
+    def _as_part_of_other_flow(self, part: FalliblePart) -> FalliblePart:
+        """Return the other flow's part that corresponds to a part of this flow."""
+        return self._moved(part, self._entry, self._other._entry)
+
+    def _moved(self, part: FalliblePart, source: Component, target: Component) -> FalliblePart:
+        """Return a part of the entry `source` as that of the entry `target`, and any other part as it is."""
+        if isinstance(part, Own | Undecided) and part.of is source and not self._same_parts:
+            return replace(part, of=target)
+        return part

@@ -1,0 +1,134 @@
+"""Finds which writes a failover loses: losses that leave no current copy, the lag of copies, and the RPO."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, TypeAlias
+
+from archlint.analysis.availability.survival import REACH
+from archlint.analysis.replication.counts import copies_of
+from archlint.analysis.replication.failover import fails_over_itself, provider_fails_over
+from archlint.analysis.replication.members import replication_mode, writes_ask_a_majority
+from archlint.analysis.requests.standbys import failover_targets
+from archlint.analysis.technology import behaves
+from archlint.analysis.values import Known, Unknown
+from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, stated
+
+if TYPE_CHECKING:
+    from archlint.analysis.geography.gravity import Geography
+
+Store: TypeAlias = Datastore | Cache | Broker
+
+
+def has_failover(store: Store) -> bool:
+    """Return whether a copy takes over from a lost leader: as stated, or as its technology does."""
+    failover = stated(store.spec, "failover")
+    if NONE in (failover, stated(store.spec, "replication.mode")):
+        return False
+    # The lag of a read replica is behind its source, which keeps the writes.
+    is_source = stated(store.spec, "replica_of") is None
+    return failover is not None or (is_source and (fails_over_itself(store) or elected_leader_writes_alone(store)))
+
+
+def losses_without_a_current_copy(store: Store, geography: Geography) -> list[str] | Unknown:
+    """Return the kinds of loss that the failover covers, but that leave no copy with all acknowledged writes.
+
+    The smallest loss comes first.
+    """
+    members, mode = stated(store.spec, "replication.members"), replication_mode(store)
+    scope = stated(store.spec, "failover.scope") or ("zone" if provider_fails_over(store) else "instance")
+    covered = [kind for kind in REACH if REACH[kind] <= REACH[scope]]
+    standby = standby_of(store)
+    if standby is not None:
+        return covered[-1:] if replication_mode(standby) == "async" else []
+    write_quorum, copies = stated(store.spec, "replication.write_quorum"), copies_of(store)
+    is_majority = isinstance(write_quorum, int) and isinstance(copies, Known) and 2 * write_quorum > copies.value
+    if behaves(store, "elects-by-majority") and (is_majority or writes_ask_a_majority(store)):
+        return []  # every majority that elects a leader has a member with the write
+    if elected_leader_writes_alone(store):
+        return covered
+    if behaves(store, "shares-its-storage"):
+        covered = [kind for kind in covered if REACH[kind] > REACH["zone"]]  # the volume is in one region
+        if not covered:
+            return []
+    if not isinstance(members, list):
+        if mode is None:
+            return Unknown("replication.mode")
+        return covered if mode == "async" else []
+    if not any(member.mode == "async" for member in members):
+        return covered if mode == "async" and not any(member.mode for member in members) else []
+    current = [member for member in members if member.mode in ("sync", "semi-sync")]
+    primary = stated(store.spec, "primary")
+    if primary is None:
+        return Unknown("primary") if current else covered
+    return [kind for kind in covered if _current_copies_left(current, kind, primary, geography) <= 0]
+
+
+def elected_leader_writes_alone(store: Store) -> bool:
+    """Return whether the other members can elect a new leader, although no write waits for them."""
+    return stated(store.spec, "replication.write_quorum") == 1 and behaves(store, "elects-by-majority")
+
+
+def standby_of(store: Store) -> Datastore | None:
+    """Return the failover target that is a replica of this store and states its replication mode, or None."""
+    names = {store.name, f"{store.system.name}/{store.name}"}
+    copies = (
+        target
+        for target in failover_targets(store)
+        if isinstance(target, Datastore) and target.spec.replica_of in names
+    )
+    return next((standby for standby in copies if replication_mode(standby) is not None), None)
+
+
+def _current_copies_left(current: list[Any], kind: str, primary: str, geography: Geography) -> int:
+    """Return how many current copies are left after a loss of this kind, which takes the leader too."""
+    survivors = sum(member.count or 1 for member in current if not _is_lost(member, kind, primary, geography))
+    loses_leader = kind in ("instance", "host") and any(member.zone == primary for member in current)
+    return survivors - int(loses_leader)
+
+
+def _is_lost(member: Any, kind: str, primary: str, geography: Geography) -> bool:
+    """Return whether a member is lost with the zone or region of the primary."""
+    member_region = geography.region(member.zone) or geography.region(member.region) or member.region
+    if kind == "zone":
+        return bool(member.zone == primary)
+    return kind in ("region", "provider") and member_region == geography.region(primary)
+
+
+def lag_of(store: Store) -> Known[float] | Unknown:
+    """Return the seconds of writes that the new leader may not have after a failover."""
+    members = stated(store.spec, "replication.members")
+    member_lags = [member.lag_p99 for member in members if member.mode == "async"] if isinstance(members, list) else []
+    standby = standby_of(store)
+    general_lag = None if standby is None else stated(standby.spec, "replication.lag_p99")
+    general_lag = stated(store.spec, "replication.lag_p99") if general_lag is None else general_lag
+    lags = [lag if lag is not None else general_lag for lag in member_lags] or [general_lag]
+    bound = stated(store.spec, "failover.max_lag")
+    if isinstance(bound, float | int):
+        return Known(float(min(bound, max((lag for lag in lags if lag is not None), default=bound))))
+    return Unknown("replication.lag_p99") if None in lags else Known(float(max(lags)))
+
+
+def seconds_lost_in_failover(component: Component, geography: Geography) -> float | None:
+    """Return the seconds of acknowledged writes that a failover can lose, or None if that is not known."""
+    if not isinstance(component, Datastore | Cache | Broker) or not has_failover(component):
+        return None
+    if losses_without_a_current_copy(component, geography) == []:
+        return 0.0
+    lag = lag_of(component)
+    return lag.value if isinstance(lag, Known) and lag.value else None
+
+
+_GROWING_LOSSES = ("instance", "host", "rack", "zone", "region")
+
+
+def rpo_of(store: Component, kind: str) -> float | None:
+    """Return the seconds of writes that a loss of this kind may cost, or None if no RPO covers it.
+
+    An `rpo` that is a bare value counts for an instance, a host and a zone.
+    """
+    rpo = stated(store.spec, "rpo")
+    if isinstance(rpo, float | int):
+        return float(rpo) if kind in ("instance", "host", "zone") else None
+    # A smaller loss may not cost more than a larger one.
+    kinds = _GROWING_LOSSES[_GROWING_LOSSES.index(kind) :] if kind in _GROWING_LOSSES else (kind,)
+    return next((float(seconds) for name in kinds if (seconds := getattr(rpo, name, None)) is not None), None)

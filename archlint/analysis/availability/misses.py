@@ -1,0 +1,76 @@
+"""Decides whether a flow misses its availability objective. `check` and `slo` both give this verdict."""
+
+from __future__ import annotations
+
+from typing import Literal, TypeAlias
+
+from archlint.analysis.availability.budget_owners import BudgetOwners, over, spent
+from archlint.analysis.availability.downtime import Budget
+from archlint.analysis.availability.flow_availability import FlowAvailability
+from archlint.analysis.formulas.thresholds import exceeds
+
+SURELY_MISSED = 1.5
+"""A multiple of the error budget. Below it, published SLAs alone do not show that a flow misses its objective.
+
+An SLA says what a provider pays for, not what it delivers: on most days it delivers more.
+"""
+NARROWLY_MISSED = 1.25
+"""A multiple of the error budget. Below it, default failure rates show no miss.
+
+Their sources differ by a factor of 3.
+"""
+FAR_MISSED = 5.0
+"""A multiple of the error budget. Below it, a miss that depends on published SLAs is only information.
+
+Files of other tools, which state no measurement, get a question.
+"""
+
+Estimate: TypeAlias = Literal["published SLAs", "default failure rates"]
+
+
+def availability_range(solved: FlowAvailability) -> tuple[float, float]:
+    """Return the lowest and highest availability. Parts without figures count from "as bad as may be" to perfect."""
+    usual = solved.at("usual")
+    return (solved.at("doubtful").low if solved.missing else usual.low), usual.high
+
+
+def bounded_range(solved: FlowAvailability) -> tuple[float, float]:
+    """Return the range of availability. A flow that was cut short loses at most the sum of what its parts lose."""
+    low, high = availability_range(solved)
+    return (min(high, max(low, 1.0 - solved.lost_at_most)), high) if solved.is_cut else (low, high)
+
+
+def is_met(expected: tuple[float, float], objective: float) -> bool | None:
+    """Return whether a range of availability meets the objective, or None if the objective lies inside it."""
+    if not exceeds(1 - expected[0], 1 - objective):
+        return True
+    return False if exceeds(1 - expected[1], 1 - objective) else None
+
+
+def is_certain_miss(flow: FlowAvailability, budget: Budget, owners: BudgetOwners) -> bool:
+    """Return whether the flow misses its objective even with every contract kept, and no default failure rate."""
+    return over(flow.at("high", owners.with_default_rates(flow)).high, budget)
+
+
+def estimate_behind_miss(flow: FlowAvailability, budget: Budget, owners: BudgetOwners) -> Estimate | None:
+    """Return the estimates that alone put the flow below its objective, or None if the miss stands without them."""
+    if owners.single_failures_explain(flow.flow):
+        return None
+    if depends_on_published_slas(flow, budget, owners, SURELY_MISSED):
+        return "published SLAs"
+    if depends_on_published_slas(flow, budget, owners, FAR_MISSED) and not is_certain_miss(flow, budget, owners):
+        return "published SLAs"
+    if spent(1.0 - flow.at("usual").high, budget) >= NARROWLY_MISSED:
+        return None
+    return None if over(flow.at("usual", owners.with_default_rates(flow)).high, budget) else "default failure rates"
+
+
+def depends_on_published_slas(flow: FlowAvailability, budget: Budget, owners: BudgetOwners, multiple: float) -> bool:
+    """Return whether the flow would meet its objective if managed services did better than their SLAs.
+
+    Return False if the flow loses `multiple` times its error budget or more.
+    """
+    if spent(1.0 - flow.at("usual").high, budget) >= multiple:
+        return False
+    parts_with_slas = owners.with_published_slas(flow)
+    return bool(parts_with_slas) and not over(flow.at("usual", parts_with_slas).high, budget)

@@ -1,0 +1,529 @@
+"""Models what fails independently below an entry: copies of components, failure domains, changes, unknowns."""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections.abc import Hashable, Set
+from functools import cached_property
+from typing import TypeAlias
+
+from archlint.analysis.availability.changes import Change
+from archlint.analysis.availability.domains import Domain, Share, zone_counts
+from archlint.analysis.availability.downtime import share_of_one_node
+from archlint.analysis.availability.element_availability import (
+    PERFECT,
+    USUAL_COMMON_CAUSE,
+    ElementAvailabilities,
+    Figure,
+    View,
+    of_change,
+)
+from archlint.analysis.availability.losses import Instance, Losses, Undecided
+from archlint.analysis.availability.survival import is_own
+from archlint.analysis.formulas.reliability import Placement, redundant
+from archlint.analysis.memo import once
+from archlint.analysis.replication.counts import least_instances
+from archlint.analysis.replication.failover import spreads_itself
+from archlint.analysis.replication.recovery import repair_of
+from archlint.analysis.replication.redundancy import Redundancy
+from archlint.analysis.requests.standbys import failover_targets
+from archlint.analysis.timing.proxies import has_standby
+from archlint.analysis.values import Known
+from archlint.records import dataclass, replace
+from archlint.system.elements import Broker, Component, Datastore, Element, External, Outside, Service, Topic, stated
+
+
+@dataclass(frozen=True, slots=True)
+class Own:
+    """A component without its dependencies: its copies, or the whole component if one figure is known for it."""
+
+    of: Component
+
+
+@dataclass(frozen=True, slots=True)
+class Leader:
+    """The event that a store has a leader, where only some requests need one."""
+
+    of: Component
+
+
+@dataclass(frozen=True, slots=True)
+class Idle:
+    """The event that a request does not need the target: it does not make the call, or a cache answers."""
+
+    call: Element
+    share: float
+
+
+@dataclass(frozen=True, slots=True)
+class Retried:
+    """The event that a retry succeeds: with `chance` if single requests fail, and never in an outage."""
+
+    call: Element
+    target: Component
+    chance: float
+
+
+@dataclass(frozen=True, slots=True)
+class Brief:
+    """The event that an outage of a part, which has lasted `since` seconds, has not yet lasted `until`.
+
+    Repair times are exponential, so this is independent of the outage itself and of earlier spans.
+    """
+
+    part: Failing
+    since: float
+    until: float
+
+
+@dataclass(frozen=True, slots=True)
+class Switched(Brief):
+    """The event that an outage has lasted `until` seconds, so that the failover to another component is done."""
+
+
+_Place: TypeAlias = tuple[Domain, ...]
+
+_USUALLY_APART = Figure(1.0 - USUAL_COMMON_CAUSE, 1.0, 1.0, "default")
+
+Failing: TypeAlias = Own | Leader | Instance | Domain | Undecided
+
+FalliblePart: TypeAlias = Failing | Idle | Retried | Brief | Change
+
+
+@dataclass(frozen=True, slots=True)
+class Whole:
+    """The model of a part that has one availability figure."""
+
+    figure: Figure
+    domain: Domain | None = None
+
+    domains: frozenset[object] = frozenset()
+
+    def works(self, view: View, lost: Set[object]) -> float:
+        """Return the probability that the part works. The lost domains do not change it."""
+        return self.figure.at(view)
+
+
+@dataclass(frozen=True, slots=True)
+class Copies:
+    """The model of copies of which enough must work, in the failure domains that hold some of them.
+
+    `copy` is the availability of one copy. `common` is 1 minus the share of failures that affect all copies together.
+    `takeover` is the availability that is left by the time until a new leader or a standby serves, or until a dead
+    instance gets no more requests. `together` is their `own` figure; with it, a single copy fails only with its
+    domains.
+    """
+
+    copy: Figure
+    common: Figure
+    placement: Placement
+    takeover: Figure
+    together: Figure | None = None
+
+    @property
+    def domains(self) -> frozenset[object]:
+        """Return the domains that hold some of the copies."""
+        return self.placement.domains
+
+    def works(self, view: View, lost: Set[object]) -> float:
+        """Return the probability that enough copies work, given the lost domains."""
+        copies_left = self.placement.left_after(lost) if lost else self.placement.copies
+        enough = redundant(self.placement.needed, copies_left, self.copy.at(view), 1.0 - self.common.at(view))
+        return enough * (self.together or self.takeover).at(view)
+
+    def without_failures(self, lost: Set[object]) -> float:
+        """Return 1 if enough copies are outside the lost domains, and otherwise 0."""
+        return 1.0 if self.placement.left_after(lost) >= self.placement.needed else 0.0
+
+
+class Parts:
+    """The availability model of every part, each built once."""
+
+    def __init__(self, losses: Losses, figures: ElementAvailabilities) -> None:
+        self._losses = losses
+        self._figures = figures
+        self._models_by_component: dict[Component, Whole | Copies | None] = {}
+        self._models_by_part: dict[FalliblePart, Whole | Copies | None] = {}
+        self._fatal_pairs: dict[Component, list[tuple[Domain, Domain]]] = {}
+        self._unique_copies: dict[Copies, Copies] = {}
+        self._placements: dict[tuple[int, int, int], Placement] = {}
+
+    def of(self, part: FalliblePart) -> Whole | Copies | None:
+        """Return the availability model of a part, or None if it is not known to fail independently."""
+        if isinstance(part, Own):
+            return self.own(part.of)
+        if part not in self._models_by_part:
+            self._models_by_part[part] = self._build_model(part)
+        return self._models_by_part[part]
+
+    def own(self, component: Component) -> Whole | Copies | None:
+        """Return the availability model of a component without its dependencies, or None if it has none."""
+        if component not in self._models_by_component:
+            self._models_by_component[component] = self._build_component_model(component)
+        return self._models_by_component[component]
+
+    def figure_of_whole(self, part: FalliblePart) -> Figure | None:
+        """Return the availability figure of a part, or None if that follows from the figures of single copies."""
+        model = self.of(part)
+        if model is None:
+            return None
+        return model.together if isinstance(model, Copies) else model.figure
+
+    def is_whole(self, component: Component) -> bool:
+        """Return whether the component has one overall figure or objective, or its instances are unknown."""
+        return (
+            stated(component.spec, "slo.availability") is not None
+            or self._figures.whole(component) is not None
+            or self._has_unknown_instances(component)
+        )
+
+    def regional_service(self, component: Component) -> Hashable | None:
+        """Return a key that is equal for queues, tables or buckets that one published SLA covers; else None.
+
+        Components with the same key fail together.
+        """
+        figure = self._figures.promised(component) if isinstance(component, Broker | Datastore) else None
+        if figure is None or figure.basis != "contract" or not spreads_itself(component) or component.is_replica:
+            return None
+        # A component that replaces another is assumed to be somewhere else.
+        if any(edge.kind == "failover_to" or len(edge.targets) > 1 or edge.fallbacks for edge in component.incoming):
+            return None
+        return component.system, figure, stated(component.spec, "billing.region"), *self._losses.shares(component)
+
+    def figure_of_domain(self, domain: Domain) -> Figure | None:
+        """Return the availability of a domain, or None if nothing is known about its kind."""
+        usual = self._figures.domain(domain)
+        if usual is None or domain.kind != "provider":
+            return usual
+        # A provider fails no more often than an external whose `own` figure includes it.
+        own_figures = filter(None, map(self._figures.alone, self._externals_by_provider.get(domain, ())))
+        best = max((figure.usual for figure in own_figures), default=0.0)
+        return usual if best <= usual.usual else Figure(best, best, max(best, usual.high), "default")
+
+    @cached_property
+    def _externals_by_provider(self) -> dict[Domain, list[Component]]:
+        """Return the externals of each provider that runs nothing but externals."""
+        by_provider: dict[Domain, list[Component]] = {}
+        for component in self._losses.components:
+            for domain, share in self._losses.shares(component).items():
+                if domain.kind == "provider" and share.whole:
+                    by_provider.setdefault(domain, []).append(component)
+        return {
+            domain: components
+            for domain, components in by_provider.items()
+            if all(isinstance(member, External) for member in components)
+        }
+
+    def repair(self, part: Failing) -> float | None:
+        """Return the mean seconds of one outage of the part, or None if only its owner can tell."""
+        if isinstance(part, Domain):
+            repair_times = [repair_of(external) for external in self._externals_by_provider.get(part, ())]
+            if repair_times and None not in repair_times:
+                return max(filter(None, repair_times), default=0.0)
+            return self._figures.usual_repair(part.kind)
+        if isinstance(part, Undecided):
+            return None
+        if isinstance(part, Leader) or (isinstance(part, Own) and has_standby(part.of)):
+            return self._figures.takeover_time(part.of)
+        stated_repair = repair_of(part.of)
+        if (
+            stated_repair is not None
+            or self._figures.whole(part.of) is not None
+            or self._has_unknown_instances(part.of)
+        ):
+            return stated_repair
+        return self._figures.instance_recovery(part.of) or self._figures.usual_repair("instance")
+
+    def _chance_outage_is_brief(self, brief: Brief) -> Figure:
+        """Return the probability that an outage ends within the span, so that a cached answer covers it."""
+        part, span = brief.part, brief.until - brief.since
+        repair = self.repair(part)
+        if repair is not None:
+            covered = -math.expm1(-span / repair) if repair else 1.0
+            return Figure(covered, covered, covered, "stated")
+        if brief.until >= self._figures.usual_repair("zone", longest=True):
+            return PERFECT
+        # Outages of unknown length may all be covered, or be as long as those of a zone.
+        assert not isinstance(part, Domain)
+        model = self.of(part)
+        if isinstance(model, Whole) and not model.figure.usual:
+            return Figure(0.0, 0.0, 1.0, "unknown", (_field_route(part.of, "own.repair"),))
+        covered = -math.expm1(-span / self._figures.usual_repair("zone"))
+        missing = part.fields if isinstance(part, Undecided) else ("own.repair",)
+        return Figure(covered, covered, 1.0, "unknown", tuple(_field_route(part.of, field) for field in missing))
+
+    def _build_model(
+        self, part: Leader | Instance | Domain | Undecided | Idle | Retried | Brief | Change
+    ) -> Whole | Copies | None:
+        """Return the availability model of any part other than `Own`."""
+        if isinstance(part, Retried):
+            return Whole(Figure(0.0, 0.0, part.chance, "unknown", (_field_route(part.target, "own.repair"),)))
+        if isinstance(part, Switched):
+            brief = self._chance_outage_is_brief(part)
+            return Whole(replace(brief, low=1.0 - brief.high, usual=1.0 - brief.usual, high=1.0 - brief.low))
+        if isinstance(part, Brief):
+            return Whole(self._chance_outage_is_brief(part))
+        if isinstance(part, Domain):
+            figure = self.figure_of_domain(part)
+            return None if figure is None else Whole(figure, part)
+        if isinstance(part, Instance):
+            return Whole(self._figures.instance(part.of))
+        if isinstance(part, Leader):
+            return Whole(self._figures.takeover(part.of))
+        if isinstance(part, Idle):
+            idle = 1.0 - part.share
+            return Whole(Figure(idle, idle, idle, "stated"))
+        if isinstance(part, Change):
+            return Whole(of_change(part))
+        return Whole(self._undecided_figure(part))
+
+    def _build_component_model(self, component: Component) -> Whole | Copies | None:
+        """Return the model of a component without its dependencies: one figure, its copies, or None."""
+        overall = self._figures.whole(component)
+        if overall is not None:
+            return self._copies_with_own_figure(component) or Whole(self._figure_without_domains(component, overall))
+        if isinstance(component, Topic) and (self._figures.in_promise(component) or spreads_itself(component)):
+            return None  # as available as its broker
+        if self._has_unknown_instances(component):
+            return Whole(Figure(0.0, 0.0, 1.0, "unknown", (_field_route(component, "measured.availability"),)))
+        redundancy = self._losses.redundancy(component)
+        if (
+            not is_own(component)
+            or not isinstance(redundancy, Known)
+            or not redundancy.value.copies
+            or _is_topic_on_single_node(component)
+        ):
+            return None
+        copies = self._copies_model(component, redundancy.value)
+        return self._unique_copies.setdefault(copies, copies)  # equal ones are solved once
+
+    def _copies_with_own_figure(self, component: Component) -> Copies | None:
+        """Return the model of copies that have an `own` figure and run in domains with a stated availability.
+
+        Such copies are lost when too many of these domains are. Returns None for any other component.
+        """
+        own_figure, redundancy = self._figures.alone(component), self._losses.redundancy(component)
+        if (
+            own_figure is None
+            or not self.apart_from_own(component)
+            or not is_own(component)
+            or spreads_itself(component)
+        ):
+            return None
+        if not isinstance(redundancy, Known) or not redundancy.value.copies:
+            return None
+        together = self._figure_without_domains(component, own_figure)
+        copies = replace(
+            self._copies_model(component, redundancy.value), copy=PERFECT, takeover=PERFECT, together=together
+        )
+        return self._unique_copies.setdefault(copies, copies) if copies.domains else None
+
+    @staticmethod
+    def _has_unknown_instances(component: Component) -> bool:
+        """Return whether others run the component, so that nothing is known about its instances."""
+        return isinstance(component, (External, Outside)) or (
+            not isinstance(component, Topic) and spreads_itself(component)
+        )
+
+    def _copies_model(self, component: Component, redundancy: Redundancy) -> Copies:
+        share = stated(component.spec, "common_cause")
+        apart = 1.0 - (USUAL_COMMON_CAUSE if share is None else float(share))
+        common = _USUALLY_APART if share is None else Figure(apart, apart, apart, "stated")
+        return Copies(
+            self._figures.instance(component).to_the(share_of_one_node(component)),
+            common,
+            self._placement(component, redundancy),
+            self._takeover_figure(component, redundancy),
+        )
+
+    def _takeover_figure(self, component: Component, redundancy: Redundancy) -> Figure:
+        """Return the availability that is left by the time to replace a failed leader or remove a dead instance."""
+        if isinstance(component, Service) and not has_standby(component):
+            return self._figures.rotation(component, redundancy.copies)
+        needs_failover = (
+            not self._serves_reads_without_leader(component)
+            if redundancy.leader
+            else redundancy.copies > 1 and has_standby(component)
+        )
+        return self._figures.takeover(component) if needs_failover else PERFECT
+
+    def _serves_reads_without_leader(self, component: Component) -> bool:
+        return component in self._losses.read_groups
+
+    @once
+    def whole_domains(self, component: Component) -> tuple[Domain, ...]:
+        """Return the domains whose failures are included in the component's overall availability figure.
+
+        These hold the whole component, and together are more available than that figure.
+        """
+        overall, separate = self._figures.whole(component), self.apart_from_own(component)
+        enclosing = (domain for domain, share in self._losses.shares(component).items() if share.whole)
+        candidates = tuple(
+            domain for domain in enclosing if self._figures.domain(domain) is not None and domain not in separate
+        )
+        if overall is not None and self._joint_availability(candidates).usual > overall.usual:
+            return candidates
+        providers = tuple(domain for domain in candidates if component in self._externals_by_provider.get(domain, ()))
+        return providers if overall is not None and self._joint_availability(providers).usual >= overall.usual else ()
+
+    @cached_property
+    def measured_places(self) -> dict[Component, list[Domain]]:
+        """Return, for each component measured to be better than the defaults of its domains, these domains."""
+        by_component: dict[Component, list[Domain]] = {}
+        for component in self._losses.components:
+            if (figure := self._figures.stated(component)) is not None and figure.basis == "measured":
+                enclosing = (domain for domain, share in self._losses.shares(component).items() if share.whole)
+                with_defaults = [domain for domain in enclosing if self._losses.topologies.availability(domain) is None]
+                if with_defaults and not self.whole_domains(component) and not failover_targets(component):
+                    by_component[component] = with_defaults
+        return by_component
+
+    def apart_from_own(self, component: Component) -> tuple[Domain, ...]:
+        """Return the domains with a stated availability, which the component's `own` figure does not include.
+
+        An `own` figure includes only domains with a default availability. Empty without an `own` figure.
+        """
+        shares = self._losses.shares(component) if self._figures.alone(component) is not None else ()
+        places = (domain for domain in shares if domain.kind != "provider" or not isinstance(component, External))
+        return tuple(domain for domain in places if self._losses.topologies.availability(domain) is not None)
+
+    def includes_failover(self, component: Component) -> bool:
+        """Return whether the component has a failover target, and a measured or contractual figure for both."""
+        return self._figures.stated(component) is not None and bool(failover_targets(component))
+
+    @once
+    def beyond_contract(self, component: Component) -> tuple[Domain, ...]:
+        """Return the places that hold the whole component, and fail more often than its SLA can include."""
+        overall = self._figures.whole(component)
+        if overall is None or overall.basis != "contract" or self.includes_failover(component):
+            return ()
+        enclosing = (domain for domain, share in self._losses.shares(component).items() if share.whole)
+        return tuple(
+            domain
+            for domain in enclosing
+            if domain not in self.whole_domains(component)
+            and (domain.kind in ("zone", "region") or self._losses.topologies.availability(domain) is not None)
+        )
+
+    def domains_beside(self, component: Component) -> tuple[Domain, ...]:
+        """Return the component's domains whose failures count in addition to those of `own(component)`."""
+        if self._figures.whole(component) is None:
+            return tuple(self._losses.shares(component))
+        return *self.whole_domains(component), *self.apart_from_own(component), *self.beyond_contract(component)
+
+    def _figure_without_domains(self, component: Component, overall: Figure) -> Figure:
+        """Return the overall figure of the component without the failures of the domains that it includes."""
+        return overall.without(self._joint_availability(self.whole_domains(component)))
+
+    def _joint_availability(self, domains: tuple[Domain, ...]) -> Figure:
+        """Return the probability that all these domains are up."""
+        low = usual = high = 1.0
+        for domain in domains:
+            figure = self.figure_of_domain(domain) or PERFECT
+            low, usual, high = low * figure.low, usual * figure.usual, high * figure.high
+        return Figure(low, usual, high, "default")
+
+    def _placement(self, component: Component, redundancy: Redundancy) -> Placement:
+        """Return how the component's copies are divided among domains, and how many are needed."""
+        # Components in the same places have the same mapping of shares, and so share one result.
+        key = id(self._losses.shares(component)), redundancy.copies, redundancy.needed
+        if key not in self._placements:
+            self._placements[key] = Placement(redundancy.needed, self._copies_by_domains(component, redundancy.copies))
+        return self._placements[key]
+
+    def _copies_by_domains(self, component: Component, copies: int) -> tuple[tuple[frozenset[object], int], ...]:
+        """Return how many copies are in each combination of the domains that hold some but not all copies.
+
+        Zones and lists of domains are filled evenly.
+        """
+        shares = self._losses.shares(component)
+        split = {domain for domain, share in shares.items() if self._holds_some_copies(domain, share)}
+        runs, cycles = self._places_of_copies(component.host, copies)
+        period = math.lcm(*map(len, cycles))
+        cells: dict[frozenset[object], int] = {}
+        for zone_domains, copies_there in runs:
+            for number in range(copies_there.start, min(copies_there.start + period, copies_there.stop)):
+                places = (zone_domains, *(cycle[number % len(cycle)] for cycle in cycles))
+                domains = frozenset(domain for place in places for domain in place if domain in split)
+                cells[domains] = cells.get(domains, 0) + len(range(number, copies_there.stop, period))
+        return tuple(cells.items())
+
+    def leaves_too_few(self, component: Component, lost: Set[object]) -> bool:
+        """Return whether the loss of these domains together leaves fewer copies than the component needs."""
+        redundancy = self._losses.redundancy(component)
+        if not isinstance(redundancy, Known) or not redundancy.value.copies or not is_own(component):
+            return False
+        return self._placement(component, redundancy.value).left_after(lost) < redundancy.value.needed
+
+    def fatal_pairs(self, component: Component) -> list[tuple[Domain, Domain]]:
+        """Return the pairs of domains of one kind that each hold some copies, and whose joint loss leaves too few."""
+        if component not in self._fatal_pairs:
+            split = [domain for domain, share in self._losses.shares(component).items() if not share.whole]
+            pairs = (pair for pair in itertools.combinations(split, 2) if pair[0].kind == pair[1].kind)
+            self._fatal_pairs[component] = [pair for pair in pairs if self.leaves_too_few(component, set(pair))]
+        return self._fatal_pairs[component]
+
+    def movable_over(self, component: Component) -> tuple[Domain, ...]:
+        """Return the zones in which a single instance may run, of which it needs one; empty for other components."""
+        host = component.host
+        count = least_instances(host)
+        zones = zone_counts(host, 1) if isinstance(count, Known) and count.value == 1 else {}
+        return tuple(Domain("zone", zone) for zone in zones) if len(zones) > 1 else ()
+
+    def _holds_some_copies(self, domain: Domain, share: Share) -> bool:
+        """Return whether the domain has an availability figure, and holds only a part of the component."""
+        return not share.whole and self._figures.domain(domain) is not None
+
+    def _places_of_copies(self, host: Component, copies: int) -> tuple[list[tuple[_Place, range]], list[list[_Place]]]:
+        """Return where the copies run: places for ranges of copy numbers, and lists of places filled in turn.
+
+        Zones with a number of copies make ranges. Zones and domains in a list are filled in turn.
+        """
+        count = least_instances(host)
+        zones = zone_counts(host, count.value if isinstance(count, Known) else None)
+        zone_domains = {zone: self._losses.topologies.around(host.system, zone) for zone in zones}
+        counted_zones = {zone: number for zone, number in zones.items() if number}
+        ends = list(itertools.accumulate(counted_zones.values(), initial=0))
+        runs: list[tuple[_Place, range]] = [((), range(copies))]
+        cycles = [list(zone_domains.values())] if zone_domains else []
+        if ends[-1] == copies:
+            spans = zip(counted_zones, itertools.pairwise(ends), strict=True)
+            runs, cycles = [(zone_domains[zone], range(*span)) for zone, span in spans], []
+        stated_domains = stated(host.spec, "domains")
+        for kind, names in stated_domains.items() if isinstance(stated_domains, dict) else ():
+            if isinstance(names, list):
+                cycles.append([(Domain(kind, str(name)),) for name in dict.fromkeys(names)])
+        return runs, cycles
+
+    def _undecided_figure(self, part: Undecided) -> Figure:
+        """Return the range of availability for an undecided loss: at best harmless, at worst it stops the part."""
+        missing = tuple(_field_route(part.of, field) for field in part.fields)
+        worst = self._figure_if_loss_stops(part)
+        return Figure(worst.low, worst.usual, 1.0, "unknown", missing)
+
+    def _figure_if_loss_stops(self, part: Undecided) -> Figure:
+        """Return the availability of the component if the undecided loss does stop it."""
+        if part.scope == "instance":
+            count = least_instances(part.of)
+            return self._figures.instance(part.of).to_the(max(1, count.value) if isinstance(count, Known) else 1)
+        if part.scope in ("zone", "region"):
+            return self._default_zone_and_region[part.scope]
+        domains = self._losses.shares(part.of)
+        return self._joint_availability(tuple(domain for domain in domains if domain.kind not in ("zone", "region")))
+
+    @cached_property
+    def _default_zone_and_region(self) -> dict[str, Figure]:
+        """Return the default availability of a zone and of a region."""
+        return {kind: self._figures.domain(Domain(kind, "")) or PERFECT for kind in ("zone", "region")}
+
+
+def _is_topic_on_single_node(component: Component) -> bool:
+    """Return whether the component is a topic on the only node of its broker, and so fails with that node."""
+    count = least_instances(component) if isinstance(component, Topic) else None
+    return isinstance(count, Known) and count.value <= 1
+
+
+def _field_route(component: Component, field: str) -> str:
+    """Return the dotted path of a field of the component in the manifest."""
+    return ".".join((*(str(step) for step in component.path), field))

@@ -1,0 +1,148 @@
+"""Decides what a single loss does to a component: nothing, an outage, or an outage unless another takes over.
+
+Whether the other instances can serve the load is another question (LAW125).
+"""
+
+from __future__ import annotations
+
+import math
+
+from archlint.analysis.availability.domains import SOFTWARE, Domain, Share, Topologies, primary_stands_in
+from archlint.analysis.replication.counts import least_instances
+from archlint.analysis.replication.failover import has_two_failovers, provider_fails_over
+from archlint.analysis.replication.redundancy import Redundancy, redundancy
+from archlint.analysis.requests.covers import REACH as REACH
+from archlint.analysis.requests.covers import Outage, cover_of_failover, cover_of_takeover, falls_short
+from archlint.analysis.requests.standbys import failover_controllers, failover_targets
+from archlint.analysis.technology import server_of
+from archlint.analysis.values import Known, Unknown
+from archlint.records import dataclass
+from archlint.system.elements import NONE, Broker, Cache, Component, Datastore, Network, Service, Topic, stated
+
+_KINDS_WITH_INSTANCES = (Service, Datastore, Cache, Broker, Topic)
+
+
+@dataclass(frozen=True, slots=True)
+class Fate:
+    """The effect of a loss: nothing, or an outage (`lost`) unless all `rescuers` work.
+
+    `rescuers` are failover targets or controllers. `unknown` names the missing fields that would decide.
+    """
+
+    lost: bool = False
+    rescuers: tuple[Component, ...] = ()
+    unknown: tuple[str, ...] = ()
+
+
+SURVIVES = Fate()
+
+
+def fate_of_instance(component: Component, size: Known[Redundancy] | Unknown) -> Fate:
+    """Return what the loss of one instance does to a component with this redundancy."""
+    if isinstance(size, Unknown):
+        return Fate(unknown=size.fields)
+    if isinstance(component, Topic) and _has_single_broker_node(component):
+        return SURVIVES  # reported once, for the only node of the broker
+    if not size.value.copies:
+        return SURVIVES  # scaled to 0 while idle: requests start new instances
+    return _fate_after_losing(component, size.value, 1, reach=0)
+
+
+def fate_in(
+    component: Component, size: Known[Redundancy] | Unknown, domain: Domain, share: Share, topologies: Topologies
+) -> Fate:
+    """Return what the loss of a domain does to a component with this redundancy and this share in the domain."""
+    if isinstance(size, Unknown):
+        if share.whole and not isinstance(component, Topic):
+            return fate_of_total_loss(component, reach_of(domain))
+        is_spread = isinstance(component, Service | Network | Broker)
+        return SURVIVES if is_spread else Fate(unknown=size.fields)
+    if not size.value.copies:
+        return SURVIVES
+    lost = _copies_in(size.value, share)
+    leader = size.value.leader and primary_stands_in(component, domain, topologies)
+    rule = size.value if leader == size.value.leader else Redundancy(size.value.copies, size.value.needed, leader)
+    fate = _fate_after_losing(component, rule, lost, reach_of(domain))
+    if fate.unknown == ("failover.scope",):  # no scope helps where the controller is lost too
+        for controller in failover_controllers(component):
+            if _loses_too_many(controller, domain, topologies):
+                fate = Fate(lost=True, rescuers=(controller,))
+    return fate
+
+
+def _loses_too_many(component: Component, domain: Domain, topologies: Topologies) -> bool:
+    """Return whether the domain holds all of the component, or so much of it that the rest is no quorum."""
+    share = topologies.shares(component, None).get(domain)
+    if share is None:
+        return False
+    size = redundancy(component)
+    if isinstance(size, Unknown):
+        return share.whole
+    return share.whole or size.value.copies - _copies_in(size.value, share) < size.value.needed
+
+
+def reach_of(domain: Domain) -> int:
+    """Return the size of the domain's loss, in REACH."""
+    return REACH.get(domain.kind, 0 if domain.kind in SOFTWARE else REACH["zone"])
+
+
+def _copies_in(size: Redundancy, share: Share) -> int:
+    """Return how many copies a domain holds, if they are spread as evenly as possible over zones and regions."""
+    if share.whole:
+        return size.copies
+    if share.instances is not None and share.total is not None and size.copies >= share.total:
+        return min(size.copies, share.instances)
+    return min(size.copies, math.ceil(size.copies * share.places / share.of))
+
+
+def _fate_after_losing(component: Component, size: Redundancy, lost: int, reach: int) -> Fate:
+    """Return the fate of a component that loses `lost` copies; `reach` is the size of the loss in REACH."""
+    if size.copies - lost < size.needed:
+        return fate_of_total_loss(component, reach)
+    return _fate_of_lost_leader(component, reach) if size.leader and lost else SURVIVES
+
+
+def fate_of_total_loss(component: Component, reach: int) -> Fate:
+    """Return an outage that only the component's failover targets can end, if they cover a loss of this size."""
+    targets = failover_targets(component)
+    if targets and falls_short(cover_of_takeover(component), Outage(reach=reach)):
+        return Fate(lost=True)
+    return Fate(lost=True, rescuers=targets)
+
+
+def _fate_of_lost_leader(store: Component, reach: int) -> Fate:
+    """Return the fate of a store whose leader is lost while copies are left: it depends on the failover."""
+    failover = stated(store.spec, "failover")
+    if failover is None and provider_fails_over(store):
+        return SURVIVES if reach <= REACH["zone"] else Fate(lost=True)
+    controllers = failover_controllers(store)
+    replaced = Fate(lost=True, rescuers=controllers) if controllers else SURVIVES
+    if has_two_failovers(store) and reach <= REACH["zone"]:
+        return replaced
+    cover = cover_of_failover(store)
+    if failover == NONE or falls_short(cover, Outage(reach=reach)):
+        return Fate(lost=True)
+    if failover is None:
+        return Fate(unknown=("failover",))
+    if cover.scope is None and reach > REACH["instance"]:
+        return Fate(unknown=("failover.scope",))
+    return replaced
+
+
+def may_be_bypassed(component: Component) -> bool:
+    """Return whether callers of this cache may read its store when it is lost, as nothing states otherwise."""
+    if not isinstance(component, Cache) or component.backed_by is None or component.spec.on_error is not None:
+        return False
+    return not any(call.is_hard and call.spec.fallback == NONE for call in component.incoming_calls)
+
+
+def _has_single_broker_node(topic: Topic) -> bool:
+    nodes = least_instances(topic)
+    return isinstance(nodes, Known) and nodes.value <= 1
+
+
+def is_own(component: Component) -> bool:
+    """Return whether the component consists of instances that this system runs, so that LAW120 can judge it."""
+    if isinstance(component, Network):
+        return component.spec.kind not in ("sidecar", "backbone", "resolver") or component.spec.nodes is not None
+    return isinstance(component, _KINDS_WITH_INSTANCES) and server_of(component) is None

@@ -1,0 +1,101 @@
+"""Computes a quick upper bound on the share of requests that a flow loses, without its structure function.
+
+A flow works while nothing fails on one way of working: here the way by the first alternative of all that it needs. So
+it fails no more often than all of that together: the union bound (G. Boole, "An Investigation of the Laws of Thought",
+1854, chapter XIX). A failure domain counts once, as if its loss always stopped the flow.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable
+
+from archlint.analysis.availability.changes import Change
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.element_availability import ElementAvailabilities, of_change
+from archlint.analysis.availability.losses import Instance, Losses, Undecided
+from archlint.analysis.availability.parts import Leader, Parts
+from archlint.analysis.formulas.closures.bits import Bits, chosen
+from archlint.analysis.formulas.closures.widest import Closures, Edges
+from archlint.analysis.requests.paths import alternatives, passed_by
+from archlint.analysis.values import Known
+from archlint.system.elements import Component, Flow
+
+
+class UnionBounds:
+    """Upper bounds on the unavailability of flows, with usual figures; an unknown part counts as bad."""
+
+    def __init__(self, losses: Losses, figures: ElementAvailabilities, parts: Parts) -> None:
+        self._losses = losses
+        self._figures = figures
+        self._parts = parts
+        self._bits = Bits[Component | Domain]()
+        self._unavailabilities: list[float] = []
+        self._first_choice_closures = Closures[Component](self._edges_for_all_flows, self._bits_of_component)
+
+    def of(self, flow: Flow, changes: Iterable[Change]) -> float:
+        """Return an upper bound on the unavailability of the flow, with these changes."""
+        entry = flow.entry
+        assert entry is not None
+        bits = self._first_choice_closures.of(
+            (entry, *passed_by(flow)),
+            lambda component: self._edges_to_first_alternatives(component, flow, entered=component is entry),
+        )
+        new_members = self._bits.members[len(self._unavailabilities) :]
+        self._unavailabilities += (
+            self._unavailability_of_domain(member)
+            if isinstance(member, Domain)
+            else self._unavailability_of_component(member)
+            for member in new_members
+        )
+        return math.fsum(
+            [*(1.0 - of_change(change).at("doubtful") for change in changes), *chosen(self._unavailabilities, bits)]
+        )
+
+    def _edges_for_all_flows(self, component: Component) -> Edges[Component] | None:
+        """Return the edges to the component's first alternatives, or None if they differ between flows."""
+        return (
+            self._edges_to_first_alternatives(component, None, entered=False)
+            if self._losses.graph.are_for_all(component)
+            else None
+        )
+
+    def _edges_to_first_alternatives(
+        self, component: Component, flow: Flow | None, *, entered: bool
+    ) -> Edges[Component]:
+        """Yield an edge to the first alternative of each need. If all of these work, the component works."""
+        if self._figures.stated(component) is None:
+            for edge in self._losses.graph.out_of(component, flow, entered=entered):
+                bridge = self._losses.bridges.get(edge)
+                yield from (
+                    (1.0, alternative) for alternative in (alternatives(edge) if bridge is None else bridge.others)[:1]
+                )
+
+    def _bits_of_component(self, component: Component) -> int:
+        """Return the bits of the component and of its failure domains."""
+        return self._bits.of(component, *self._losses.shares(component), *self._parts.movable_over(component))
+
+    def _unavailability_of_component(self, component: Component) -> float:
+        """Return the unavailability of a component without its dependencies."""
+        model = self._parts.own(component)
+        lost = 0.0 if model is None else 1.0 - model.works("doubtful", frozenset())
+        for group in self._losses.groups.get(component, ()) if self._figures.alone(component) is None else ():
+            element = group.alternatives[0]
+            if isinstance(element, Undecided) or (isinstance(element, Instance) and self._has_leader(component)):
+                lost += 1.0 - self._availability_of_part(element)
+        if component in self._losses.read_groups:
+            lost += 1.0 - self._availability_of_part(Leader(component))
+        return lost
+
+    def _has_leader(self, component: Component) -> bool:
+        """Return whether the component has a leader. Only then does the loss of an instance count separately."""
+        size = self._losses.redundancy(component)
+        return isinstance(size, Known) and size.value.leader
+
+    def _availability_of_part(self, element: Instance | Undecided | Leader) -> float:
+        figure = self._parts.figure_of_whole(element)
+        return 1.0 if figure is None else figure.at("doubtful")
+
+    def _unavailability_of_domain(self, domain: Domain) -> float:
+        figure = self._figures.domain(domain)
+        return 0.0 if figure is None else 1.0 - figure.at("doubtful")

@@ -1,0 +1,374 @@
+"""Computes the share of requests that still get an answer after a loss.
+
+The result is exact: shared parts and shares of requests count once.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
+from functools import cached_property
+from itertools import product
+from typing import TypeAlias
+
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.losses import Losses
+from archlint.analysis.availability.losses import Node as LossNode
+from archlint.analysis.availability.parts import Idle, Parts
+from archlint.analysis.cascades.limits import lost_shards
+from archlint.analysis.formulas.chances import Chances, Effort
+from archlint.analysis.formulas.requirements import Group, all_of
+from archlint.analysis.replication.leaders import StoreLeader
+from archlint.analysis.requests.covers import entries_last as entries_last
+from archlint.analysis.requests.paths import needing_share, passed_by, share_of, with_callers
+from archlint.analysis.requests.standbys import failover_controllers, failover_targets
+from archlint.records import dataclass
+from archlint.system.elements import Cache, Call, Component, Dependency, Flow, Send, given
+
+
+@dataclass(frozen=True, slots=True)
+class Alone:
+    """A node for a component without its failover targets."""
+
+    of: Component
+
+
+@dataclass(frozen=True, slots=True)
+class Refusal:
+    """A node that works for the share of requests that the component does not refuse."""
+
+    of: Component
+
+
+@dataclass(frozen=True, slots=True)
+class Gone:
+    """A node for something lost, which never works."""
+
+
+@dataclass(frozen=True, slots=True)
+class AnyOf:
+    """A node that works if one of its members answers."""
+
+    members: tuple[Component, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class InTime:
+    """A node that works if the call's answer comes before its timeout; with a flow, only for that flow."""
+
+    of: Call | tuple[Flow, Call]
+
+
+@dataclass(frozen=True, slots=True)
+class Connection:
+    """A node that works if a request gets a connection from the call's full pool. The share `refused` gets none."""
+
+    of: Call
+    refused: float
+
+
+@dataclass(frozen=True, slots=True)
+class _NodeForFlow:
+    """A node as the requests of one flow use it."""
+
+    flow: Flow
+    node: Node
+
+
+Node: TypeAlias = LossNode | InTime | Alone | Refusal | Gone | AnyOf | Idle | Connection | _NodeForFlow
+Asked: TypeAlias = Flow | Component | AnyOf
+Late: TypeAlias = Mapping[Call | Flow | Component | tuple[Flow, Call], float]
+
+GONE = Gone()
+
+APART = 3_000
+"""Each flow is solved separately while affected components x entries of their systems is at most this."""
+
+
+class FailureRates:
+    """The shares of requests that fail while some domains are lost and some components refuse requests.
+
+    `refused` has the refused share by component, and 1 if the component is down. With `fully`, an answer that a
+    fallback reduces counts as a failure. `late` has the share of answers that come too late, by entry, by call, or by
+    flow and call. `effort` is the budget of the run. `starved` has the full pools, by call and provider. `pending` are
+    the components whose failover has not happened yet. `age` is the seconds since caches got their last entries.
+    """
+
+    def __init__(
+        self,
+        losses: Losses,
+        parts: Parts,
+        lost: frozenset[Domain],
+        refused: Mapping[Component, float],
+        *,
+        fully: bool = False,
+        late: Late | None = None,
+        effort: Effort | None = None,
+        starved: Mapping[tuple[Call, Component], Connection] | None = None,
+        pending: Sequence[Component] = (),
+        age: float = 0.0,
+    ) -> None:
+        self._starved, self._pending, self._age = starved or {}, pending, age
+        self._effort = effort or Effort()
+        self._chances: dict[Flow | None, Chances[Node]] = {}
+        self._late = late or {}
+        self._losses = losses
+        self._parts = parts
+        self._lost = lost
+        self._refused = refused
+        self._fully = fully
+        self._failing: dict[Asked, float] = {}
+
+    def failing(self, asked: Asked) -> float:
+        """Return the share of the requests to a flow or a component that get no answer."""
+        if asked not in self._failing:
+            self._failing[asked] = failing = self._solve_failing_share(asked)
+            if not isinstance(asked, AnyOf) and asked in self._late:
+                self._failing[asked] += (1 - failing) * self._late[asked]
+        return self._failing[asked]
+
+    def none_of(self, components: Sequence[Component]) -> float:
+        """Return the share of requests that none of the components answers."""
+        return self.failing(components[0] if len(components) == 1 else AnyOf(tuple(components)))
+
+    def is_down(self, component: Component) -> bool:
+        """Return whether the component itself answers nothing, regardless of its dependencies."""
+        return self._refused.get(component, 0.0) >= 1 or component in self.down_with_domains
+
+    def has_no_leader(self, store: Component) -> bool:
+        """Return whether the store waits for a failover. Its replicas may still answer reads."""
+        return store in self._pending
+
+    def taking_over(self, component: Component) -> tuple[Component, ...]:
+        """Return the components that answer in place of this one; none while its failover is pending."""
+        return () if component in self._pending else failover_targets(component)
+
+    def providers(self, edge: Dependency) -> tuple[Component | StoreLeader, ...]:
+        """Return the components that can serve the edge."""
+        providers = self._losses.providers(edge, fully=self._fully)
+        # A cache that serves stale entries still needs its store for the other entries.
+        return edge.targets if not providers and edge.kind == "backed_by" else providers
+
+    def share(self, edge: Dependency, flow: Flow | None) -> float:
+        """Return the share of the requests to the edge's source that need the edge.
+
+        For a cache, the share becomes 1 when its entries have expired.
+        """
+        cache = edge.source
+        if edge.kind != "backed_by" or not isinstance(cache, Cache):
+            return share_of(edge, flow) if self._fully else needing_share(edge, flow)
+        if (self._age and self._age >= entries_last(cache)) or (self._fully and not edge.hard):
+            return 1.0
+        return share_of(edge, flow) if edge.hard or cache.spec.hit_ratio is not None else 0.0
+
+    @cached_property
+    def down_with_domains(self) -> dict[Component, None]:
+        """Return the components that the lost domains take down because nothing takes over, in manifest order."""
+        return dict.fromkeys(filter(self._is_stopped_by_domains, self._losses.components)) if self._lost else {}
+
+    def _is_stopped_by_domains(self, component: Component) -> bool:
+        """Return whether the lost domains leave the component no copy that its controller can promote."""
+        controllers = (node for node in failover_controllers(component) if node not in failover_targets(component))
+        working = [controller for controller in controllers if not any(self._lost_domain_groups(controller, ()))]
+        return any(group.alternatives[-1] not in working for group in self._lost_domain_groups(component, ()))
+
+    @cached_property
+    def touched(self) -> dict[Component, None]:
+        """Return all components that may answer fewer requests than before the loss."""
+        if self._late:
+            return self.callers
+        return self._hit_and_their_callers(lambda edge: edge.hard or edge.call is None or edge.call.spec.required)
+
+    @cached_property
+    def callers(self) -> dict[Component, None]:
+        """Return the `touched` components and all their callers, also optional ones, which may still have to wait."""
+        return self._hit_and_their_callers(lambda edge: True)
+
+    @cached_property
+    def differing(self) -> Container[Component]:
+        """Return the callers that are solved per flow: those above a call with `in`. All flows share the others."""
+        # If there is time, solve all per flow: a cycle of calls is then cut where each flow returns.
+        if self._is_small:
+            return self.callers
+        return with_callers(caller for caller in self.callers if not self._losses.graph.are_for_all(caller))
+
+    @cached_property
+    def _is_small(self) -> bool:
+        """Return whether the affected part is small enough to solve each flow separately."""
+        systems = {caller.system for caller in self.callers}
+        entries = sum(component.system in systems for _, component in self._losses.entries)
+        return max(sum(len(system.flows) for system in systems), entries) * len(self.callers) <= APART
+
+    def _hit_and_their_callers(self, follows: Callable[[Dependency], bool]) -> dict[Component, None]:
+        """Return the components that the loss hits, and their callers along the edges that `follows` accepts."""
+        in_domains = (
+            component for component in self._losses.components if self._lost and self._is_in_lost_domain(component)
+        )
+        starving = (call.caller for call, _ in self._starved)
+        return with_callers((*in_domains, *self._refused, *self._pending, *starving), follows)
+
+    def _is_in_lost_domain(self, component: Component) -> bool:
+        return not self._lost.isdisjoint(self._losses.shares(component))
+
+    def _solve_failing_share(self, subject: Asked) -> float:
+        """Return the share of requests to `subject` that fail, without the late answers of `subject` itself."""
+        starts = (
+            subject.members
+            if isinstance(subject, AnyOf)
+            else (subject.entry if isinstance(subject, Flow) else subject,)
+        )
+        is_network_hit = isinstance(subject, Flow) and any(network in self.touched for network in passed_by(subject))
+        if not is_network_hit and any(start is not None and start not in self.touched for start in starts):
+            return 0.0
+        flow = subject if isinstance(subject, Flow) and self._needs_own_solution(subject) else None
+        solver_key = flow if flow is not None and self._is_small else None
+        if solver_key not in self._chances:
+            self._chances[solver_key] = Chances[Node](self._needed_groups, self._own_availability, self._effort)
+        return 1.0 - self._chances[solver_key].of(subject if flow is None else _NodeForFlow(flow, flow))
+
+    def _needs_own_solution(self, flow: Flow) -> bool:
+        """Return whether the flow's requests may take other paths or times after the entry than those of any flow."""
+        return flow in self._flows_with_late_calls or any(
+            component is not flow.entry or component.incoming for component in self._flow_specific_components
+        )
+
+    @cached_property
+    def _flows_with_late_calls(self) -> set[Flow]:
+        """Return the flows for which `late` has shares of their own."""
+        return {key[0] for key in self._late if isinstance(key, tuple)}
+
+    @cached_property
+    def _flow_specific_components(self) -> list[Component]:
+        """Return the touched components whose calls differ from flow to flow."""
+        return [component for component in self.touched if not self._losses.graph.are_for_all(component)]
+
+    @property
+    def is_sampled(self) -> bool:
+        """Return whether any share so far is an estimate from sample requests."""
+        return any(chances.is_sampled for chances in self._chances.values())
+
+    def _own_availability(self, node: Node) -> float | None:
+        """Return the share of requests for which the node works, or None if it fails only through other nodes."""
+        if isinstance(node, Refusal):
+            return 1.0 - self._refused[node.of]
+        if isinstance(node, Connection):
+            return 1.0 - node.refused
+        if isinstance(node, InTime):
+            return 1.0 - self._late[node.of]
+        return 1.0 - node.share if isinstance(node, Idle) else 0.0 if node is GONE else None
+
+    def _needed_groups(self, node: Node) -> Sequence[Group[Node]]:
+        """Return the groups that the node needs. For a flow's node, the alternatives are specific to that flow."""
+        if not isinstance(node, _NodeForFlow):
+            return self._groups(node, None)
+
+        def for_flow(alternative: Node) -> Node:
+            """Return the alternative as this flow uses it, or unchanged if all flows use it equally."""
+            component = alternative.of if isinstance(alternative, StoreLeader | Alone) else alternative
+            if not isinstance(component, Component) or component not in self.differing:
+                return alternative
+            return _NodeForFlow(
+                node.flow if self._flows_with_late_calls else self._losses.graph.same.first(node.flow, component),
+                alternative,
+            )
+
+        return [Group(tuple(map(for_flow, group.alternatives))) for group in self._groups(node.node, node.flow)]
+
+    def _groups(self, node: Node, flow: Flow | None) -> Sequence[Group[Node]]:
+        """Return the groups of alternatives that the node needs, for requests of the flow or of any flow."""
+        if isinstance(node, AnyOf):
+            return [Group(node.members)]
+        if isinstance(node, Flow):
+            assert node.entry is not None
+            network_groups: list[Group[Node]] = all_of(passed_by(node))
+            return [*network_groups, *self._component_groups(node.entry, node, entered=True)]
+        if isinstance(node, Component):
+            return list(self._component_groups(node, flow, entered=False)) if node in self.touched else ()
+        if isinstance(node, StoreLeader):
+            return [Group((node.of,)), *self._leader_groups(node.of)]
+        return list(self._own_failure_groups(node.of, failover_targets(node.of))) if isinstance(node, Alone) else ()
+
+    def _component_groups(self, component: Component, flow: Flow | None, *, entered: bool) -> Iterator[Group[Node]]:
+        """Yield the groups that the component needs: itself or a failover target, and each of its dependencies."""
+        standbys = self.taking_over(component)
+        if standbys:
+            yield Group((Alone(component), *standbys))
+        else:
+            yield from self._own_failure_groups(component, failover_targets(component))
+        for edge in self._losses.graph.out_of(component, flow, entered=entered):
+            share = self.share(edge, flow if entered else None)
+            if flow is None:
+                share *= _share_of_using_flows(edge)
+            if share and (providers := self.providers(edge)):
+                yield from self._edge_groups(edge, providers, (Idle(edge.item, share),) if share < 1 else (), flow)
+            elif share and (store := behind_optional_cache(edge.call)) is not None and store in self.touched:
+                cache = edge.targets[0]
+                if missed := share * (1.0 if self.is_down(cache) else self._refused.get(cache, 0.0)):
+                    yield Group((store, *((Idle(edge.item, missed),) if missed < 1 else ())))
+
+    def _edge_groups(
+        self, edge: Dependency, providers: Sequence[Component | StoreLeader], idle: Sequence[Idle], flow: Flow | None
+    ) -> Iterator[Group[Node]]:
+        """Yield the groups for an edge: a provider must answer, in time, over a connection that the request got."""
+        call, needs_by_provider = edge.item, list[list[Node]]()
+        for provider in providers:
+            component = provider.of if isinstance(provider, StoreLeader) else provider
+            needs_by_provider.append([provider] if component in self.touched else [])
+            if self._starved and isinstance(call, Call) and (call, component) in self._starved:
+                needs_by_provider[-1].append(self._starved[call, component])
+            if not needs_by_provider[-1]:
+                return
+        yield from (Group((*chosen, *idle)) for chosen in product(*needs_by_provider))
+        if self._late and isinstance(call, Call):
+            timed = (flow, call) if flow is not None and (flow, call) in self._late else call
+            if self._late.get(timed):
+                yield Group((InTime(timed), *providers[1:], *idle))
+
+    def _own_failure_groups(self, component: Component, without: tuple[Component, ...]) -> Iterator[Group[Node]]:
+        """Yield the groups for the component's own failures: refused requests, and lost domains."""
+        if self._refused.get(component):
+            yield Group((Refusal(component),))
+        yield from self._lost_domain_groups(component, without)
+
+    def _lost_domain_groups(self, component: Component, without: tuple[Component, ...]) -> Iterator[Group[Node]]:
+        """Yield a group for each lost domain that stops the component, and for several that do so together.
+
+        The components in `without` do not count as alternatives.
+        """
+        losses = self._losses
+        if component in self._refused and lost_shards(component, self._lost, losses.topologies):
+            return
+        read_groups = losses.read_groups.get(component)
+        for group in losses.groups.get(component, ()) if read_groups is None else read_groups:
+            if group.alternatives[0] in self._lost:
+                yield Group((GONE, *(node for node in group.alternatives[1:] if node not in without)))
+        if len(self._lost) > 1 and self._parts.leaves_too_few(component, self._lost):
+            yield Group((GONE,))
+
+    def _leader_groups(self, store: Component) -> Iterator[Group[Node]]:
+        """Yield the groups that the store's writes need and its reads do not."""
+        if store in self._pending:
+            yield Group((GONE,))
+        for group in self._losses.groups[store]:
+            if group.alternatives[0] in self._lost and group not in self._losses.read_groups[store]:
+                yield Group((GONE, *group.alternatives[1:]))
+
+
+def behind_optional_cache(call: Call | None) -> Component | None:
+    """Return the store that the caller asks when its read from an optional cache fails, or None.
+
+    A caller that works without its cache treats each failed read as a miss.
+    """
+    if call is None or call.is_required or not call.may_read or not isinstance(cache := call.target, Cache):
+        return None
+    return cache.backed_by if cache.spec.strategy in (None, "aside") and cache.spec.on_error != "fail" else None
+
+
+def _share_of_using_flows(edge: Dependency) -> float:
+    """Return the share of all peak requests that belongs to the only flows that use the edge; 1 if unknown."""
+    item = edge.item
+    if not isinstance(item, Send) or not item.in_flows or item.in_operations:
+        return 1.0
+    peaks = [flow.spec.peak for flow in item.system.flows.values()]
+    if None in peaks or not any(peaks):
+        return 1.0
+    return sum(given(flow.spec.peak) for flow in item.in_flows) / sum(map(given, peaks))

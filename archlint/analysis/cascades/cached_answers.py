@@ -1,0 +1,72 @@
+"""Finds when the cached answers expire that shield requests from a lost element. Times are seconds of outage."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable
+from itertools import repeat
+from typing import TypeAlias
+
+from archlint.analysis.availability.losses import Losses, StaleCacheFallback
+from archlint.analysis.cascades.stopping import Element
+from archlint.analysis.cascades.workers import start_of
+from archlint.analysis.formulas.closures.bits import Bits
+from archlint.analysis.formulas.closures.widest import Closures, Edges
+from archlint.analysis.requests.paths import Entry, alternatives
+from archlint.system.elements import Component, Flow
+
+_Node: TypeAlias = Component | StaleCacheFallback
+
+
+class CachedAnswers:
+    """The cached fallbacks on the paths from the entries of a run.
+
+    The value of a path is minus its largest `max_age`, so the best path is the one that is exposed first.
+    """
+
+    def __init__(self, losses: Losses) -> None:
+        self._losses = losses
+        self._ages, self._elements = Bits[float](), Bits[Element]()
+        self._used = Closures[_Node](self._edges_for_all_flows, self._age_bit, free=-math.inf, along=min)
+        self._reach = Closures[_Node](self._edges_for_all_flows, self._element_bits, free=0.0, along=min)
+
+    def ages(self, entry: Entry) -> list[float]:
+        """Return the `max_age` of each cached answer that the entry's requests may get, the smallest first."""
+        return sorted(self._ages.named(self._used.of(*self._search_arguments(entry)))) if self._losses.bridges else []
+
+    def asked(self, entry: Entry, earliest: float) -> dict[Element, float]:
+        """Return for each element the time after which no cached answer shields the entry from its loss.
+
+        No time is below `earliest`.
+        """
+        times: dict[Element, float] = {}
+        for value, bits in self._reach.levels(*self._search_arguments(entry)):
+            times.update(zip(self._elements.named(bits), repeat(max(earliest, -value))))
+        return times
+
+    def _search_arguments(self, entry: Entry) -> tuple[list[_Node], Callable[[_Node], Edges[_Node]]]:
+        """Return the start nodes of the entry, and a function that gives a node's edges for the entry's flow."""
+        start, flow = start_of(entry)
+        return [start], lambda node: self._edges(node, flow, entered=node is start)
+
+    def _edges_for_all_flows(self, node: _Node) -> Edges[_Node] | None:
+        """Return the node's edges, or None if they differ from flow to flow."""
+        is_same = isinstance(node, StaleCacheFallback) or self._losses.graph.are_for_all(node)
+        return self._edges(node, None, entered=False) if is_same else None
+
+    def _edges(self, node: _Node, flow: Flow | None, *, entered: bool) -> Edges[_Node]:
+        """Yield the node's edges as (weight, target). The weight is minus `max_age` after a cached answer, else 0."""
+        if isinstance(node, StaleCacheFallback):
+            yield from ((-node.max_age, target) for target in node.others)
+            return
+        for edge in self._losses.graph.out_of(node, flow, entered=entered):
+            bridge = self._losses.bridges.get(edge)
+            yield from ((0.0, target) for target in (alternatives(edge) if bridge is None else (bridge,)))
+
+    def _age_bit(self, node: _Node) -> int:
+        """Return the bit for the `max_age` of a cached fallback, or 0 for a component."""
+        return self._ages.of(node.max_age) if isinstance(node, StaleCacheFallback) else 0
+
+    def _element_bits(self, node: _Node) -> int:
+        """Return the bits for a component and its failure domains, or 0 for a cached fallback."""
+        return 0 if isinstance(node, StaleCacheFallback) else self._elements.of(node, *self._losses.shares(node))

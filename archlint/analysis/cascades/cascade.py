@@ -1,0 +1,326 @@
+"""Follows a loss round by round, until no further component fails.
+
+In each round the load moves to the components that still answer (shifted_load.py). A component that gets more than it
+can serve refuses the excess or fails, and then stays down. The same holds for the pools and slots of each service
+(contention.py): waiting calls and moved load fill them, together with the usual work of all flows.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Iterator, Mapping
+
+from archlint.analysis.cascades.answers import Connection, FailureRates, Late
+from archlint.analysis.cascades.contention import Contention, by_call, can_fill, has_slots_or_pools
+from archlint.analysis.cascades.delays import Delays, Hanging
+from archlint.analysis.cascades.ejection import Ejected, ejected, ejecting
+from archlint.analysis.cascades.limits import Use, serves_under_overload, use_of
+from archlint.analysis.cascades.loss import Loss as Loss
+from archlint.analysis.cascades.loss import OutageModel as OutageModel
+from archlint.analysis.cascades.loss import instances_left, loses_instances, refused_at_first, use_after
+from archlint.analysis.cascades.occupancy import FullPool, Occupancy
+from archlint.analysis.cascades.shifted_load import offered
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.load.callers import is_pooler
+from archlint.analysis.load.mitigations import sheds_load
+from archlint.analysis.load.propagation import Amount, RunningSum
+from archlint.analysis.values import Known
+from archlint.records import dataclass, field, replace
+from archlint.system.elements import NONE, Call, Component, Service, stated
+
+ROUNDS = 200
+"""After this many rounds, shares that still grow slightly are assumed to be settled."""
+
+SETTLED = 1e-6
+
+_PROBE_LOAD = Amount(RunningSum(3.0), RunningSum(1.0), RunningSum(1.0))
+"""A load that shows whether a component has a known capacity."""
+
+
+@dataclass(frozen=True, slots=True)
+class Overloaded:
+    """A component that gets more load than it can serve. `before` is its load while all is well."""
+
+    component: Component
+    before: float
+    use: Use
+    refused: float
+
+
+@dataclass(frozen=True, slots=True)
+class OutOfSlots:
+    """A service or network whose slots are held by requests that wait for these calls.
+
+    `waiting` is the number of such requests, and infinite without a timeout. `other` is the slots that the rest of the
+    work needs. `pools` are the pools in which requests wait for a connection.
+    """
+
+    component: Component
+    calls: tuple[Call, ...]
+    waiting: float
+    slots: float
+    other: float = 0.0
+    pools: tuple[FullPool, ...] = ()
+
+    @property
+    def refused(self) -> float:
+        """Return the share of requests that fail because the slots are full."""
+        # A service that rejects the excess still serves some requests. In a queue, all requests get too old.
+        rejects = sheds_load(self.component) or stated(self.component.spec, "queue") == NONE
+        return 1.0 - self.slots / (self.waiting + self.other) if rejects else 1.0
+
+
+@dataclass(slots=True)
+class Cascade:
+    """The state after a loss: the share that each component refuses (1: down), who failed next, and the answers.
+
+    `added` has the requests a second that components get on top of their usual load. With `unstated`, calls that state
+    no timeout have none. `full_pools` has, by call, the pool, pooler or store that refuses most. `full_servers` has
+    only the poolers and stores.
+    """
+
+    loss: Loss
+    refused: dict[Component, float]
+    answers: FailureRates
+    overloaded: dict[Component, Overloaded] = field(default_factory=dict)
+    out_of_slots: dict[Component, OutOfSlots] = field(default_factory=dict)
+    full_pools: dict[Call, FullPool] = field(default_factory=dict)
+    occupancies: Mapping[Service, Occupancy] = field(default_factory=dict)
+    added: Mapping[Component, float] = field(default_factory=dict)
+    unstated: bool = False
+    ejected: dict[Component, Ejected] = field(default_factory=dict)
+    full_servers: dict[Call, FullPool] = field(default_factory=dict)
+
+    @property
+    def failed(self) -> list[Component]:
+        """Return the components that fail, wholly or partly, as a consequence of the loss."""
+        starved = (call.caller for call in self.full_pools)
+        return list(dict.fromkeys((*self.overloaded, *self.out_of_slots, *self.ejected, *starved)))
+
+
+def cascade(figures: OutageModel, loss: Loss, *, follow: bool = True, unstated: bool = False) -> Cascade:
+    """Return the state that a loss leads to, after all overloads that follow from it.
+
+    Without `follow`, only what needs the lost parts fails, whatever load the survivors get.
+    """
+    refused = refused_at_first(figures, loss)
+    state = Cascade(loss, refused, answers_after(figures, loss, refused), unstated=unstated)
+    for _ in range(ROUNDS if follow else 0):
+        if not _next_round(figures, state):
+            break
+        state.answers = answers_after(figures, loss, refused, pools=state.full_pools)
+    return state
+
+
+def _next_round(figures: OutageModel, state: Cascade) -> bool:
+    """Add the components and pools that fail in this round to the state, and return whether any did."""
+    contention = Contention(figures, state.loss, state.answers, state.refused)
+    changed = _keep_fullest(state.full_servers, contention.connections(hanging_in(figures, state)))
+    state.occupancies, state.added = contention.occupancies(hanging_in(figures, state)), contention.added
+    service_pools = (pool for occupancy in state.occupancies.values() for pool in occupancy.pools)
+    changed |= _keep_fullest(state.full_pools, (*state.full_servers.values(), *service_pools))
+    failing: tuple[Overloaded | OutOfSlots | Ejected, ...] = (
+        *_find_overloads(figures, state, contention),
+        *_out_of_slots(state.occupancies.items()),
+        *_out_of_slots(contention.networks(hanging_in(figures, state)).items()),
+        *_find_ejections(figures, state),
+    )
+    for failure in failing:
+        if failure.refused > state.refused.get(failure.component, 0.0) + SETTLED:
+            state.refused[failure.component], changed = failure.refused, True
+            if isinstance(failure, Overloaded):
+                state.overloaded[failure.component] = failure
+            elif isinstance(failure, Ejected):
+                state.ejected[failure.component] = failure
+            else:
+                state.out_of_slots[failure.component] = failure
+    return changed
+
+
+def _keep_fullest(fullest: dict[Call, FullPool], pools: Iterable[FullPool]) -> bool:
+    """Store each pool that refuses more than the one in `fullest` for its call, and return whether any did."""
+    changed = False
+    for pool in pools:
+        if pool.call not in fullest or pool.refused > fullest[pool.call].refused + SETTLED:
+            fullest[pool.call], changed = pool, True
+    return changed
+
+
+def answers_after(
+    figures: OutageModel,
+    loss: Loss,
+    refused: Mapping[Component, float],
+    *,
+    fully: bool = False,
+    late: Late | None = None,
+    pools: Mapping[Call, FullPool] | None = None,
+) -> FailureRates:
+    """Return the failure rates after the loss, given the shares that components and pools refuse now."""
+    return FailureRates(
+        figures.losses.after(loss.age) if loss.age else figures.losses,
+        figures.parts,
+        loss.domains,
+        dict(refused),
+        fully=fully,
+        late=late,
+        effort=figures.effort,
+        starved={
+            route: Connection(call, pool.refused) for call, pool in (pools or {}).items() for route in pool.routes
+        },
+        pending=loss.pending,
+        age=loss.age,
+    )
+
+
+def overloaded_in(figures: OutageModel, state: Cascade) -> list[Overloaded]:
+    """Return the components that get more load than they can serve because of the loss."""
+    return list(_find_overloads(figures, state, Contention(figures, state.loss, state.answers, state.refused)))
+
+
+def uses_in(figures: OutageModel, state: Cascade) -> dict[Component, Use]:
+    """Return the load and the capacity that is left of each working component that serves requests."""
+    healthy = figures.capacity.load.solution
+    arriving = Contention(figures, state.loss, state.answers, state.refused).now.arriving
+    uses = {
+        component: use_after(figures, state.loss, component, offered(healthy, component, amount))
+        for component, amount in arriving.items()
+        if _serves_requests(figures, state, component)
+    }
+    return {component: use for component, use in uses.items() if use is not None}
+
+
+def _serves_requests(figures: OutageModel, state: Cascade, component: Component) -> bool:
+    """Return whether the component works, and has a load that cannot wait as messages can."""
+    load = figures.capacity.load
+    if component not in load.solution.handled or state.answers.is_down(component):
+        return False
+    return not (isinstance(component, Service) and load.only_consumes(component))
+
+
+def _find_overloads(figures: OutageModel, state: Cascade, contention: Contention) -> Iterator[Overloaded]:
+    """Yield the components that the loss pushes over their capacity, or further over it."""
+    loss, healthy = state.loss, figures.capacity.load.solution
+    for component, arriving in contention.now.arriving.items():
+        if not loss.domains and not loss.gone(component) and not _has_grown(arriving, healthy.arriving.get(component)):
+            continue
+        if not _serves_requests(figures, state, component):
+            continue
+        usual = healthy.handled[component]
+        use = use_after(figures, loss, component, offered(healthy, component, arriving))
+        before = use_of(component, usual, frozenset(), None) or Use(0.0, math.inf)  # a store that was idle
+        if use is not None and exceeds(use.load, use.capacity * max(1.0, before.share)):
+            refused = 1.0 - use.capacity / use.load if serves_under_overload(component) else 1.0
+            yield Overloaded(component, before.load, use, refused)
+
+
+def _has_grown(now: Amount, before: Amount | None) -> bool:
+    """Return whether the total, the reads or the writes are higher than before."""
+    if before is None:
+        return True
+    return (
+        now.total.value > before.total.value
+        or now.reads.value > before.reads.value
+        or now.writes.value > before.writes.value
+    )
+
+
+def _out_of_slots(occupancies: Iterable[tuple[Component, Occupancy]]) -> Iterator[OutOfSlots]:
+    """Yield the components whose slots are all in use."""
+    for service, occupancy in occupancies:
+        if occupancy.is_full and occupancy.slots is not None:
+            yield OutOfSlots(
+                service, tuple(occupancy.held), occupancy.waiting, occupancy.slots, occupancy.other, occupancy.pools
+            )
+
+
+def _find_ejections(figures: OutageModel, state: Cascade) -> Iterator[Ejected]:
+    """Yield the services whose balancers eject healthy instances because requests wait for the slow part."""
+    if state.loss.slow and (ejectable := [caller for caller in state.answers.callers if ejecting(caller)]):
+        delays = delays_in(figures, state)
+        for service in ejectable:
+            if count := instances_left(figures, state.loss, service, strained=False):
+                yield from ejected(service, count, delays, figures.capacity.load)
+
+
+def has_capacity(component: Component) -> bool:
+    """Return whether the component states how many requests it can serve."""
+    return use_of(component, _PROBE_LOAD, frozenset(), None) is not None
+
+
+def has_capacities(figures: OutageModel) -> bool:
+    """Return whether any component states a capacity, slots or a pool, and so can be overloaded."""
+    return any(
+        has_capacity(component)
+        or (isinstance(component, Service) and has_slots_or_pools(component))
+        or is_pooler(component)
+        for component in figures.losses.components
+    )
+
+
+def strained(figures: OutageModel, end: Cascade) -> list[Component]:
+    """Return the components that still work, but take over, get more load, or have fewer instances."""
+    answers = end.answers
+    down = filter(answers.is_down, answers.touched)
+    edges_to_down = (edge for lost in down for edge in lost.incoming if edge.kind == "call" and lost in edge.targets)
+    substitutes = (other for edge in edges_to_down for other in (*edge.targets, *edge.fallbacks) if other is not None)
+    busier = (component for component, rate in end.added.items() if rate > 0)
+    smaller = (
+        component
+        for component in answers.touched
+        if loses_instances(figures, end.loss, component)
+        and (
+            isinstance(component, Service)
+            or use_after(figures, end.loss, component, _PROBE_LOAD) != use_of(component, _PROBE_LOAD, set(), None)
+        )
+    )
+    candidates, failed = dict.fromkeys((*substitutes, *busier, *smaller)), {*end.overloaded, *end.out_of_slots}
+    return [component for component in candidates if component not in failed and not answers.is_down(component)]
+
+
+def unknown_loads(figures: OutageModel, end: Cascade) -> list[Component]:
+    """Return the `strained` components that state a capacity, but whose load is not fully known."""
+    load = figures.capacity.load
+    return [
+        component
+        for component in strained(figures, end)
+        if has_capacity(component) and not isinstance(load.requests(component), Known)
+    ]
+
+
+def if_hanging(figures: OutageModel, end: Cascade) -> Cascade:
+    """Return the outcome if the lost parts hang, or `end` itself if that changes nothing.
+
+    If the loss is already a slow one, return the outcome if calls that state no timeout have none.
+    """
+    if end.loss.slow:
+        return cascade(figures, end.loss, unstated=True) if delays_in(figures, end).unknown else end
+    if end.loss.instances or not can_fill(end.answers.callers):
+        return end
+    contention, hanging = Contention(figures, end.loss, end.answers, end.refused), Hanging()
+    occupancies = (*contention.occupancies(hanging).values(), *contention.networks(hanging).values())
+    fills = any(occupancy.is_full or occupancy.pools for occupancy in occupancies) or any(
+        contention.connections(hanging)
+    )
+    return cascade(figures, replace(end.loss, slow=True)) if fills else end
+
+
+def hanging_in(figures: OutageModel, state: Cascade) -> Hanging:
+    """Return what makes calls wait in this state: hung components and instances, and full pools."""
+    counts = (
+        (component, hung, figures.capacity.most_at_peak(component))
+        for component, hung in state.loss.instances
+        if state.loss.slow
+    )
+    shares = {
+        component: hung / count.value
+        for component, hung, count in counts
+        if isinstance(count, Known) and state.refused[component]
+    }
+    own_pools = by_call(pool for pool in state.full_pools.values() if pool.server is None)
+    return Hanging(state.loss.slow, shares, own_pools, state.unstated, state.full_servers)
+
+
+def delays_in(figures: OutageModel, end: Cascade) -> Delays:
+    """Return how long the requests of any flow wait in this state."""
+    graph, hanging = figures.losses.graph, hanging_in(figures, end)
+    return Delays(end.answers, graph, figures.capacity, figures.retries, None, hanging=hanging)

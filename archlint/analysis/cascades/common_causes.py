@@ -1,0 +1,120 @@
+"""Computes what a flow loses in addition if its copies, zones and alternatives do not fail independently.
+
+Each redundant group adds the extra time that it is wholly down in the beta-factor model, times the share of requests
+that then fail.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Iterator, Mapping
+
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.element_availability import USUAL_COMMON_CAUSE
+from archlint.analysis.availability.flow_availability import FlowAvailability
+from archlint.analysis.availability.parts import Copies, Own
+from archlint.analysis.cascades.cascade import OutageModel
+from archlint.analysis.cascades.lost_time import all_lost, stated_common_cause, time_lost
+from archlint.analysis.cascades.stopping import Element
+from archlint.analysis.requests.paths import alternatives, is_on_path, share_of
+from archlint.analysis.requests.standbys import failover_targets
+from archlint.system.elements import Component, Dependency, Flow
+
+
+class CommonCauses:
+    """The extra unavailability from common-cause failures, for the flows of a run."""
+
+    def __init__(self, figures: OutageModel) -> None:
+        self._figures = figures
+        self._choices: dict[Component, dict[Dependency, tuple[Component, ...]]] = {}
+        for component in figures.losses.components:
+            for edge in component.outgoing:
+                group = tuple(
+                    dict.fromkeys(
+                        member for target in alternatives(edge) for member in (target, *failover_targets(target))
+                    )
+                )
+                if len(group) > 1:
+                    self._choices.setdefault(component, {})[edge] = group
+
+    def lost(self, found: FlowAvailability, needed: Mapping[Element, float]) -> float:
+        """Return the extra share of a flow's requests that fails through common causes.
+
+        `found` is the flow's availability. `needed` has the flow's single points of failure, with the share of requests
+        that each stops.
+        """
+        counted = {part.of: None for part in found.parts if isinstance(part, Own)}
+        added = self._lost_by_copies(found, counted, needed) | self._lost_by_alternatives(found.flow, counted, needed)
+        return math.fsum(added.values())
+
+    def _lost_by_copies(
+        self, availability: FlowAvailability, counted: Iterable[Component], needed: Mapping[Element, float]
+    ) -> dict[object, float]:
+        """Return the extra failing share for each component's instances, and for each kind of failure domain."""
+        figures, added = self._figures, dict[object, float]()
+        by_placement: dict[
+            tuple[int, int], list[tuple[str | None, float]]
+        ] = {}  # equal copies in equal places add the same
+        for component in filter(needed.__contains__, counted):
+            placed = id(figures.parts.own(component)), id(figures.losses.shares(component))
+            if placed not in by_placement:
+                by_placement[placed] = list(
+                    _extra_downtime_of_copies(figures, component, needed, availability.common_causes)
+                )
+            for kind, extra in by_placement[placed]:
+                key = kind or component
+                added[key] = max(added.get(key, 0.0), needed[component] * extra)
+        return added
+
+    def _lost_by_alternatives(
+        self, flow: Flow, counted: Mapping[Component, None], needed: Mapping[Element, float]
+    ) -> dict[object, float]:
+        """Return the extra failing share for each group of alternative targets on the flow's path."""
+        figures, added = self._figures, dict[object, float]()
+        for component in filter(needed.__contains__, self._choices):
+            for edge, group in self._choices[component].items():
+                if not all(member in counted and member not in needed for member in group):
+                    continue
+                if is_on_path(edge, flow, entered=component is flow.entry):
+                    cause = stated_common_cause(figures, group)
+                    extra = _extra_downtime_of_group(figures, group, USUAL_COMMON_CAUSE if cause is None else cause)
+                    key = frozenset(group)
+                    added[key] = max(added.get(key, 0.0), needed[component] * share_of(edge, None) * extra)
+        return added
+
+
+def _extra_downtime_of_copies(
+    figures: OutageModel,
+    component: Component,
+    needed: Mapping[Element, float],
+    causes: Mapping[frozenset[Domain], float],
+) -> Iterator[tuple[str | None, float]]:
+    """Yield the extra downtime share of the component's instances (None), and of each kind of domain it spans.
+
+    Domains are keyed by kind, because one cause hits the zones of all components. The stated `causes` are already part
+    of the availability.
+    """
+    model, downtime = figures.parts.own(component), time_lost(figures, component)
+    if not isinstance(model, Copies) or downtime is None:
+        return
+    yield None, downtime.high - downtime.low
+    spread = [domain for domain in figures.losses.shares(component) if domain in model.domains]
+    for kind in dict.fromkeys(domain.kind for domain in spread):
+        group: tuple[Domain, ...] = tuple(domain for domain in spread if domain.kind == kind)
+        counted = max(needed.get(domain, 0.0) for domain in group)
+        if len(group) > 1:
+            stated_cause = max((cause for domains, cause in causes.items() if domains.issuperset(group)), default=0.0)
+            yield (
+                kind,
+                (1 - counted)
+                * (
+                    _extra_downtime_of_group(figures, group, 1 - model.common.low)
+                    - _extra_downtime_of_group(figures, group, stated_cause)
+                ),
+            )
+
+
+def _extra_downtime_of_group(figures: OutageModel, group: tuple[Element, ...], cause: float) -> float:
+    """Return how much the common-cause share `cause` adds to the time in which the whole group is down."""
+    times = [ends.high for member in group if (ends := time_lost(figures, member)) is not None]
+    return max(0.0, all_lost(times, cause) - all_lost(times, 0.0)) if len(times) == len(group) else 0.0

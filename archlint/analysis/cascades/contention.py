@@ -1,0 +1,309 @@
+"""Computes the demand on each service in one round of a cascade, and the slots and connections that it needs."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from functools import cached_property
+
+from archlint.analysis.cascades.answers import FailureRates
+from archlint.analysis.cascades.delays import Delays, Hanging, mean
+from archlint.analysis.cascades.held_slots import fills_its_bulkhead, holds_a_slot
+from archlint.analysis.cascades.loss import Loss, OutageModel, instances_left, loses_instances
+from archlint.analysis.cascades.occupancy import (
+    Demand,
+    FullPool,
+    Occupancy,
+    Route,
+    carrier,
+    hold_time,
+    made_while_kept,
+    occupancy,
+)
+from archlint.analysis.cascades.poolers import ConnectionUse, calls_sharing, servers_used, short_of_connections
+from archlint.analysis.cascades.shifted_load import ShiftedTraffic, offered, shifted
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.load.breakers import can_trip
+from archlint.analysis.load.callers import calls_at, is_pooler
+from archlint.analysis.load.instances import serving_nodes
+from archlint.analysis.load.pace import periodic_rate
+from archlint.analysis.load.traffic import beyond_misses
+from archlint.analysis.load.waiting import requests_making
+from archlint.analysis.timing.balancers import PATIENCE
+from archlint.analysis.timing.proxies import longest_wait
+from archlint.analysis.timing.retry_policy import request_limit
+from archlint.analysis.timing.usual_times import usual_time
+from archlint.analysis.values import Known
+from archlint.records import replace
+from archlint.system.elements import (
+    Cache,
+    Call,
+    Caller,
+    Component,
+    Job,
+    Network,
+    Publish,
+    Service,
+    given,
+    present,
+    stated,
+)
+from archlint.system.implied_calls import ways_in
+
+POOLS_IN_A_ROW = 8
+"""The most pools along one path whose waits are passed on within one round."""
+
+
+class Contention:
+    """The load and its use of slots and pools after a loss, given who answers and who refuses which share."""
+
+    def __init__(
+        self, figures: OutageModel, loss: Loss, answers: FailureRates, refused: Mapping[Component, float]
+    ) -> None:
+        self._figures, self._loss, self._answers, self._load = figures, loss, answers, figures.capacity.load
+        tries = figures.amplification.relayed if loss.slow else figures.amplification.of_errors
+        self._traffic = ShiftedTraffic(self._load.systems, answers, tries, refused)
+        self._call_rates_cache: dict[Caller, tuple[dict[Call, float], dict[Route, float]]] = {}
+        self.now = shifted(self._load, answers, tries, refused)
+
+    @cached_property
+    def added(self) -> dict[Component, float]:
+        """Return the requests a second that each component gets on top of its usual load; negative for fewer."""
+        healthy, changes = self._load.solution, {}
+        for component, arriving in self.now.arriving.items():
+            if arriving is not healthy.arriving.get(component) and component in healthy.handled:
+                usual, now = healthy.handled[component].total.value, offered(healthy, component, arriving).total.value
+                if exceeds(now, usual) or exceeds(usual, now):
+                    changes[component] = now - usual
+        return changes
+
+    def occupancies(self, hanging: Hanging) -> dict[Service, Occupancy]:
+        """Return the use of slots and pools of each service that the loss may affect."""
+        by_service: dict[Service, Occupancy] = {}
+        # Repeat, because a full pool changes how long the callers above it wait.
+        for _ in range(POOLS_IN_A_ROW if self._demands else 0):
+            waits = self._mean_waits(hanging) if hanging.down or hanging.pools or hanging.servers else {}
+            for service, demand in self._demands.items():
+                own_waits = {call: waits[call] for call in demand.rates if call in waits}
+                by_service[service] = occupancy(replace(demand, waits=own_waits))
+            pools = by_call(pool for service_use in by_service.values() for pool in service_use.pools)
+            if pools == hanging.pools:
+                break
+            hanging = replace(hanging, pools=pools)
+        return by_service
+
+    def connections(self, hanging: Hanging) -> Iterator[FullPool]:
+        """Yield the calls for which a pooler or a store has too few connections after the loss, as full pools."""
+        concerned = (*self._answers.callers, *self.added)
+        if not (
+            servers := [candidate for candidate in servers_used(concerned) if not self._answers.is_down(candidate)]
+        ):
+            return
+        delays = self._delays(replace(hanging, pools={}, servers={}))  # who waits for a connection holds none
+        for server in servers:
+            calls = (call for call in calls_sharing(server) if not self._answers.is_down(call.caller))
+            uses = {call: self._connection_use(call, delays) for call in calls}
+            nodes = usual = stated(server.spec, "shards") or 1
+            if isinstance(server, Network):
+                usual, nodes = serving_nodes(server), serving_nodes(server, self._instances_left(server))
+            yield from short_of_connections(server, nodes, uses, self._instances_left, strained=nodes < usual)
+
+    def _connection_use(self, call: Call, delays: Delays) -> ConnectionUse:
+        """Return the call's rate, and the connections that it keeps busy now and before the loss."""
+        usual, (rates, answered) = self._load.of_call_at_least(call), self._call_rates(call.caller)
+        busy = math.fsum(rate * hold_time(route) for route, rate in answered.items() if carrier(route) is call)
+        before = usual.value * hold_time((call, call.targets[0])) if isinstance(usual, Known) else 0.0
+        held_for_others = math.fsum(
+            self._waiting_requests(other_call, rates.get(other_call, 0.0), delays)
+            for other_call in made_while_kept(call)
+        )
+        return ConnectionUse(
+            rates[call], busy + self._waiting_requests(call, rates[call], delays), before, held_for_others
+        )
+
+    def _waiting_requests(self, call: Call, rate: float, delays: Delays) -> float:
+        """Return how many requests wait for the call at the same time; 0 if a circuit breaker ends the wait."""
+        if not rate or can_trip(call, self._figures.capacity) is not False:
+            return 0.0
+        return requests_making(call, rate) * min(mean(delays.of_admitted(call)), request_limit(call.caller))
+
+    def networks(self, hanging: Hanging, *, limited: bool = True) -> dict[Component, Occupancy]:
+        """Return the waiting requests in each network that states how many it can hold.
+
+        With `limited=False`, return those of the networks that state no limit.
+        """
+        passed = (
+            candidate for candidate in networks_before(self._answers.callers) if not self._answers.is_down(candidate)
+        )
+        networks = [candidate for candidate in passed if bool(_concurrency_limit(candidate)) == limited]
+        if not networks:
+            return {}
+        delays = self._delays(hanging)
+        return {network: self._network_occupancy(network, delays, hanging) for network in networks}
+
+    def _network_occupancy(self, network: Network, delays: Delays, hanging: Hanging) -> Occupancy:
+        waiting_by_call, usual_slots = dict[Call, float](), 0.0
+        for call in (call for call in calls_at(network) if call.spec.phase == "runtime"):
+            rate = 0.0 if self._answers.is_down(call.caller) else self._call_rates(call.caller)[0][call]
+            waiting_by_call[call], usual_slots = (
+                self._waiting_requests(call, rate, delays),
+                usual_slots + rate * hold_time((call, call.targets[0])),
+            )
+        for entry in dict.fromkeys(flow.entry for flow in network.system.flows.values() if flow.entry is not None):
+            hangs = hanging.down and self._answers.is_down(entry)
+            for entry_call in (entry_call for entry_call in ways_in(entry).values() if network in entry_call.through):
+                limit = min(PATIENCE, *map(longest_wait, entry_call.through))
+                for flow in (flow for flow in entry_call.in_flows if flow.spec.peak):
+                    wait = {limit: 1.0} if hangs else delays.for_flow(flow).wait(entry)
+                    seconds = math.fsum(min(time, limit) * share for time, share in wait.items())
+                    waiting_by_call[entry_call] = waiting_by_call.get(entry_call, 0.0) + given(flow.spec.peak) * seconds
+                    usual_slots += given(flow.spec.peak) * (usual_time(entry) or 0.0)
+        waiting = {call: count for call, count in waiting_by_call.items() if count}
+        return Occupancy(_concurrency_limit(network), waiting, usual_slots, ())
+
+    def _instances_left(self, caller: Component) -> int | None:
+        """Return the caller's number of instances after the loss, or None if that is unknown."""
+        if isinstance(caller, Job):
+            return caller.spec.replicas or 1
+        return instances_left(self._figures, self._loss, caller, strained=self._is_strained(caller))
+
+    @cached_property
+    def _demands(self) -> dict[Service, Demand]:
+        """Return the demand on each working service with slots or pools that the loss may affect."""
+        concerned = dict.fromkeys((*self._answers.callers, *self.added))
+        services = (
+            component for component in concerned if isinstance(component, Service) and has_slots_or_pools(component)
+        )
+        return {service: demand for service in services if (demand := self._demand(service)) is not None}
+
+    def _demand(self, service: Service) -> Demand | None:
+        """Return the service's requests and call rates after the loss, or None if it has no working instance."""
+        count, requests = self._instances_left(service), self._request_rate(service)
+        if not count or self._answers.is_down(service):
+            return None
+        rates, answered = self._call_rates(service)
+        rates = rates | dict(self._awaited_publish_rates(service, requests))
+        return Demand(service, count, requests, rates, answered, strained=self._is_strained(service))
+
+    def _is_strained(self, caller: Component) -> bool:
+        """Return whether the caller gets more load, or has fewer instances, after the loss."""
+        return self.added.get(caller, 0.0) > 0 or loses_instances(self._figures, self._loss, caller)
+
+    def _request_rate(self, caller: Component) -> float:
+        """Return the caller's requests a second after the loss."""
+        return max(0.0, self._load.at_least(caller) + self.added.get(caller, 0.0))
+
+    def _call_rates(self, caller: Caller) -> tuple[dict[Call, float], dict[Route, float]]:
+        """Return the rate of each of the caller's calls, and the rate of tries by call and target.
+
+        These are `rates` and `answered` of the caller's `Demand`.
+        """
+        if caller in self._call_rates_cache:
+            return self._call_rates_cache[caller]
+        requests = self._request_rate(caller)
+        rates = {call: self._send_rate(call, requests) for call in caller.calls if call.spec.phase == "runtime"}
+        answered: dict[Route, float] = {}
+        for call, rate in rates.items():
+            for target, times in self._traffic.asked(call):
+                tries = rate * times * (self._share_not_counted_by_cache(call) if target in call.targets else 1.0)
+                answered[call, target] = answered.get((call, target), 0.0) + tries
+        self._call_rates_cache[caller] = rates, answered
+        return rates, answered
+
+    def _awaited_publish_rates(self, service: Service, requests: float) -> Iterator[tuple[Call, float]]:
+        """Yield each publish that requests wait for, as a call, with the requests a second that make it."""
+        for edge in service.outgoing:
+            if isinstance(item := edge.item, Publish) and (call := self._figures.losses.graph.awaited_on(edge)):
+                yield (
+                    call,
+                    self._send_rate(item, requests) / max(1.0, item.spec.per_request or 1.0, item.spec.batch or 1),
+                )
+
+    def _send_rate(self, call: Call | Publish, requests: float) -> float:
+        """Return the rate of a call or publish before its owner refuses any requests, or 0 if it is unknown."""
+        rate = self._traffic.constant_rate(call)
+        if rate is None:
+            return requests * (self._traffic.factor(call) or 0.0)
+        if not isinstance(rate, Known):
+            return 0.0
+        return rate.value if periodic_rate(call) is not None else rate.value / self._traffic.serving(call.owner)
+
+    def _share_not_counted_by_cache(self, call: Call) -> float:
+        """Return the share of the call that counts: 1, or only the part beyond misses if a cache before it is down.
+
+        The reads for a cache's misses are among the reads that pass the cache while it is down.
+        """
+        beyond = beyond_misses(call)
+        return beyond if beyond < 1 and any(map(self._answers.is_down, _caches_before(call))) else 1.0
+
+    def _mean_waits(self, hanging: Hanging) -> dict[Call, float]:
+        """Return the mean wait in seconds of each call that waits. If flows differ, they are weighted by rate."""
+        figures, delays = self._figures, self._delays(hanging)
+        waits = {call: mean(wait) for call, wait in delays.of_call.items()}
+        if any(seconds and call.made_for for call, seconds in waits.items()):
+            weighted: dict[Call, list[tuple[float, float]]] = {}
+            for system in figures.losses.systems.values():
+                for flow in (
+                    candidate for candidate in system.flows.values() if candidate.entry in self._answers.callers
+                ):
+                    for call, wait in delays.for_flow(flow).of_call.items():
+                        weighted.setdefault(call, []).append((float(flow.spec.peak or 1.0), mean(wait)))
+            for call, pairs in weighted.items():
+                waits[call] = sum(rate * seconds for rate, seconds in pairs) / sum(rate for rate, _ in pairs)
+        waits.update(
+            (call, mean(delays.of_admitted(call)))
+            for call in (*self._calls_filling_bulkheads(), *self._pooled_background_calls())
+        )
+        return {call: seconds for call, seconds in waits.items() if seconds}
+
+    def _delays(self, hanging: Hanging) -> Delays:
+        figures = self._figures
+        return Delays(self._answers, figures.losses.graph, figures.capacity, figures.retries, None, hanging=hanging)
+
+    def _pooled_background_calls(self) -> Iterator[Call]:
+        """Yield the calls that hold no slot of their caller, but do hold connections of their pool."""
+        calls = (call for demand in self._demands.values() for call in demand.rates if call.spec.pool is not None)
+        return (call for call in calls if not holds_a_slot(call) and can_trip(call, self._figures.capacity) is False)
+
+    def _calls_filling_bulkheads(self) -> Iterator[Call]:
+        """Yield the calls that fill their bulkhead. Most of their requests are refused, but the others hold slots."""
+        calls = (call for service in self._demands for call in service.calls if holds_a_slot(call))
+        return (call for call in calls if fills_its_bulkhead(call, self._figures.capacity))
+
+
+def has_slots_or_pools(service: Service) -> bool:
+    """Return whether the service states slots or a pool that waiting calls can fill."""
+    slots = getattr(service.spec.capacity, "concurrency", None)
+    waits = bool(service.calls or service.publishes)
+    return (waits and slots is not None) or any(call.spec.pool is not None for call in service.calls)
+
+
+def _concurrency_limit(network: Network) -> float | None:
+    """Return how many requests the network can hold at once, or None. Each request takes one connection."""
+    per_node = None if is_pooler(network) else present(stated(network.spec, "connections.max"))
+    limits = (stated(network.spec, "capacity.concurrency"), per_node and per_node * serving_nodes(network))
+    return min(map(float, filter(None, limits)), default=None)
+
+
+def networks_before(components: Iterable[Component]) -> list[Network]:
+    """Return the networks that flows and calls pass on their way to these components."""
+    arrivals = (edge for component in components for edge in (*component.entered_by, *component.incoming_calls))
+    passed = (network for arrival in arrivals for network in getattr(arrival, "through", ()))
+    return [network for network in dict.fromkeys(passed) if isinstance(network, Network)]
+
+
+def can_fill(components: Collection[Component]) -> bool:
+    """Return whether waiting calls of these components can fill any stated slots, pool, server or network."""
+    has_own = any(isinstance(component, Service) and has_slots_or_pools(component) for component in components)
+    return has_own or bool(servers_used(components)) or any(map(_concurrency_limit, networks_before(components)))
+
+
+def by_call(pools: Iterable[FullPool]) -> dict[Call, FullPool]:
+    """Return the full pools by each call that waits for one."""
+    return {call: pool for pool in pools for call, _ in pool.routes}
+
+
+def _caches_before(call: Call) -> Iterator[Cache]:
+    """Yield the caches of the same caller that are backed by the call's target."""
+    targets = (sibling.target for sibling in call.caller.calls)
+    return (cache for cache in targets if isinstance(cache, Cache) and cache.backed_by is call.target)

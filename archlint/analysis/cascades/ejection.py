@@ -1,0 +1,86 @@
+"""Finds balancers that eject healthy instances, because some of their requests wait for something slow."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Iterator
+from functools import cache
+
+from archlint.analysis.cascades.delays import Delays, Wait
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.load.offered_load import Load
+from archlint.analysis.timing.balancers import Balancer, balancer_of
+from archlint.analysis.timing.proxies import passes_on
+from archlint.analysis.values import Known
+from archlint.records import dataclass
+from archlint.system.elements import Call, Component, Flow, given
+
+NOTICEABLE = 0.01
+"""Ejection counts if all instances are out for at least this share of the time."""
+
+
+@dataclass(frozen=True, slots=True)
+class Ejected:
+    """A component whose balancer ejects all its instances for the share `refused` of the time.
+
+    `late` is the requests a second that take longer than the balancer waits.
+    """
+
+    component: Component
+    balancer: Balancer
+    late: float
+    refused: float
+
+
+def ejecting(component: Component) -> dict[Balancer, list[Flow | Call]]:
+    """Return the component's balancers that eject after a timeout, each with the flows and calls that pass it."""
+    balancers: dict[Balancer, list[Flow | Call]] = {}
+    arrivals: list[Flow | Call] = [*component.entered_by, *component.incoming_calls]
+    for arrival in arrivals:
+        balancer = balancer_of(arrival)
+        if balancer is not None and balancer.timeout < math.inf and balancer.ejects_on("timeout"):
+            balancers.setdefault(balancer, []).append(arrival)
+    return balancers
+
+
+def ejected(component: Component, count: int, delays: Delays, load: Load) -> Iterator[Ejected]:
+    """Yield the ejection by each balancer of the component, unless all its requests are too late anyway."""
+    total, delays_of = load.at_least(component), cache(delays.for_flow)
+    for balancer, arrivals in ejecting(component).items():
+        late = math.fsum(
+            _late_request_rate(arrival, component, balancer.timeout, delays_of, load) for arrival in arrivals
+        )
+        share = balancer.ejected_share(count, late, total_rate=total)
+        if share >= NOTICEABLE and exceeds(total, late):
+            yield Ejected(component, balancer, late, share)
+
+
+def _late_request_rate(
+    arrival: Flow | Call, component: Component, limit: float, delays_of: Callable[[Flow | None], Delays], load: Load
+) -> float:
+    """Return the requests a second of a flow or call that wait at the component for longer than `limit`."""
+    if (
+        isinstance(arrival, Call)
+        and passes_on(arrival)
+        and arrival.caller.entered_by
+        and not arrival.caller.incoming_calls
+    ):
+        flows = (flow for flow in arrival.caller.entered_by if arrival.taken_by(flow) is not False)
+        return math.fsum(
+            arrival.share(flow) * _late_request_rate(flow, component, limit, delays_of, load) for flow in flows
+        )
+    if isinstance(arrival, Flow):
+        return (arrival.spec.peak or 0.0) * _share_waiting_longer(limit, delays_of(arrival).wait(component))
+    rate = calls.value if isinstance(calls := load.of_call(arrival), Known) else 0.0
+    flows = (flow for flow in arrival.system.flows.values() if flow.spec.peak and arrival.taken_by(flow) is not False)
+    flow_waits = ((given(flow.spec.peak), delays_of(flow).of_component.get(component)) for flow in flows)
+    waits = [(peak, wait) for peak, wait in flow_waits if wait is not None] or [(1.0, delays_of(None).wait(component))]
+    return (
+        rate
+        * math.fsum(peak * _share_waiting_longer(limit, wait) for peak, wait in waits)
+        / sum(peak for peak, _ in waits)
+    )
+
+
+def _share_waiting_longer(limit: float, wait: Wait) -> float:
+    return math.fsum(share for seconds, share in wait.items() if exceeds(seconds, limit))

@@ -1,0 +1,140 @@
+"""Finds answers that come too late: a fallback after 6s does not help a caller that gives up after 5s."""
+
+from __future__ import annotations
+
+import math
+import sys
+from collections import ChainMap
+from collections.abc import Iterable, Iterator, Mapping
+
+from archlint.analysis.cascades.answers import FailureRates
+from archlint.analysis.cascades.cascade import Cascade, OutageModel, answers_after, delays_in
+from archlint.analysis.cascades.delays import Delays
+from archlint.analysis.cascades.workers import start_of
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.requests.paths import Entry
+from archlint.analysis.timing.proxies import annotated_wait, longest_wait
+from archlint.analysis.timing.retry_policy import given_up_after, request_limit
+from archlint.records import dataclass
+from archlint.system.elements import Call, Client, Component, Flow
+
+
+@dataclass(frozen=True, slots=True)
+class Expired:
+    """A component that takes up to `takes` seconds, while its caller waits only for `limit`.
+
+    `call` is None for the users of a flow. `share` is the share that comes too late, of the requests that the component
+    would still answer.
+    """
+
+    call: Call | None
+    component: Component
+    takes: float
+    limit: float | None
+    share: float
+
+
+class Timely:
+    """The answers that reach the users of the entries while they still wait. All entries share the computation."""
+
+    def __init__(self, figures: OutageModel, end: Cascade, entries: Iterable[Entry]) -> None:
+        self._figures, self._end = figures, end
+        self.delays = delays_in(figures, end)
+        shared = list(_expired_calls(self.delays, end.answers))
+        deepest = _first_expiry_by_component(self.delays, shared, {})
+        self._late: dict[Call | Entry | tuple[Flow, Call], float] = {
+            expired.call: expired.share for expired in shared if expired.call
+        }
+        self._answers: dict[bool, FailureRates] = {}
+        self.first: dict[Entry, Expired] = {}
+        """For the entries that lose answers: where these expire first."""
+        self.of_entry: dict[Entry, Delays] = {}
+        for entry in entries:
+            self._add_entry(entry, deepest)
+
+    def answers(self, *, fully: bool = False) -> FailureRates:
+        """Return the failure rates, with answers that come too late counted as failures."""
+        if fully not in self._answers:
+            end = self._end
+            self._answers[fully] = answers_after(
+                self._figures, end.loss, end.refused, fully=fully, late=self._late, pools=end.full_pools
+            )
+        return self._answers[fully]
+
+    def _add_entry(self, entry: Entry, deepest: Mapping[Component, Expired | None]) -> None:
+        """Record the entry's waits, its late answers, and where its answers expire first."""
+        (start, flow), answers = start_of(entry), self._end.answers
+        delays = self.of_entry[entry] = self.delays.for_flow(flow)
+        if flow is not None:
+            expired_by_call = {expired.call: expired for expired in _expired_calls(delays, answers)}
+            self._late.update(
+                {
+                    (flow, call): expired_by_call[call].share if call in expired_by_call else 0.0
+                    for call in delays.of_call
+                }
+            )
+            deepest = _first_expiry_by_component(delays, expired_by_call.values(), deepest)
+        expired_for_users = _late_answers(delays, answers, None, start)
+        if expired_for_users is not None:
+            self._late[entry] = expired_for_users.share
+        if (first := deepest.get(start) or expired_for_users) is not None:
+            self.first[entry] = first
+
+
+def _first_expiry_by_component(
+    delays: Delays, expired: Iterable[Expired], shared: Mapping[Component, Expired | None]
+) -> Mapping[Component, Expired | None]:
+    """Return for each component where its answers expire first: below it, or else at one of its own calls."""
+    by_caller: dict[Component, Expired] = {
+        expiry.call.caller: expiry for expiry in reversed(list(expired)) if expiry.call is not None
+    }
+    first_expiry = ChainMap(dict.fromkeys(delays.of_component), shared)  # type: ignore[arg-type]
+    for component in delays.of_component:
+        first_expiry[component] = next(
+            filter(None, map(first_expiry.get, delays.called(component))), by_caller.get(component)
+        )
+    return first_expiry
+
+
+def _expired_calls(delays: Delays, answers: FailureRates) -> Iterator[Expired]:
+    """Yield the calls with one target whose answers come after the caller has given up."""
+    expiries = (
+        _late_answers(delays, answers, call, call.targets[0]) for call in delays.of_call if len(call.targets) == 1
+    )
+    return filter(None, expiries)
+
+
+def _late_answers(delays: Delays, answers: FailureRates, call: Call | None, target: Component) -> Expired | None:
+    """Return the share of the target's answers that come too late for the call, or None if none do.
+
+    Without a call, the users of the entry are the ones who wait.
+    """
+    limit = _user_deadline(target, delays.flow) if call is None else _caller_deadline(call)
+    if (target_limit := request_limit(target)) < (limit or math.inf):
+        limit = target_limit
+    longest = sys.float_info.max / 2 if limit is None else limit
+    late_waits = {time: share for time, share in delays.wait(target).items() if exceeds(time, longest)}
+    if not late_waits:
+        return None
+    # Requests that fail have waited too: they must not count twice.
+    failing = answers.failing(target) if call is not None or delays.flow is None else answers.failing(delays.flow)
+    if not exceeds(sum(late_waits.values()), failing):
+        return None
+    return Expired(call, target, max(late_waits), limit, min(1.0, (sum(late_waits.values()) - failing) / (1 - failing)))
+
+
+def _user_deadline(start: Component, flow: Flow | None) -> float | None:
+    """Return the seconds that the most patient client waits, or a proxy before the flow if that is less."""
+    calls = (edge.item for edge in start.incoming if isinstance(edge.source, Client))
+    limits = [_caller_deadline(call) for call in calls if isinstance(call, Call)]
+    client_limit = None if None in limits else max(filter(None, limits), default=None)
+    proxies = (
+        annotated_wait(network, (start,)) or longest_wait(network) for network in (() if flow is None else flow.through)
+    )
+    return min((limit for limit in (client_limit, *proxies) if limit and limit < math.inf), default=None)
+
+
+def _caller_deadline(call: Call) -> float | None:
+    """Return the seconds until the caller, or a proxy on the way, gives up; None without a limit."""
+    end = given_up_after(call)
+    return end[0] if end is not None and end[0] < math.inf else None

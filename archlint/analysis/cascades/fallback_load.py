@@ -1,0 +1,122 @@
+"""Computes the load that moves to a component when another fails: by fallback, `any_of` or failover."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from archlint.analysis.cascades.limits import Use, serves_under_overload, use_of, without_access
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.load.instances import estimated_rate, greatest
+from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.pace import is_off_peak
+from archlint.analysis.load.propagation import Amount, RunningSum
+from archlint.analysis.requests.standbys import failover_targets
+from archlint.analysis.values import Known
+from archlint.records import dataclass, field
+from archlint.system.elements import Cache, Call, Component
+
+
+@dataclass(frozen=True, slots=True)
+class TakenOver:
+    """The load of a component after the loss of `lost`, and its capacity. `calls` bring the added load."""
+
+    lost: Component
+    calls: tuple[Call, ...]
+    before: float
+    use: Use
+    refuses: bool
+
+    @property
+    def overloads(self) -> bool:
+        """Return whether the load exceeds the capacity after the loss, but not before."""
+        return exceeds(self.use.load, self.use.capacity) and not exceeds(self.before, self.use.capacity)
+
+
+@dataclass(slots=True)
+class _Added:
+    amount: Amount = field(default_factory=Amount)
+    calls: list[Call] = field(default_factory=list)
+
+
+def taken_over(component: Component, load: Load) -> list[TakenOver]:
+    """Return the component's load after each loss that sends it more, the highest utilisation first.
+
+    Only cases with a known load and capacity are returned.
+    """
+    usual = load.solution.handled.get(component)
+    if usual is None:
+        return []
+    added: dict[Component, _Added] = {}
+    for lost, call, rate in _redirected_calls(component, load):
+        extra = added.setdefault(lost, _Added())
+        extra.amount.add(RunningSum(rate), call.access)
+        extra.calls.append(call)
+    for edge in component.incoming:
+        if (
+            edge.kind == "failover_to"
+            and (source_load := load.solution.handled.get(edge.source))
+            and source_load.total.value
+        ):
+            # Its stated load, flows and cache misses move too, not only calls.
+            added.setdefault(edge.source, _Added()).amount = source_load
+    cases = []
+    for lost, extra in added.items():
+        after = Amount(sources=1)
+        for name in ("total", "reads", "writes"):
+            getattr(after, name).value = getattr(usual, name).value + getattr(extra.amount, name).value
+        cases.append(taking(component, lost, tuple(extra.calls), usual, after))
+    return sorted(filter(None, cases), key=lambda case: -case.use.share)
+
+
+def taking(
+    component: Component, lost: Component, calls: tuple[Call, ...], usual: Amount, after: Amount
+) -> TakenOver | None:
+    """Return the component's use when its load goes from `usual` to `after`, or None if its capacity is unknown."""
+    use = _stated_or_estimated_use(component, after)
+    if use is None:
+        return None
+    # The use of a store is in reads, in writes or in the rest: the load before must be of the same kind.
+    kind = next((name for name in ("reads", "writes", "total") if getattr(after, name).value == use.load), None)
+    before = without_access(usual) if kind is None else getattr(usual, kind).value
+    return TakenOver(lost, calls, before, use, serves_under_overload(component))
+
+
+def _stated_or_estimated_use(component: Component, load: Amount) -> Use | None:
+    """Return the load against the stated capacity, or else against a replica's estimated rate, or None."""
+    use = use_of(component, load, frozenset(), None)
+    if use is not None:
+        return use
+    rate, most = estimated_rate(component), greatest(component)
+    if isinstance(rate, Known) and isinstance(most, Known):
+        return Use(load.total.value, rate.value * most.value, most.value)
+    return None
+
+
+def _redirected_calls(component: Component, load: Load) -> Iterator[tuple[Component, Call, float]]:
+    """Yield each component whose loss redirects a call to this one, with the call and its added rate."""
+    for edge in component.incoming:
+        if (call := edge.call) is None or is_off_peak(call):
+            continue
+        rate = load.of_call(call)
+        if not isinstance(rate, Known):
+            continue
+        if edge.fallbacks[:1] == (component,) and len(edge.targets) == 1:
+            lost = edge.targets[0]
+            if not (isinstance(lost, Cache) and lost.backed_by is component):  # PRM112 reports what a cold cache sends
+                yield lost, call, rate.value
+        elif component in edge.targets and len(edge.targets) > 1:
+            share = 1 / (len(edge.targets) - 1) - 1 / len(edge.targets)
+            yield from (
+                (other_target, call, rate.value * share)
+                for other_target in edge.targets
+                if other_target is not component
+            )
+    for edge in component.incoming:
+        if edge.kind == "failover_to" and component in failover_targets(edge.source):
+            for other_edge in edge.source.incoming:
+                source_call = other_edge.item
+                call_rate = (
+                    load.of_call(source_call) if other_edge.kind == "call" and isinstance(source_call, Call) else None
+                )
+                if isinstance(source_call, Call) and isinstance(call_rate, Known):
+                    yield edge.source, source_call, call_rate.value / len(other_edge.targets)

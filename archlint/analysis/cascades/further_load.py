@@ -1,0 +1,177 @@
+"""Finds overloads by fallbacks that no single call shows: behind a fallback, or from several calls at once.
+
+They come from the first round of `cascade`, without retries. That is costly, so a loss is tried only if something would
+be overloaded with all fallbacks in use together.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import cache
+from typing import TYPE_CHECKING
+
+from archlint.analysis.cascades.fallback_load import TakenOver, taken_over, taking
+from archlint.analysis.formulas.graph import postorder
+from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.pace import is_off_peak
+from archlint.analysis.load.propagation import Amount, Solution, solve
+from archlint.analysis.load.traffic import TrafficMap
+from archlint.analysis.requests.paths import alternatives, with_callers
+from archlint.analysis.requests.standbys import failover_targets
+from archlint.records import replace
+from archlint.system.elements import Cache, Call, Component, Service, System
+
+if TYPE_CHECKING:
+    from archlint.analysis.cascades.answers import FailureRates
+    from archlint.analysis.cascades.cascade import OutageModel
+
+WORK = 5_000
+"""The budget for one system, in losses x affected components. At least `FEWEST` losses are tried."""
+FEWEST = 3
+
+NEAREST = 30
+"""The most components that are tried as losses for one call, among those that its targets need."""
+
+
+def further_overloads(load: Load, figures: Callable[[], OutageModel]) -> dict[Component, TakenOver]:
+    """Return for each component the loss that overloads it most, unless `taken_over` already finds an overload."""
+    calls = (call for system in load.systems.values() for call in system.calls if not is_off_peak(call))
+    substitutes = {call: others for call in calls if (others := _substitutes_of(call))}
+    at_risk = _components_at_risk(load, substitutes) if substitutes else set()
+    if not at_risk:
+        return {}
+    worst: dict[Component, TakenOver] = {}
+    state_after = cache(lambda lost: _state_after_loss(figures(), lost))
+    for system, losses in _candidate_losses(substitutes, at_risk, load).items():
+        for lost in _losses_to_try(system, losses):
+            for component, overload in _first_overloads(load, *state_after(lost), lost, losses[lost]):
+                is_worst = component not in worst or overload.use.share > worst[component].use.share
+                if component in at_risk and component.system is system and is_worst:
+                    worst[component] = overload
+    return worst
+
+
+def _losses_to_try(system: System, losses: Mapping[Component, Sequence[Call]]) -> list[Component]:
+    """Return the losses that fail the most calls, as many as the system's budget allows."""
+    most = max(FEWEST, WORK // max(1, len(with_callers(system.components.values()))))
+    return sorted(losses, key=lambda lost: -len(losses[lost]))[:most]
+
+
+def _substitutes_of(call: Call) -> list[Component]:
+    """Return the components that may get more of the call after a loss."""
+    # PRM112 reports the load of a lost cache on its store.
+    backing_stores = {target.backed_by for target in call.targets if isinstance(target, Cache)}
+    substitutes = [fallback for fallback in call.fallbacks if fallback is not None and fallback not in backing_stores]
+    substitutes += (standby for target in call.targets for standby in failover_targets(target))
+    return [*substitutes, *call.targets] if len(call.targets) > 1 else substitutes
+
+
+class _AllAtOnce(TrafficMap):
+    """The traffic if each call reaches its targets and all their substitutes at once."""
+
+    def __init__(self, load: Load, covered: Mapping[Call, Sequence[Component]]) -> None:
+        super().__init__(load.systems)
+        self._covered = covered
+
+    def reached(self, call: Call) -> list[tuple[Component, float]]:
+        """Return the call's targets and all substitutes, each with the divisor of the call's rate."""
+        return [*super().reached(call), *((substitute, 1.0) for substitute in self._covered.get(call, ()))]
+
+
+def _components_at_risk(load: Load, substitutes: Mapping[Call, Sequence[Component]]) -> set[Component]:
+    """Return the components that all fallbacks together would overload, and that `taken_over` does not find."""
+    from archlint.analysis.cascades.shifted_load import offered
+
+    def handled(component: Component, arriving: Amount) -> Amount:
+        return offered(load.solution, component, arriving)
+
+    worst_case = solve(_AllAtOnce(load, substitutes).collect(), handled, lambda _: False)
+    downstream = _with_downstream((component for others in substitutes.values() for component in others), load)
+    overloaded = (
+        component for component in downstream if _overload(component, component, (), load, worst_case) is not None
+    )
+    return {component for component in overloaded if not any(case.overloads for case in taken_over(component, load))}
+
+
+def _with_downstream(starts: Iterable[Component], load: Load) -> list[Component]:
+    """Return these components and all to which they send load."""
+    return postorder(starts, lambda component: load.downstream.get(component, ()))
+
+
+def _candidate_losses(
+    substitutes: Mapping[Call, Sequence[Component]], at_risk: set[Component], load: Load
+) -> dict[System, dict[Component, list[Call]]]:
+    """Return by system the losses that can send fallback load to its components at risk, each with the calls."""
+    sources: dict[Component, list[Component]] = {}
+    for source, targets in load.downstream.items():
+        for target in targets:
+            sources.setdefault(target, []).append(source)
+    by_system: dict[System, list[Component]] = {}
+    for component in at_risk:
+        by_system.setdefault(component.system, []).append(component)
+    leads_to: dict[Component, set[System]] = {}
+    for system, components in by_system.items():
+        for component in postorder(components, lambda node: sources.get(node, ())):
+            leads_to.setdefault(component, set()).add(system)
+    losses: dict[System, dict[Component, list[Call]]] = {system: {} for system in by_system}
+    for call, call_substitutes in substitutes.items():
+        systems = {system for substitute in call_substitutes for system in leads_to.get(substitute, ())}
+        for lost in _needed_by(call) if systems else ():
+            for system in () if isinstance(lost, Cache) and lost.backed_by else systems:
+                losses[system].setdefault(lost, []).append(call)
+    return losses
+
+
+def _needed_by(call: Call) -> list[Component]:
+    """Return the call's targets and what they always need, the nearest first, up to about NEAREST."""
+    components = list(call.targets)
+    for component in components:
+        if len(components) >= NEAREST:
+            break
+        needed = (providers[0] for edge in component.outgoing if len(providers := alternatives(edge)) == 1)
+        components += (provider for provider in needed if provider not in components)
+    return components
+
+
+def _state_after_loss(figures: OutageModel, lost: Component) -> tuple[FailureRates, Solution]:
+    """Return the failure rates and the loads right after the loss."""
+    from archlint.analysis.cascades.cascade import Loss, cascade
+    from archlint.analysis.cascades.shifted_load import shifted
+    from archlint.analysis.formulas.chances import Effort
+
+    # Each loss has its own budget, so that the order of the losses changes nothing.
+    end = cascade(replace(figures, effort=Effort()), Loss((lost,)), follow=False)
+    return end.answers, shifted(figures.capacity.load, end.answers, lambda _: 1.0, end.refused)
+
+
+def _first_overloads(
+    load: Load, answers: FailureRates, now: Solution, lost: Component, calls: Sequence[Call]
+) -> Iterator[tuple[Component, TakenOver]]:
+    """Yield the first component on each path that the loss overloads. Those behind it get less load.
+
+    A component that fails with the loss anyway does not count.
+    """
+    substitutes = (component for call in calls for component in _substitutes_of(call) if answers.failing(component) < 1)
+    overloads = {
+        component: overload
+        for component in _with_downstream(substitutes, load)
+        if (overload := _overload(component, lost, calls, load, now))
+    }
+    hidden = set(
+        _with_downstream((target for component in overloads for target in load.downstream.get(component, ())), load)
+    )
+    yield from (
+        (component, overload)
+        for component, overload in overloads.items()
+        if component not in hidden and answers.failing(component) < 1
+    )
+
+
+def _overload(
+    component: Component, lost: Component, calls: Sequence[Call], load: Load, now: Solution
+) -> TakenOver | None:
+    """Return the overload that the loads in `now` cause at the component, or None if they cause none."""
+    if component not in load.solution.handled or (isinstance(component, Service) and load.only_consumes(component)):
+        return None
+    case = taking(component, lost, tuple(calls), load.solution.handled[component], now.handled[component])
+    return case if case is not None and case.overloads else None

@@ -1,0 +1,238 @@
+"""Describes a loss, and computes what is left of each component after it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from math import comb
+from typing import TYPE_CHECKING
+
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.cascades.answers import FailureRates
+from archlint.analysis.cascades.limits import Use, is_asked_whole, lost_instances, lost_shards, replicas_left, use_of
+from archlint.analysis.cascades.occupancy import slot_time
+from archlint.analysis.formulas.chances import Effort
+from archlint.analysis.load.instances import greatest
+from archlint.analysis.load.propagation import Amount
+from archlint.analysis.replication.counts import replication_of
+from archlint.analysis.replication.rotation import dead_share, stays_in_rotation
+from archlint.analysis.timing.balancers import PATIENCE, balancer_of, method_before, time_waited_for
+from archlint.analysis.timing.proxies import has_standby, standbys
+from archlint.analysis.timing.slow_targets import tries_of_slow
+from archlint.analysis.values import Known
+from archlint.records import dataclass, field, replace
+from archlint.system.elements import Broker, Cache, Call, Component, Datastore, Flow, Service, Topic, given, stated
+
+if TYPE_CHECKING:
+    from archlint.analysis.availability.losses import Losses
+    from archlint.analysis.availability.parts import Parts
+    from archlint.analysis.load.amplification import Amplification
+    from archlint.analysis.load.capacity import Capacity
+    from archlint.analysis.timing.retries import Retries
+
+
+@dataclass(frozen=True, slots=True)
+class Loss:
+    """The components, domains and instances that are lost. If `slow`, they hang instead of refusing calls.
+
+    `instances` has the number lost of each component that keeps others. The other fields give the moment of the outage:
+    the failovers of `pending` have not ended, with `unscaled` services have only the replicas of a healthy peak, cached
+    answers are `age` seconds old, and with `in_rotation` balancers still send requests to dead instances.
+    """
+
+    components: tuple[Component, ...] = ()
+    domains: frozenset[Domain] = frozenset()
+    slow: bool = False
+    instances: tuple[tuple[Component, int], ...] = ()
+    pending: tuple[Component, ...] = ()
+    unscaled: bool = False
+    age: float = 0.0
+    in_rotation: bool = False
+
+    def scales(self, service: Component) -> bool:
+        """Return whether autoscaling has added replicas by now. It adds none if something that it `needs` is lost."""
+        needs = stated(service.spec, "autoscaling.needs") or ()
+        return not self.unscaled and not any(service.system.components.get(name) in self.components for name in needs)
+
+    def gone(self, component: Component) -> int:
+        """Return how many lost instances of the component get no requests.
+
+        A hung instance still gets its share, except with least connections.
+        """
+        lost = sum(count for owner, count in self.instances if owner is component)
+        if lost and self.slow:
+            return lost if method_before(component) == "least-connections" else 0
+        return 0 if self.in_rotation else lost
+
+
+@dataclass(frozen=True, slots=True)
+class OutageModel:
+    """The analyses that a cascade uses. `without` caches the failure rates after losses that many flows ask for."""
+
+    losses: Losses
+    parts: Parts
+    capacity: Capacity
+    retries: Retries
+    amplification: Amplification
+    without: dict[Loss, FailureRates] = field(default_factory=dict)
+    effort: Effort = field(default_factory=Effort)
+
+
+def with_guests(figures: OutageModel, loss: Loss) -> Loss:
+    """Return the loss, extended by the instances that run on lost instances of a host.
+
+    Guests are spread evenly, and the fullest hosts are the ones that are lost.
+    """
+    lost, wholly_lost = dict(loss.instances), list(loss.components)
+    to_visit = list(lost)
+    for host in to_visit:
+        hosts = figures.capacity.most_at_peak(host)
+        for guest in guests_of(host):
+            count = figures.capacity.most_at_peak(guest)
+            if guest in wholly_lost or not isinstance(count, Known) or not isinstance(hosts, Known) or not hosts.value:
+                continue
+            per_host, rest = divmod(count.value, hosts.value)
+            lost_guests = min(count.value, per_host * lost[host] + min(rest, lost[host]))
+            if lost_guests > lost.get(guest, 0):
+                lost[guest] = lost_guests
+                if lost_guests < count.value + standbys(guest):
+                    to_visit.append(guest)
+                else:
+                    wholly_lost.append(guest)
+    return replace(
+        loss,
+        components=tuple(wholly_lost),
+        instances=tuple(pair for pair in lost.items() if pair[0] not in wholly_lost),
+    )
+
+
+def guests_of(host: Component) -> list[Component]:
+    """Return the components whose instances run on the host's. A control plane, store or broker has none."""
+    if stated(host.spec, "plane") == "control" or isinstance(host, Datastore | Cache | Broker):
+        return []
+    return [edge.source for edge in host.incoming if edge.kind == "runs_on" and edge.source is not host]
+
+
+def refused_at_first(figures: OutageModel, loss: Loss) -> dict[Component, float]:
+    """Return the share of its requests that each component fails, before any load has moved."""
+    shares = {
+        component: _failing_share_without_instances(figures, loss, component, count)
+        for component, count in loss.instances
+    }
+    for broker, count in loss.instances:
+        topics = broker.topics.values() if isinstance(broker, Broker) else ()
+        shares.update(
+            (topic, share) for topic in topics if (share := _unavailable_partition_share(figures, topic, count))
+        )
+    for service, lost, count in partly_lost(figures, loss) if loss.in_rotation else ():
+        shares[service] = (hanging_share if loss.slow else dead_share)(service, lost, count)
+    for store in figures.losses.components if loss.domains else ():
+        if share := lost_shards(store, loss.domains, figures.losses.topologies):
+            shares[store] = share
+    leaderless = (component for component in loss.pending if component not in figures.losses.read_groups)
+    return shares | dict.fromkeys((*loss.components, *leaderless), 1.0)
+
+
+def partly_lost(figures: OutageModel, loss: Loss) -> Iterator[tuple[Service, int, int]]:
+    """Yield each service with some of its instances in the lost domains, their number, and its total."""
+    # If whole components hang too, a slow domain counts as lost for the other services.
+    hangs_whole = loss.slow and (loss.components or any(map(figures.losses.users.get, loss.domains)))
+    for service in figures.losses.components if loss.domains and not hangs_whole else ():
+        if isinstance(service, Service) and loses_instances(figures, loss, service):
+            count = figures.capacity.most_at_peak(service)
+            if isinstance(count, Known):
+                lost = lost_instances(service, count.value, loss.domains, figures.losses.topologies)
+                if 0 < lost < count.value:
+                    yield service, lost, count.value
+
+
+def _failing_share_without_instances(figures: OutageModel, loss: Loss, component: Component, lost: int) -> float:
+    """Return the share of its requests that the component fails when `lost` of its instances are lost."""
+    size, count = figures.losses.redundancy(component), figures.capacity.most_at_peak(component)
+    if not isinstance(size, Known) or not isinstance(count, Known) or not count.value:
+        return 0.0
+    copies, is_service = size.value.copies, isinstance(component, Service)
+    if (count.value + standbys(component) if is_service else copies) - lost < size.value.needed:
+        is_whole = is_service or is_asked_whole(component)
+        spread = count.value if is_whole else replication_of(component).most_copies or count.value
+        return min(1.0, lost * spread / count.value)  # of several shards, only some
+    if (cells := stated(component.spec, "cells.count")) and (per_cell := max(1, copies // cells)) <= lost:
+        return min(1.0, lost // per_cell * float(stated(component.spec, "cells.largest_share") or 1 / cells))
+    if loss.slow:
+        is_replaced = has_standby(component) or (standbys(component) and lost >= count.value)
+        if size.value.leader or (is_replaced and not stays_in_rotation(component, copies)):
+            return 0.0
+        return min(
+            hanging_share(component, lost, count.value),
+            _hung_share_with_least_connections(figures, component, lost, count.value),
+        )
+    return dead_share(component, lost, count.value) if loss.in_rotation else 0.0
+
+
+def _unavailable_partition_share(figures: OutageModel, topic: Topic, lost: int) -> float:
+    """Return the share of the topic's partitions that keep too few copies when `lost` broker nodes are lost.
+
+    With fewer partitions than nodes, the worst case counts.
+    """
+    size, nodes = figures.losses.redundancy(topic), figures.capacity.most_at_peak(topic.broker)
+    if not isinstance(size, Known) or not isinstance(nodes, Known) or size.value.copies - lost >= size.value.needed:
+        return 0.0
+    copies, count = min(size.value.copies, nodes.value), nodes.value
+    if (topic.spec.partitions or 1) < count:
+        return 1.0
+    fatal = range(max(0, copies - size.value.needed + 1), min(lost, copies) + 1)
+    return sum(comb(lost, lost_copies) * comb(count - lost, copies - lost_copies) for lost_copies in fatal) / comb(
+        count, copies
+    )
+
+
+def _hung_share_with_least_connections(figures: OutageModel, component: Component, hung: int, count: int) -> float:
+    """Return the share of requests that hung instances get with least connections; 1 for another method.
+
+    A hung instance gets a request only while it has no more than the others. It keeps each until the first gives up:
+    the balancer, the caller, or users after their objective.
+    """
+    rate, time = (
+        figures.capacity.load.at_least(component),
+        slot_time(component) if isinstance(component, Service) else 0,
+    )
+    if not rate or not time or method_before(component) != "least-connections":
+        return 1.0
+    arrivals: list[Flow | Call] = [*component.entered_by, *component.incoming_calls]
+    objectives = filter(None, (stated(flow.spec, "slo.latency_p99") for flow in component.entered_by))
+    held_seconds = min(
+        *(min(given(balancer_of(arrival)).timeout, time_waited_for(arrival)) for arrival in arrivals),
+        *objectives,
+        PATIENCE,
+    )
+    return float(hung * (rate * time / (count - hung) + 1) / held_seconds / rate)
+
+
+def hanging_share(component: Component, hung: int, count: int) -> float:
+    """Return the share of requests whose every try meets a hung instance, for the caller with the fewest tries."""
+    tries = [tries_of_slow(call) for call in component.incoming_calls]
+    least = min((call_tries.value if isinstance(call_tries, Known) else 1.0 for call_tries in tries), default=1.0)
+    return float((hung / count) ** (1.0 if component.entered_by else least))
+
+
+def loses_instances(figures: OutageModel, loss: Loss, component: Component) -> bool:
+    """Return whether the loss takes instances of the component out of service."""
+    return bool(
+        loss.gone(component) or (loss.domains and not loss.domains.isdisjoint(figures.losses.shares(component)))
+    )
+
+
+def instances_left(figures: OutageModel, loss: Loss, service: Component, *, strained: bool = True) -> int | None:
+    """Return how many instances of the service work after the loss, or None if that is unknown.
+
+    If the service is `strained`, autoscaling runs its maximum.
+    """
+    count = greatest(service) if strained and loss.scales(service) else figures.capacity.most_at_peak(service)
+    if not isinstance(count, Known):
+        return None
+    return replicas_left(service, count.value, loss.domains, figures.losses.topologies, loss.gone(service))
+
+
+def use_after(figures: OutageModel, loss: Loss, component: Component, load: Amount) -> Use | None:
+    """Return the load against the capacity that is left of the component, or None if the capacity is unknown."""
+    left = instances_left(figures, loss, component) if not loss.scales(component) or loss.gone(component) else None
+    return use_of(component, load, loss.domains, figures.losses.topologies, left)

@@ -1,0 +1,152 @@
+"""Computes the share of time in which components and failure domains are down, alone and together.
+
+What two losses have in common is seldom stated, so their time is a range: from independent failures to the largest
+share of common causes in IEC 61508-6.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.element_availability import USUAL_COMMON_CAUSE
+from archlint.analysis.availability.parts import Brief, Copies, Leader, Own
+from archlint.analysis.cascades.stopping import Element, SharedFate
+from archlint.analysis.formulas.reliability import redundant
+from archlint.analysis.replication.recovery import failover_time
+from archlint.records import dataclass
+from archlint.system.elements import Component, given, stated
+
+if TYPE_CHECKING:
+    from archlint.analysis.cascades.cascade import OutageModel
+
+
+@dataclass(frozen=True, slots=True)
+class Ends:
+    """A low and a high share: of time, without and with common causes, or of requests."""
+
+    low: float
+    high: float
+
+
+class LostTimes:
+    """The downtime of the elements of a run. Each is computed once, because it may be in thousands of pairs."""
+
+    def __init__(self, figures: OutageModel, fates: SharedFate) -> None:
+        self._figures, self._fates = figures, fates
+        self._alone: dict[Element, Ends | None] = {}
+        self._longer: dict[tuple[Element, float], float | None] = {}
+
+    def together(self, elements: tuple[Element, ...]) -> Ends | None:
+        """Return the share of time in which all the elements are down, or None if that is unknown."""
+        for element in elements:
+            if element not in self._alone:
+                self._alone[element] = self._downtime_with_domains(element)
+        downtimes = [ends for element in elements if (ends := self._alone[element]) is not None]
+        if len(downtimes) < len(elements):
+            return None
+        if len(downtimes) == 1:
+            return downtimes[0]
+        cause = stated_common_cause(self._figures, elements)
+        low, high = [ends.low for ends in downtimes], [ends.high for ends in downtimes]
+        return Ends(all_lost(low, cause or 0.0), all_lost(high, USUAL_COMMON_CAUSE if cause is None else cause))
+
+    def longer_than(self, elements: Sequence[Element], seconds: float) -> float | None:
+        """Return the part of the elements' joint downtime in which all have been down longer than `seconds`.
+
+        None means that the length of an outage is not known.
+        """
+        for element in elements:
+            if (element, seconds) not in self._longer:
+                self._longer[element, seconds] = self._share_longer_than(element, seconds)
+        shares = [self._longer[element, seconds] for element in elements]
+        if 0 in shares:
+            return 0.0
+        return None if None in shares else math.prod(filter(None, shares))
+
+    def until_failover(self, element: Element, component: Component) -> float | None:
+        """Return the part of the element's downtime that passes before the component has failed over, or None."""
+        time = failover_time(component)
+        if time is None and stated(component.spec, "failover.automatic") is False:
+            return None
+        seconds = given(self._figures.parts.repair(Leader(component))) if time is None else time.seconds
+        # As in the availability of a flow, an outage of unknown length lasts as long as that of a zone.
+        later = self._share_longer_than(element, seconds, assume_length=True)
+        return None if later is None else 1.0 - later
+
+    def _share_longer_than(self, element: Element, seconds: float, *, assume_length: bool = False) -> float | None:
+        """Return the part of the element's downtime that comes after the first `seconds` of an outage, or None.
+
+        A component fails itself, and with the domains that contain nothing else. Each cause is weighted by its
+        downtime.
+        """
+        parts = self._figures.parts
+        if isinstance(element, Domain) and parts.figure_of_domain(element) is None:
+            return None
+        domains = () if isinstance(element, Domain) else self._exclusive_domains(element)
+        weighted = []
+        for cause in (element, *domains):
+            brief = parts.figure_of_whole(Brief(cause if isinstance(cause, Domain) else Own(cause), 0.0, seconds))
+            if brief is None or (brief.missing and not assume_length):
+                return None
+            down = time_lost(self._figures, cause)
+            weighted.append((0.0 if down is None else down.low, 1.0 - brief.usual))
+        total = math.fsum(down for down, _ in weighted)
+        return math.fsum(down * part for down, part in weighted) / total if total else weighted[0][1]
+
+    def _downtime_with_domains(self, element: Element) -> Ends | None:
+        """Return the element's share of downtime, including that of the domains which contain nothing else."""
+        downtime = time_lost(self._figures, element)
+        if downtime is None or isinstance(element, Domain):
+            return downtime
+        domain_figures = map(self._figures.parts.figure_of_domain, self._exclusive_domains(element))
+        up = math.prod(figure.usual for figure in domain_figures if figure is not None)
+        return Ends(1 - (1 - downtime.low) * up, 1 - (1 - downtime.high) * up)
+
+    def _exclusive_domains(self, component: Component) -> list[Domain]:
+        """Return the domains that contain only this component and have a known availability."""
+        parts = self._figures.parts
+        exclusive = (domain for domain in parts.domains_beside(component) if self._fates.of(domain) is component)
+        return [domain for domain in exclusive if parts.figure_of_domain(domain) is not None]
+
+
+def all_lost(times: Sequence[float], common_cause: float) -> float:
+    """Return the share of time in which all parts are down, from each one's share, by the beta-factor model."""
+    return common_cause * min(times) + math.prod((1 - common_cause) * time for time in times)
+
+
+def stated_common_cause(figures: OutageModel, elements: Sequence[Element]) -> float | None:
+    """Return the largest `common_cause` of the components, or None unless all of them state one.
+
+    For domains, the components that are spread over all these domains count.
+    """
+    losses = figures.losses
+    components = [element for element in elements if isinstance(element, Component)] or (
+        member.host for member in losses.components if all(domain in losses.shares(member) for domain in elements)
+    )
+    causes = []
+    for component in components:
+        if (cause := stated(component.spec, "common_cause")) is None:
+            return None
+        causes.append(float(cause))
+    return max(causes, default=None)
+
+
+def time_lost(figures: OutageModel, element: Element) -> Ends | None:
+    """Return the share of time in which the element itself is down, or None if that is unknown."""
+    if isinstance(element, Domain):
+        figure = figures.parts.figure_of_domain(element)
+        return None if figure is None else Ends(1 - figure.usual, 1 - figure.usual)
+    part = figures.parts.of(Own(element))
+    if (figure := figures.parts.figure_of_whole(Own(element))) is not None:
+        return None if figure.basis == "unknown" else Ends(1 - figure.usual, 1 - figure.usual)
+    if not isinstance(part, Copies):
+        return None
+    needed, copies, copy_availability = part.placement.needed, part.placement.copies, part.copy.usual
+    causes = (0.0, USUAL_COMMON_CAUSE) if part.common.basis == "default" else (1.0 - part.common.usual,) * 2
+    low, high = sorted(
+        1.0 - redundant(needed, copies, copy_availability, cause) * part.takeover.usual for cause in causes
+    )
+    return Ends(low, high)

@@ -1,0 +1,451 @@
+"""Finds the minimal sets of one or two losses that stop a flow, and the share of time that they last.
+
+The single losses are those of `SingleFailures`: both follow the same requirements. A topic fails with its broker. A
+manifest does not state which requests make a call with a `share`, so the share that fails is a range.
+"""
+
+from __future__ import annotations
+
+import math
+from collections import defaultdict
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from functools import cache, partial
+from itertools import groupby
+from typing import TYPE_CHECKING, TypeAlias
+
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.cascades.cached_answers import CachedAnswers
+from archlint.analysis.cascades.cascade import Loss, cascade, has_capacities
+from archlint.analysis.cascades.lost_time import Ends as Ends
+from archlint.analysis.cascades.lost_time import LostTimes
+from archlint.analysis.cascades.lost_time import all_lost as all_lost
+from archlint.analysis.cascades.lost_time import stated_common_cause as stated_common_cause
+from archlint.analysis.cascades.lost_time import time_lost as time_lost
+from archlint.analysis.cascades.stopping import MOST_FOR_PAIRS as MOST_FOR_PAIRS
+from archlint.analysis.cascades.stopping import Element as Element
+from archlint.analysis.cascades.stopping import SharedFate as SharedFate
+from archlint.analysis.cascades.stopping import Stopping
+from archlint.analysis.cascades.transitions import failing_over
+from archlint.analysis.cascades.workers import start_of
+from archlint.analysis.formulas.graph import postorder
+from archlint.analysis.formulas.structure import all_stopped, any_stopped
+from archlint.analysis.replication.failover import fails_over_within_region
+from archlint.analysis.requests.graph import reach
+from archlint.analysis.requests.paths import Entry, share_of
+from archlint.analysis.requests.standbys import failover_targets
+from archlint.records import NamedTuple, dataclass, replace
+from archlint.system.elements import Cache, Component, Flow, Outside, stated
+
+if TYPE_CHECKING:
+    from archlint.analysis.cascades.cascade import OutageModel
+
+_LossSet: TypeAlias = tuple[Element, ...]
+
+_FullImpact: TypeAlias = tuple[float, float | None, float | None]
+_Impact: TypeAlias = float | _FullImpact
+"""The `share`, `least` and `uncovered` of `Stops`, or only the share if the others have their defaults."""
+
+_Stopped: TypeAlias = dict[Component, dict[None, tuple[float, float]]]
+"""The smallest and largest failing share of each component's requests, in the form of `all_stopped`."""
+
+SHARES = 20_000
+"""The budget for exact shares of requests, in visited components. Beyond it, the widest path counts."""
+
+RARE = 1e-9
+"""A share of time or of requests that is practically zero."""
+
+WORK = 6_000
+"""The budget for following cascades of single losses, in visited components."""
+WORK_BESIDE = WORK // 10
+"""The same budget if overloads are only a part of the answer."""
+
+
+@dataclass(frozen=True, slots=True)
+class Stops:
+    """The effect of a loss on an entry: at most `share` of its requests fail.
+
+    `by` is the component that fails next, if moved load is the cause. `least` is the share that fails in any case, if
+    that is smaller. `uncovered` is the part of the loss's time in which no cached answer is left, or None if the length
+    of an outage is not stated. With `until_failover`, it is the part before a failover has ended.
+    """
+
+    entry: Flow | Component
+    share: float
+    by: Component | None = None
+    least: float | None = None
+    uncovered: float | None = 1.0
+    until_failover: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class FailureSet:
+    """Losses that stop flows together, but not alone. `down` is their share of time, or None if unknown."""
+
+    elements: tuple[Element, ...]
+    stops: tuple[Stops, ...]
+    down: Ends | None
+
+
+@dataclass(frozen=True, slots=True)
+class FailureSets:
+    """All failure sets of a run.
+
+    `without_pairs` has the entries with too many parts to try all pairs. `followed` says whether all cascades were
+    followed.
+    """
+
+    sets: tuple[FailureSet, ...]
+    without_pairs: tuple[Flow | Component, ...]
+    followed: bool
+
+
+class _EntrySets(NamedTuple):
+    """The single losses and pairs that stop one entry. `is_complete` says whether all pairs were tried."""
+
+    singles: Mapping[_LossSet, _Impact]
+    pairs: Mapping[_LossSet, _Impact]
+    is_complete: bool
+
+
+def failure_sets(figures: OutageModel, entries: Sequence[Flow | Component]) -> FailureSets:
+    """Return all minimal sets of one or two losses that stop one of the entries."""
+    sets = MinimalSets(figures, SharedFate(figures), SHARES // max(1, len(entries)))
+    stops_by_set: dict[_LossSet, list[Stops]] = defaultdict(list)
+    pairs, too_large = {}, []
+    for entry in entries:
+        singles, pairs[entry], is_complete = sets.of(entry)
+        _add_stops(stops_by_set, [entry], singles)
+        if not is_complete:
+            too_large.append(entry)
+    for _, (first, *same) in groupby(entries, key=lambda entry: id(pairs[entry])):  # they may share ten thousand
+        _add_stops(stops_by_set, [first, *same], pairs[first])
+    _add_failovers(figures, sets, stops_by_set)
+    followed = _add_cascades(figures, entries, sets.fates, stops_by_set)
+    all_sets = (
+        FailureSet(elements, stops, sets.times.together(elements))
+        for elements, stops in _with_shared_tuples(stops_by_set)
+    )
+    return FailureSets(tuple(all_sets), tuple(too_large), followed)
+
+
+def _add_failovers(figures: OutageModel, sets: MinimalSets, stops_by_set: dict[_LossSet, list[Stops]]) -> None:
+    """Let a loss count only until its failover ends, and add the places whose loss makes people fail over."""
+    for component in [component for component in figures.losses.components if (component,) in stops_by_set]:
+        stops, targets = stops_by_set[(component,)], failover_targets(component)
+        for domain in _places_of_manual_failover(figures, component):
+            if sets.fates.of(domain) is domain:
+                _add_further_stops(stops_by_set, (domain,), stops, sets.times.until_failover(domain, component))
+        if not targets or figures.parts.includes_failover(component):
+            continue
+        del stops_by_set[(component,)]
+        _add_further_stops(stops_by_set, (component,), stops, sets.times.until_failover(component, component))
+        if len(targets) == 1:
+            stopped_alone = {stop.entry for stop in stops_by_set.get(targets, ())}
+            pair = tuple(sorted((component, *targets), key=lambda member: member.label))
+            _add_further_stops(stops_by_set, pair, [stop for stop in stops if stop.entry not in stopped_alone], 1.0)
+
+
+def _places_of_manual_failover(figures: OutageModel, component: Component) -> Iterator[Domain]:
+    """Yield the domains after whose loss the component is down until people have switched to a copy or a standby."""
+    if stated(component.spec, "failover.automatic") is not False:
+        return
+    for domain in figures.losses.shares(component):
+        end = cascade(figures, loss_of((domain,)), follow=False)
+        is_switched = component in failing_over(figures, end) and not fails_over_within_region(component, domain.kind)
+        if end.answers.is_down(component) or is_switched:
+            yield domain
+
+
+def _add_further_stops(
+    stops_by_set: dict[_LossSet, list[Stops]], elements: _LossSet, stops: Iterable[Stops], part: float | None
+) -> None:
+    """Add the stops for this `part` of the time of a loss, except for entries that the loss stops anyway."""
+    known = {stop.entry for stop in stops_by_set.get(elements, ())}
+    for stop in (stop for stop in stops if stop.entry not in known):
+        uncovered = None if part is None or stop.uncovered is None else part * stop.uncovered
+        stops_by_set[elements].append(replace(stop, uncovered=uncovered, until_failover=part != 1))
+
+
+def _add_stops(
+    stops_by_set: dict[_LossSet, list[Stops]], entries: Sequence[Entry], sets: Mapping[_LossSet, _Impact]
+) -> None:
+    """Add to `stops_by_set` the effect of each of the sets on each of the entries."""
+    stops: dict[_Impact, list[Stops]] = {}
+    for elements, impact in sets.items():
+        stops_by_set[elements] += stops.get(impact) or stops.setdefault(
+            impact, [_make_stops(entry, impact) for entry in entries]
+        )
+
+
+def _make_stops(entry: Entry, impact: _Impact) -> Stops:
+    return Stops(entry, impact[0], None, *impact[1:]) if isinstance(impact, tuple) else Stops(entry, impact)
+
+
+def _with_shared_tuples(stops_by_set: Mapping[_LossSet, list[Stops]]) -> Iterator[tuple[_LossSet, tuple[Stops, ...]]]:
+    """Yield each set with its stops. Neighbours with equal stops share one tuple, so it is processed once."""
+    previous, shared = list[Stops](), tuple[Stops, ...]()
+    for elements, stops in stops_by_set.items():
+        if stops != previous:
+            previous, shared = stops, tuple(stops)
+        yield elements, shared
+
+
+class MinimalSets:
+    """Finds the minimal sets of each entry of a run. `work` is each entry's part of the budget `SHARES`."""
+
+    def __init__(self, figures: OutageModel, fates: SharedFate, work: int) -> None:
+        self.fates, self.times = fates, LostTimes(figures, fates)
+        self._at_once = Stopping(figures, fates)
+        self._work = work
+        self._cached = CachedAnswers(figures.losses)
+        self._later: dict[float, Stopping] = {}
+        self._from = cache(partial(_impact_after, self.times))  # many entries ask the same
+        self._alone: Callable[[Element], _LossSet] = cache(lambda element: (element,))
+
+    def singles(self, entry: Entry) -> dict[Element, float]:
+        """Return the elements whose loss alone stops requests of the entry at once, each with the largest share."""
+        return self._single_losses(self._at_once, entry)
+
+    def singles_later(self, entry: Entry) -> dict[Element, float]:
+        """Return the `singles` after all cached answers have expired, or nothing if the entry uses no such answers."""
+        return self._single_losses(self._stopping_after(math.inf), entry) if self._cached.ages(entry) else {}
+
+    def of(self, entry: Entry) -> _EntrySets:
+        """Return the single losses and pairs that stop the entry, at once or when cached answers expire.
+
+        A large system is not solved for each `max_age`: a loss counts from the time at which requests first reach it.
+        """
+        sets, ages = self._sets_at(self._at_once, entry), self._cached.ages(entry)
+        exposed_at = self._cached.asked(entry, ages[0]) if ages else {}
+        is_large = len(ages) * len(exposed_at) > self._work
+        for age in ages[-1:] if is_large else ages:
+            later = self._sets_at(self._stopping_after(age if age < ages[-1] else math.inf), entry)
+            since = (exposed_at, ages[0]) if is_large else ({}, age)
+            sets = _EntrySets(
+                self._merge_later_sets(sets.singles, later.singles, *since),
+                self._merge_later_sets(sets.pairs, later.pairs, *since),
+                sets.is_complete and later.is_complete,
+            )
+        return sets
+
+    def _merge_later_sets(
+        self,
+        early: Mapping[_LossSet, _Impact],
+        later: Mapping[_LossSet, _Impact],
+        exposed_at: Mapping[Element, float],
+        age: float,
+    ) -> Mapping[_LossSet, _Impact]:
+        """Return the early sets, plus those that stop more requests once cached answers have expired.
+
+        `exposed_at` has the time at which requests reach each element. All other elements are reached at `age`.
+        """
+        if early == later:
+            return early
+        merged = dict(early)
+        for elements, impact in later.items():
+            if (early_impact := merged.get(elements)) is not None and _full_impact(early_impact)[0] >= _full_impact(
+                impact
+            )[0]:
+                continue
+            since = exposed_at.get(elements[0], age)
+            if len(elements) > 1:
+                since = max(since, exposed_at.get(elements[1], age))
+            if (stop := self._from(elements, impact, since)) is not None:
+                merged[elements] = stop if early_impact is None else _combine_impacts(_full_impact(early_impact), stop)
+        return merged
+
+    def _single_losses(self, stopping: Stopping, entry: Entry) -> dict[Element, float]:
+        """Return the elements whose loss alone stops requests of the entry, with exact shares if time allows."""
+        widest = stopping.singles(entry)
+        if not self._needs_exact_shares(stopping, entry, len(widest)):
+            return widest
+        shares = ((element, failing_between(stopping.figures, entry, (element,)).high) for element in widest)
+        return {element: share for element, share in shares if share > 0}
+
+    def _sets_at(self, stopping: Stopping, entry: Entry) -> _EntrySets:
+        """Return the single losses and pairs that stop the entry at the moment that `stopping` describes."""
+        widest = stopping.singles(entry)
+        pairs = stopping.pairs(entry, widest)
+        singles = dict(zip(map(self._alone, widest), widest.values(), strict=True))
+        sets = _EntrySets(singles, pairs or {}, pairs is not None)
+        if not self._needs_exact_shares(stopping, entry, len(sets.singles) + len(sets.pairs)):
+            return sets
+        exact = partial(_exact_impacts, stopping.figures, entry)
+        return _EntrySets(dict(exact(sets.singles)), dict(exact(sets.pairs)), sets.is_complete)
+
+    def _needs_exact_shares(self, stopping: Stopping, entry: Entry, sets: int) -> bool:
+        """Return whether the widest path may not be the share that fails, and the budget allows computing that."""
+        reached = {} if sets**2 > self._work else reach([start_of(entry)], stopping.figures.losses.graph)
+        return any(share_of(edge, None) < 1 for component in reached for edge in component.outgoing)
+
+    def _stopping_after(self, seconds: float) -> Stopping:
+        """Return the solver for the moment `seconds` into an outage."""
+        if seconds not in self._later:
+            figures = self._at_once.figures
+            later = replace(figures, losses=figures.losses.after(seconds), without={})
+            self._later[seconds] = Stopping(later, self.fates)
+        return self._later[seconds]
+
+
+def _exact_impacts(
+    figures: OutageModel, entry: Entry, sets: Mapping[_LossSet, _Impact]
+) -> Iterator[tuple[_LossSet, _Impact]]:
+    """Yield each set that fails some requests of the entry, with the range of the share that fails."""
+    for elements, widest in sets.items():
+        if (ends := failing_between(figures, entry, elements)).high > 0:
+            yield elements, (ends.high, ends.low if ends.low < ends.high else None, 1.0)
+        elif len(elements) == 1 and isinstance(elements[0], Component) and failover_targets(elements[0]):
+            yield elements, widest  # requests fail until the failover has ended
+
+
+def _full_impact(impact: _Impact) -> _FullImpact:
+    """Return the impact as (share, least, uncovered), with defaults for a bare share."""
+    return impact if isinstance(impact, tuple) else (impact, None, 1.0)
+
+
+def _impact_after(times: LostTimes, elements: _LossSet, impact: _Impact, since: float) -> _FullImpact | None:
+    """Return the impact of a set that counts only after `since` seconds; None if it almost never lasts so long."""
+    (share, least, _), uncovered = _full_impact(impact), times.longer_than(elements, since)
+    return (share, least, uncovered) if uncovered is None or uncovered > RARE else None
+
+
+def _combine_impacts(first: _FullImpact, later: _FullImpact) -> _FullImpact:
+    """Return one impact for a loss that fails some requests early in an outage, and more of them later."""
+    (early, _, early_uncovered), (share, least, uncovered) = first, later
+    if early_uncovered is None or uncovered is None:
+        return first
+    return share, least, (early * early_uncovered + (share - early) * uncovered) / share
+
+
+def overloading(figures: OutageModel, entries: Sequence[Flow], fates: SharedFate) -> Iterator[tuple[Element, Stops]]:
+    """Yield the single losses that overload the survivors, each with a flow that it stops."""
+    stops_by_set: dict[_LossSet, list[Stops]] = {}
+    _add_cascades(figures, entries, fates, stops_by_set, WORK_BESIDE)
+    return ((element, stop) for (element,), stops in stops_by_set.items() for stop in stops)
+
+
+def has_untried_overloads(figures: OutageModel, fates: SharedFate) -> bool:
+    """Return whether the budget of `overloading` leaves out a domain, or a component whose load moves on."""
+    _, rest = _split_by_budget(figures, fates, WORK_BESIDE)
+    return any(isinstance(element, Domain) or _moves_load(element) for element in rest)
+
+
+def loss_of(elements: Sequence[Element]) -> Loss:
+    components = tuple(element for element in elements if isinstance(element, Component))
+    return Loss(components, frozenset(element for element in elements if isinstance(element, Domain)))
+
+
+def failing_without(figures: OutageModel, entry: Flow | Component, elements: Sequence[Element]) -> float:
+    """Return the share of the entry's requests that fail when the elements are lost, ignoring overloads."""
+    loss = loss_of(elements)
+    if loss not in figures.without:
+        figures.without[loss] = cascade(figures, loss, follow=False).answers
+    return figures.without[loss].failing(entry)
+
+
+def failing_between(
+    figures: OutageModel, entry: Flow | Component, elements: Sequence[Element], shared: _Stopped | None = None
+) -> Ends:
+    """Return the smallest and largest share of the entry's requests that fail when the elements are lost.
+
+    The ends differ because the same or different requests may make the calls with a `share`. `shared` caches results
+    for other entries that ask for the same elements.
+    """
+    usual = failing_without(figures, entry, elements)
+    if not 0 < usual < 1:
+        return Ends(usual, usual)
+    answers, (start, flow) = figures.without[loss_of(elements)], start_of(entry)
+    stopped: _Stopped = dict(shared or {})
+
+    @cache
+    def needs(component: Component) -> list[tuple[tuple[Component, ...], float]]:
+        """Return the providers and the share of requests of each edge whose providers are all affected."""
+        affected = []
+        for edge in figures.losses.graph.out_of(component, flow, entered=component is start):
+            providers = figures.losses.provider_components(edge)
+            if all(provider in answers.touched for provider in providers):
+                affected.append((providers, min(1.0, share_of(edge, flow if component is start else None))))
+        return affected
+
+    def unsolved_providers(component: Component) -> Iterator[Component]:
+        return (provider for providers, _ in needs(component) for provider in providers if provider not in stopped)
+
+    for node in postorder([start], unsolved_providers):
+        edge_shares = (
+            any_stopped([stopped.get(provider, {}) for provider in providers], share)
+            for providers, share in needs(node)
+        )
+        is_gone = answers.is_down(node) and answers.failing(node) >= 1
+        stopped[node] = {None: (1.0, 1.0)} if is_gone else all_stopped(edge_shares)
+        below = (provider for providers, _ in needs(node) for provider in providers)
+        if shared is not None and node not in answers.differing and all(map(shared.__contains__, below)):
+            shared[node] = stopped[node]  # never a cycle: each entry cuts it at another place
+    least, most = stopped[start].get(None, (usual, usual))
+    return Ends(usual, usual) if most - least < RARE else Ends(min(least, usual), max(most, usual))
+
+
+def _add_cascades(
+    figures: OutageModel,
+    entries: Sequence[Flow | Component],
+    fates: SharedFate,
+    stops_by_set: dict[_LossSet, list[Stops]],
+    work: int = WORK,
+) -> bool:
+    """Add the single losses that stop a flow by the load that they move. Return whether all losses were tried."""
+    tried, rest = _split_by_budget(figures, fates, work)
+    for element in tried:
+        end = cascade(figures, loss_of((element,)))
+        if not end.failed:
+            continue
+        stops = {stop.entry: stop for stop in stops_by_set.get((element,), ())}
+        first_failed = end.failed[0]
+        shares = ((entry, end.answers.failing(entry)) for entry in entries)
+        worse = {
+            entry: Stops(entry, share, first_failed)
+            for entry, share in shares
+            if share > _immediate_share(stops.get(entry)) + 1e-6
+        }
+        if worse:
+            stops_by_set[(element,)] = list((stops | worse).values())
+            _drop_pairs_with(stops_by_set, element, worse)
+    return not rest
+
+
+def _split_by_budget(figures: OutageModel, fates: SharedFate, work: int) -> tuple[list[Element], list[Element]]:
+    """Return the losses whose cascades fit the budget, and the others. Both are empty if nothing can overload."""
+    if not has_capacities(figures):
+        return [], []
+    components = [
+        component
+        for component in figures.losses.components
+        if component.host is component and not isinstance(component, Outside)
+    ]
+    domains = dict.fromkeys(
+        domain
+        for component in components
+        for domain in figures.losses.shares(component)
+        if isinstance(fates.of(domain), Domain)
+    )
+    elements: list[Element] = [*domains, *sorted(components, key=lambda component: not _moves_load(component))]
+    room = work // max(1, len(components))
+    return elements[:room], elements[room:]
+
+
+def _immediate_share(stop: Stops | None) -> float:
+    """Return the share of requests that fails from the first moment of the loss, or else 0."""
+    return stop.share if stop is not None and stop.uncovered == 1 else 0.0
+
+
+def _drop_pairs_with(stops_by_set: dict[_LossSet, list[Stops]], element: Element, entries: Container[Entry]) -> None:
+    """Remove these entries from the pairs that contain the element, because the element alone stops them."""
+    for elements in [pair for pair in stops_by_set if len(pair) > 1 and element in pair]:
+        stops_by_set[elements] = [stop for stop in stops_by_set[elements] if stop.entry not in entries]
+        if not stops_by_set[elements]:
+            del stops_by_set[elements]
+
+
+def _moves_load(component: Component) -> bool:
+    """Return whether the component's load goes to another component while it is down."""
+    if isinstance(component, Cache) or failover_targets(component):
+        return True
+    return any(len(edge.targets) > 1 or edge.fallbacks for edge in component.incoming)

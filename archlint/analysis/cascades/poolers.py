@@ -1,0 +1,164 @@
+"""Computes the connections of a pooler or a store after a loss. The calls of all its clients share them.
+
+A call holds a connection for its usual time, or until its timeout if the store hangs. No caller holds more than its own
+pool, bulkhead and slots allow. If there are too few connections, all calls wait at a pooler, and keep their slots
+meanwhile. A store refuses the calls that need a new connection.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from typing import TypeVar
+
+from archlint.analysis.cascades.occupancy import FullPool
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.load.callers import (
+    calls_at,
+    calls_to,
+    connections_of_one,
+    connects_each_time,
+    is_pooler,
+    pool_of,
+    pooler_of,
+)
+from archlint.analysis.load.mitigations import limit_in_flight
+from archlint.analysis.load.poolers import keeps_sessions, server_pools, wait_for_a_connection
+from archlint.analysis.technology import served_at
+from archlint.analysis.timing.retry_policy import request_limit
+from archlint.records import dataclass
+from archlint.system.elements import Call, Component, Datastore, present, stated
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True, slots=True)
+class ConnectionUse:
+    """The `rate` a second of one call, and the connections that its queries hold `now` and as `usual`.
+
+    `kept` are the connections that its threads keep while they wait for other calls.
+    """
+
+    rate: float
+    now: float
+    usual: float
+    kept: float
+
+
+@dataclass(frozen=True, slots=True)
+class _Limit:
+    """The connections of one node for these calls. A call waits `wait` seconds for one; 0 refuses only new ones.
+
+    With `counts_idle`, an open connection counts whether it is busy or not.
+    """
+
+    calls: list[Call]
+    size: int
+    wait: float
+    counts_idle: bool
+
+
+def poolers_used(components: Iterable[Component]) -> list[Component]:
+    """Return the poolers that calls from or to these components pass."""
+    calls = (
+        call
+        for component in components
+        for call in (*getattr(component, "calls", ()), *component.incoming_calls)
+        if call.through
+    )
+    return list(dict.fromkeys(filter(None, map(pooler_of, calls))))
+
+
+def servers_used(components: Collection[Component]) -> list[Component]:
+    """Return the poolers that these components use, and the stores that may refuse them a new connection.
+
+    The stores are among the components, or are called by them.
+    """
+    called = (target for component in components for call in getattr(component, "calls", ()) for target in call.targets)
+    stores = dict.fromkeys(
+        served_at(component) for component in (*components, *called) if isinstance(component, Datastore)
+    )
+    limited = (store for store in stores if stated(store.spec, "connections.max"))
+    return [
+        *poolers_used(components),
+        *(store for store in limited if any(map(_connects_on_demand, store.incoming_calls))),
+    ]
+
+
+def calls_sharing(server: Component) -> list[Call]:
+    """Return the calls that take connections of a pooler, or of a store that states how many it accepts."""
+    return list(dict.fromkeys(call for limit in _connection_limits(server) for call in limit.calls))
+
+
+def _connection_limits(server: Component) -> Iterator[_Limit]:
+    if is_pooler(server):
+        for calls, size in server_pools(server):
+            yield _Limit(calls, size, wait_for_a_connection(server), keeps_sessions(server))
+        calls, most = calls_at(server), stated(server.spec, "connections.clients")
+    else:
+        direct = (call for store in (server, *server.hosted) for call in calls_to(store, at_the_primary=True))
+        calls, most = [call for call in direct if pooler_of(call) is None], stated(server.spec, "connections.max")
+    if present(most):
+        yield _Limit([call for call in calls if call.spec.phase == "runtime"], most, 0.0, counts_idle=True)
+
+
+def short_of_connections(
+    server: Component,
+    nodes: int,
+    uses: Mapping[Call, ConnectionUse],
+    instances: Callable[[Component], int | None],
+    *,
+    strained: bool,
+) -> Iterator[FullPool]:
+    """Yield a full pool for each call that waits for a connection of the server, or is refused one.
+
+    A limit that is too small on any day counts only if the loss adds to its use. `strained` means that the server has
+    lost nodes. `instances` gives a caller's number of instances, or None if unknown.
+    """
+    for limit in _connection_limits(server):
+        connections = {
+            call: uses[call].now + uses[call].kept * limit.counts_idle for call in limit.calls if call in uses
+        }
+        if not strained and not any(exceeds(count, uses[call].usual) for call, count in connections.items()):
+            continue
+        needed, size = _connections_held(connections, instances, counts_idle=limit.counts_idle), limit.size * nodes
+        for call in connections if exceeds(needed, size) else ():
+            if limit.wait or strained or _connects_on_demand(call):
+                gives_up = min(call.timeout or math.inf, request_limit(call.caller))
+                # Where the caller gives up first, each call in the queue gets too old.
+                refused = 1.0 - size / needed if limit.wait < gives_up else 1.0
+                routes = tuple((call, target) for target in call.targets)
+                yield FullPool(call, routes, uses[call].rate, needed, size, min(limit.wait, gives_up), refused, server)
+
+
+def _connects_on_demand(call: Call) -> bool:
+    return stated(call.spec, "pool.opens") == "on-demand" or connects_each_time(call)
+
+
+def _connections_held(
+    in_flight: Mapping[Call, float], instances: Callable[[Component], int | None], *, counts_idle: bool
+) -> float:
+    """Return the connections that the calls hold at a server, within each caller's pools, bulkheads and slots."""
+    total = 0.0
+    for pools in _group_by(_group_by(in_flight, pool_of), lambda calls: calls[0].caller):
+        caller = pools[0][0].caller
+        count = instances(caller) or math.inf
+        slots = (stated(caller.spec, "capacity.concurrency") or math.inf) * count
+        busy = idle = 0.0
+        for calls in pools:
+            first, size = calls[0], present(stated(calls[0].spec, "pool.size"))
+            most = connections_of_one(first, size) * count if size else math.inf
+            used = min(most, math.fsum(min(in_flight[call], limit_in_flight(call) * count) for call in calls))
+            if counts_idle and not _connects_on_demand(first) and most < math.inf:
+                idle += most
+            else:
+                busy += used
+        total += idle + min(busy, slots)
+    return total
+
+
+def _group_by(items: Iterable[T], key: Callable[[T], object]) -> list[list[T]]:
+    groups: dict[object, list[T]] = {}
+    for item in items:
+        groups.setdefault(key(item), []).append(item)
+    return list(groups.values())

@@ -1,0 +1,216 @@
+"""Computes where load goes after a loss: to fallbacks, to other alternatives, past a cache, into retries.
+
+Figures are differences from the healthy state: a stated load stays, plus what the loss adds to it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+
+from archlint.analysis.cascades.answers import FailureRates, behind_optional_cache
+from archlint.analysis.load.amplification import REPORTED
+from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.propagation import Amount, RunningSum, Solution, Traffic, solve
+from archlint.analysis.load.traffic import TrafficMap, beyond_misses
+from archlint.analysis.timing.balancers import balancer_of, tries_on_the_path
+from archlint.analysis.values import Known, Unknown
+from archlint.system.elements import Cache, Call, Component, Flow, Publish, System, given
+from archlint.system.implied_calls import ways_in
+
+LEAST = 1e-12
+"""A share below this is rounding error."""
+
+
+class ShiftedTraffic(TrafficMap):
+    """The traffic that arrives at each component, given which components answer."""
+
+    def __init__(
+        self,
+        systems: Mapping[str, System],
+        answers: FailureRates,
+        tries: Callable[[Call], float],
+        refused: Mapping[Component, float] | None = None,
+    ) -> None:
+        super().__init__(systems)
+        self._refused = refused or {}
+        self._answers = answers
+        self._tries = tries
+        self._reached: dict[Call, list[tuple[Component, float]]] = {}
+        self._calls: set[Call] | None = None
+
+    def below(self, refusing: Iterable[Component], load: Load) -> dict[Component, Traffic]:
+        """Return the traffic of only those components whose load may differ from the healthy load.
+
+        In a large system, they are few.
+        """
+        self.links = load.traffic.links
+        calls = {call: None for component in self._answers.touched for call in _calls_reaching(component)}
+        repeated = (
+            component
+            for component in self._answers.touched
+            if any(self._balancer_retries(flow) for flow in component.entered_by)
+        )
+        moved = dict.fromkeys((*refusing, *repeated))
+        for call in calls:
+            now, before = self.reached(call), super().reached(call)
+            moved.update((component, None) for component, _ in (*now, *before) if now != before)
+            moved.update((component, None) for component in call.through if self.sent(call) > 1)
+        for component in (to_visit := list(moved)):
+            downstream = {
+                component: None for component in self._receivers_of(component, load) if component not in moved
+            }
+            moved.update(downstream)
+            to_visit.extend(downstream)
+        self._calls = {*calls, *(call for component in moved for call in _calls_reaching(component))}
+        self.systems = self._systems_sending_to(moved)
+        return {component: traffic for component, traffic in self.collect().items() if component in moved}
+
+    def _systems_sending_to(self, components: Collection[Component]) -> dict[str, System]:
+        """Return the systems that affect the load of these components. The others can be skipped."""
+        stores = [store for component in components for store in (component, *component.hosted)]
+        senders = {sender.system for sender in (*stores, *(self._calls or ()))}
+        senders.update(edge.source.system for store in stores for edge in store.incoming)
+        entering = (flow for flows in self._entering.values() for flow in flows)
+        senders.update(flow.system for flow in entering if any(network in components for network in flow.through))
+        return {name: system for name, system in self.systems.items() if system in senders}
+
+    def _receivers_of(self, component: Component, load: Load) -> Iterator[Component]:
+        """Yield the components to which this one sends load."""
+        yield from load.downstream.get(component, ())
+        # Rates that do not follow the component's load count too, because they end when it is down.
+        for call in getattr(component, "calls", ()):
+            yield from (*(target for target, _ in (*self.reached(call), *super().reached(call))), *call.through)
+        yield from (publish.topic for publish in getattr(component, "publishes", ()) if publish.topic is not None)
+
+    def serving(self, component: Component) -> float:
+        """Return the share of its requests that the component accepts: 0 if it is down."""
+        return 0.0 if self._answers.is_down(component) else 1.0 - self._refused.get(component, 0.0)
+
+    def constant_rate(self, item: Call | Publish) -> Known[float] | Unknown | None:
+        """Return the rate of a call or publish that does not follow its owner's load; 0 if the owner is down."""
+        rate = super().constant_rate(item)
+        return Known(0.0, "derived") if rate is not None and self._answers.is_down(item.owner) else rate
+
+    def _add_call(self, call: Call, traffic: dict[Component, Traffic]) -> None:
+        if self._calls is None or call in self._calls:
+            super()._add_call(call, traffic)
+
+    def reached(self, call: Call) -> list[tuple[Component, float]]:
+        """Return the components that serve the call after the loss, each with the divisor of the call's rate.
+
+        Reads go to the copies that are left, and to the primary after the last copy is lost.
+        """
+        if call in self._reached:
+            return self._reached[call]
+        servers = self._reached[call] = []
+        for target, weight in self.asked(call):
+            usual = self.answering(call, target) if target in call.targets or call.caller.kind == "client" else [target]
+            working = [copy for copy in usual if not self._answers.is_down(copy)] or [target]
+            part = weight * (beyond_misses(call) if target in call.targets else 1.0)
+            servers += ((server, len(working) / part) for server in working if usual)
+        return servers
+
+    def sent(self, call: Call) -> float:
+        """Return how often one call passes the networks on its way, retries after failures included.
+
+        The caller's retries pass the networks again. A balancer's retries begin behind the balancer.
+        """
+        failing = self._answers.none_of(call.targets) if call.spec.retries is not None else 0.0
+        return 1.0 + failing * max(0.0, self._tries(call) / tries_on_the_path(call, REPORTED) - 1)
+
+    def arriving(self, flow: Flow) -> float | None:
+        """Return the flow's peak rate at its entry, with the retries of its balancer."""
+        peak = super().arriving(flow)
+        return peak and peak * (1 + self._balancer_retries(flow))
+
+    def _balancer_retries(self, flow: Flow) -> float:
+        """Return the mean number of further tries that a balancer makes for each request of the flow."""
+        balancer = balancer_of(flow)
+        if balancer is None or balancer.attempts == 1 or flow.entry not in self._answers.touched:
+            return 0.0
+        entry_calls = (call for call in ways_in(given(flow.entry)).values() if call.through == flow.through)
+        retries = max(map(self._tries, entry_calls), default=1.0) - 1
+        return retries and retries * self._answers.failing(flow)
+
+    def asked(self, call: Call) -> Iterator[tuple[Component, float]]:
+        """Yield the components that a call reaches, each with its mean number of tries: targets, then fallbacks."""
+        answers = self._answers
+        working = [server for target in call.targets for server in self._server_for(target)]
+        for target in working or self._behind_optional_cache(call):
+            failing = answers.failing(target)
+            retries = failing * (self._tries(call) - 1) if failing > LEAST else 0.0
+            yield target, (1 + retries) / max(1, len(working))
+            if isinstance(target, Cache) and (share := self._refused.get(target)):  # the keys of lost nodes
+                stores = self._pass_through_store(target) or self._behind_optional_cache(call)
+                yield from ((store, share / max(1, len(working))) for store in stores if store not in call.fallbacks)
+        tried = tuple(working) or call.targets
+        for fallback in call.fallbacks:
+            unanswered = answers.none_of(tried)
+            if fallback is None or unanswered <= LEAST:
+                return
+            tried = (*tried, fallback)
+            yield from ((server, unanswered) for server in self._server_for(fallback))
+
+    def _behind_optional_cache(self, call: Call) -> list[Component]:
+        """Return, in a list, the working store that the caller asks when its optional cache fails."""
+        store = behind_optional_cache(call)
+        return [] if store is None or self._answers.is_down(store) else [store]
+
+    def _server_for(self, target: Component) -> tuple[Component, ...]:
+        """Return the target if it is up, or else its working substitute or the store behind a cache, or nothing."""
+        if not self._answers.is_down(target):
+            return (target,)
+        substitutes = self._answers.taking_over(target) or self._pass_through_store(target)
+        return tuple(substitute for substitute in substitutes[:1] if not self._answers.is_down(substitute))
+
+    @staticmethod
+    def _pass_through_store(cache: Component) -> list[Component]:
+        """Return, in a list, the store behind a cache with `on_error: pass-through`."""
+        if isinstance(cache, Cache) and cache.spec.on_error == "pass-through" and cache.backed_by:
+            return [cache.backed_by]
+        return []
+
+
+def _calls_reaching(component: Component) -> Iterator[Call]:
+    """Yield the calls to the component, and those to the store of which it is a replica."""
+    primaries = (store for edge in component.outgoing if edge.kind == "replica_of" for store in edge.targets)
+    return (edge.item for store in (component, *primaries) for edge in store.incoming if isinstance(edge.item, Call))
+
+
+def shifted(
+    load: Load, answers: FailureRates, tries: Callable[[Call], float], refused: Mapping[Component, float]
+) -> Solution:
+    """Return the load that arrives at each component after a loss, and the part that it handles.
+
+    `tries` gives how often a request makes a call whose target answers with errors.
+    """
+    healthy = load.solution
+    traffic = ShiftedTraffic(load.systems, answers, tries, refused).below((*refused, *answers.down_with_domains), load)
+
+    def handled(component: Component, arriving: Amount) -> Amount:
+        if component not in traffic:
+            return healthy.handled.get(component, arriving)
+        if answers.is_down(component):
+            return Amount(sources=1)
+        return offered(healthy, component, arriving, 1.0 - refused.get(component, 0.0))
+
+    moved = solve(traffic, handled, lambda component: False)
+    return Solution({**healthy.arriving, **moved.arriving}, {**healthy.handled, **moved.handled})
+
+
+def offered(healthy: Solution, component: Component, arriving: Amount, accepted: float = 1.0) -> Amount:
+    """Return the component's healthy load plus the change in what arrives, times the `accepted` share."""
+    before, usual = healthy.arriving.get(component), healthy.handled.get(component)
+    if before is None or usual is None:
+        return arriving
+    return Amount(
+        _shifted_part(usual.total, arriving.total, before.total, accepted),
+        _shifted_part(usual.reads, arriving.reads, before.reads, accepted),
+        _shifted_part(usual.writes, arriving.writes, before.writes, accepted),
+        sources=max(arriving.sources, usual.sources),
+    )
+
+
+def _shifted_part(usual: RunningSum, arriving: RunningSum, before: RunningSum, accepted: float) -> RunningSum:
+    """Return (usual + arriving - before) x accepted, and at least 0."""
+    return RunningSum(max(0.0, usual.value + arriving.value - before.value) * accepted, usual.complete)

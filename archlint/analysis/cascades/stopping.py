@@ -1,0 +1,227 @@
+"""Finds the losses that stop each entry's requests, alone and in pairs, with their share by the widest path.
+
+All entries of a run share the work. Only what leads to a call with `in` is solved separately for the flows that it
+names.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator, Mapping, Sequence
+from functools import cache, cached_property
+from itertools import filterfalse
+from typing import TYPE_CHECKING, TypeAlias
+
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.losses import Node
+from archlint.analysis.cascades.workers import start_of
+from archlint.analysis.formulas.closures.bits import Bits, chosen
+from archlint.analysis.formulas.closures.cut_sets import CutSets
+from archlint.analysis.formulas.closures.widest import Closures
+from archlint.analysis.formulas.requirements import Group
+from archlint.analysis.replication.leaders import StoreLeader
+from archlint.analysis.requests.paths import Entry, passed_by
+from archlint.records import NamedTuple
+from archlint.system.elements import Component, Flow
+
+if TYPE_CHECKING:
+    from archlint.analysis.cascades.cascade import OutageModel
+
+Element: TypeAlias = Component | Domain
+
+Pair: TypeAlias = tuple[Element, ...]
+
+MOST_FOR_PAIRS = 250
+"""All pairs are tried for a flow that has at most this many parts with alternatives."""
+
+
+class SharedFate:
+    """Merges elements that are always lost together: a topic and its broker, a domain and its only component.
+
+    A zone with a stated availability keeps its name, because the manifest tells its failures apart.
+    """
+
+    def __init__(self, figures: OutageModel) -> None:
+        by_domain: dict[Domain, list[Component]] = {}
+        for component in figures.losses.components:
+            if component.host is component:
+                for domain in figures.losses.shares(component):
+                    by_domain.setdefault(domain, []).append(component)
+        self._only = {
+            domain: components[0]
+            for domain, components in by_domain.items()
+            if len(components) == 1
+            and domain.kind != "region"
+            and figures.losses.topologies.availability(domain) is None
+        }
+        self._losses = figures.losses
+
+    def of(self, element: Element) -> Element:
+        """Return the element that represents this one: a topic's broker, a domain's only component, or itself."""
+        if isinstance(element, Component):
+            return element.host
+        sole_component = self._only.get(element)
+        return (
+            sole_component
+            if sole_component is not None and self._losses.shares(sole_component)[element].whole
+            else element
+        )
+
+
+class _NodeForFlow(NamedTuple):
+    """A node as the requests of one flow use it."""
+
+    flow: Flow
+    node: Node
+
+
+class _Substitute(NamedTuple):
+    """A component that requests reach only after a loss: a failover target, or the store behind a cache."""
+
+    component: Component
+
+
+class Stopping:
+    """The losses that stop each entry at one moment of an outage: the moment of the losses in `figures`."""
+
+    def __init__(self, figures: OutageModel, fates: SharedFate) -> None:
+        self.figures = figures
+        self._losses, self._fates = figures.losses, fates
+        self._bits = Bits[Element | _Substitute]()
+        self._substitute_bits = 0
+        self._fate_of_each: list[Element] = []
+        self._reach = Closures[Component](self._losses.graph.asked_by_all, self._component_bits)
+        self._stoppers = CutSets[Node | _NodeForFlow](self._groups, self._loss_bit)
+        self._levels: dict[Entry, list[tuple[float, int]]] = {}
+        self._named = cache(self._pairs_from_bits)
+        self._fatal: dict[tuple[tuple[Domain, Domain], ...], int] = {}
+
+    def singles(self, entry: Entry) -> dict[Element, float]:
+        """Return the elements whose loss alone stops requests of the entry, with that share, the largest first."""
+        levels, alone, shares = self._levels_of(entry), self._single_loss_bits(entry), dict[Element, float]()
+        for share, bits in levels:
+            elements = chosen(self._fate_of_each, bits & alone)
+            shares.update(dict.fromkeys(filterfalse(shares.__contains__, elements) if shares else elements, share))
+        return shares
+
+    def pairs(self, entry: Entry, singles: Container[Element]) -> Mapping[Pair, float] | None:
+        """Return the pairs of losses that only together stop requests of the entry, each with that share.
+
+        Return None if there are too many pairs to try. Entries with equal pairs get the same mapping.
+        """
+        levels, node, alone = self._levels_of(entry), self._entry_node(entry), self._single_loss_bits(entry)
+        spare, fates = self._stoppers.spare(node) & ~alone, self._fate_of_each
+        candidates = [
+            (share, position)
+            for share, bits in levels
+            for position in chosen(range(len(fates)), bits & spare)
+            if fates[position] not in singles
+        ]
+        if len(candidates) > MOST_FOR_PAIRS:
+            return None
+        earlier, parts = 0, list[tuple[float, int, int]]()
+        for share, position in candidates:  # so that a pair has the smaller of its shares
+            if partners := earlier and self._stoppers.beside(node, 1 << position) & earlier:
+                parts.append((share, position, partners))
+            earlier |= 1 << position
+        domains = ((share, pair) for share, bits in levels for pair in self._fatal_domain_pairs(bits & alone))
+        return self._named(
+            tuple(parts),
+            tuple(domain_pair for domain_pair in domains if not any(map(singles.__contains__, domain_pair[1]))),
+        )
+
+    def _pairs_from_bits(
+        self, parts: Sequence[tuple[float, int, int]], domains: Sequence[tuple[float, Pair]]
+    ) -> Mapping[Pair, float]:
+        """Return the pairs of elements with their shares, from bit masks and from pairs of domains.
+
+        Each of the `parts` has a share, the position of one loss, and the bits of the losses that form a pair with it.
+        """
+        shares: dict[Pair, float] = {}
+        for share, position, bits in parts:
+            first = self._fate_of_each[position]
+            for second in chosen(self._fate_of_each, bits):
+                if second != first:
+                    shares.setdefault((first, second) if first.label < second.label else (second, first), share)
+        for share, pair in domains:
+            shares.setdefault(pair, share)
+        return shares
+
+    def _fatal_domain_pairs(self, components: int) -> Iterator[tuple[Domain, Domain]]:
+        """Yield the pairs of domains that together leave too few copies of one of the components (a bit mask)."""
+        return (pair for pairs, owners in self._fatal.items() if owners & components for pair in pairs)
+
+    def _single_loss_bits(self, entry: Entry) -> int:
+        """Return the bit mask of the elements whose loss alone stops the entry."""
+        return self._stoppers.alone(self._entry_node(entry)) | self._bits.of(start_of(entry)[0])
+
+    def _levels_of(self, entry: Entry) -> list[tuple[float, int]]:
+        """Return shares of the entry's requests, the largest first, each with the bits of the elements it needs."""
+        if entry not in self._levels:
+            start, flow = start_of(entry)
+            starts, graph = (start, *(passed_by(flow) if flow else ())), self._losses.graph
+            reached = list(
+                self._reach.levels(starts, lambda component: graph.asked(component, flow, entered=component in starts))
+            )
+            seen, levels = sum(bits for _, bits in reached), []
+            for share, bits in reached:
+                substitutes = (
+                    self._bits.of(*map(_unwrap_substitute, self._bits.named(bits & self._substitute_bits))) & ~seen
+                )
+                levels.append((share, bits & ~self._substitute_bits | substitutes))
+                seen |= substitutes
+            self._levels[entry] = levels
+            new_members = self._bits.members[len(self._fate_of_each) :]
+            self._fate_of_each += map(self._fates.of, map(_unwrap_substitute, new_members))
+        return self._levels[entry]
+
+    def _component_bits(self, component: Component) -> int:
+        """Return the bits of the component, its substitutes and its domains, and record its fatal pairs of domains."""
+        losses, bit = self._losses, self._bits.of(component)
+        targets = {target for _, target in losses.graph.asked(component, None, entered=False)}
+        named = (node for group in losses.groups_of(component, None) for node in group.alternatives)
+        substitutes = self._bits.of(
+            *(
+                _Substitute(alternative)
+                for alternative in named
+                if isinstance(alternative, Component) and alternative not in targets
+            )
+        )
+        self._substitute_bits |= substitutes
+        if pairs := tuple(self.figures.parts.fatal_pairs(component)):
+            self._fatal[pairs] = self._fatal.get(pairs, 0) | bit
+        return bit | substitutes | self._bits.of(*losses.shares(component))
+
+    def _loss_bit(self, node: Node | _NodeForFlow) -> int:
+        """Return the bit of the component or domain that the node represents, or 0 for any other node."""
+        element = node.node if isinstance(node, _NodeForFlow) else node
+        return self._bits.of(element) if isinstance(element, Component | Domain) else 0
+
+    @staticmethod
+    def _entry_node(entry: Entry) -> Node | _NodeForFlow:
+        return _NodeForFlow(entry, entry) if isinstance(entry, Flow) else entry
+
+    def _groups(self, node: Node | _NodeForFlow) -> Sequence[Group[Node | _NodeForFlow]]:
+        """Return the groups that the node needs. For a flow's node, the alternatives are specific to that flow."""
+        if not isinstance(node, _NodeForFlow):
+            return self._losses.groups_of(node, None)  # type: ignore[return-value]
+
+        def for_flow(alternative: Node) -> Node | _NodeForFlow:
+            """Return the alternative as this flow uses it, or unchanged if all flows use it equally."""
+            component = alternative.of if isinstance(alternative, StoreLeader) else alternative
+            if not isinstance(component, Component) or alternative not in self._flow_specific_nodes:
+                return alternative
+            return _NodeForFlow(self._losses.graph.same.first(node.flow, component), alternative)
+
+        groups = self._losses.groups_of(node.node, node.flow)
+        return [Group(tuple(map(for_flow, group.alternatives)), group.needed) for group in groups]
+
+    @cached_property
+    def _flow_specific_nodes(self) -> set[Node]:
+        """Return the nodes that lead to a call which only some flows make."""
+        losses = self._losses
+        restricted = [component for component in losses.components if not losses.graph.are_for_all(component)]
+        return losses.requirements.users_of(restricted) if restricted else set()
+
+
+def _unwrap_substitute(member: Element | _Substitute) -> Element:
+    return member.component if isinstance(member, _Substitute) else member

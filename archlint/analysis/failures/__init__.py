@@ -1,1 +1,0 @@
-"""What stops when something is lost."""
