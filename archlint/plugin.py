@@ -57,6 +57,7 @@ from archlint.system.elements import (
     stated,
 )
 from archlint.system.suppressions import Ignore, Waiver
+from archlint.traits import Trait
 from archlint.version import PLUGIN_API as API_VERSION
 
 if TYPE_CHECKING:
@@ -136,10 +137,12 @@ __all__ = [
     "Remedy",
     "Resource",
     "Revisions",
+    "Rise",
     "Service",
     "Severity",
     "System",
     "Topic",
+    "Trait",
     "Transaction",
     "Unknown",
     "Waiver",
@@ -319,7 +322,9 @@ class Finding:
     `stands_in` means that the field is only the nearest line, so the finding shares no cause with the others there.
     `loses_store` means that all data of a store is at risk. At equal priority it comes before lost last writes.
     `lost` has the labels of the components or failure domains whose outage the finding is about.
-    `rule` is one of the `rules` of its check.
+    `rule` is one of the `rules` of its check. `traits` are added to those of its check.
+    `limit` is what the exposure divides by. State it if some findings have the trait `DEMAND_IS_MAXIMUM`.
+    `former_key` is the `key` that an earlier release gave this finding. Baselines of that time still accept it.
     """
 
     at: Element
@@ -354,6 +359,9 @@ class Finding:
     also_assumes: tuple[str, ...] = ()
     source: Citation | None = None
     lost: tuple[str, ...] = ()
+    traits: tuple[Trait, ...] = ()
+    limit: float | None = None
+    former_key: str = ""
 
     def __post_init__(self) -> None:
         if not isinstance(self.at, Element):
@@ -362,6 +370,12 @@ class Finding:
             raise TypeError("`shares` is a tuple of texts, not one text")
         if isinstance(self.also_assumes, str):
             raise TypeError("`also_assumes` is a tuple of texts, not one text")
+        if self.traits and not _are_traits(self.traits):
+            raise TypeError("`traits` is a tuple of members of `Trait`")
+
+
+def _are_traits(traits: object) -> bool:
+    return isinstance(traits, tuple) and all(isinstance(trait, Trait) for trait in traits)
 
 
 class Evaluation(Element):
@@ -383,6 +397,18 @@ class Evaluation(Element):
 @dataclass(frozen=True, slots=True)
 class Options:
     """Options of a check: subclass as a frozen dataclass; every field has a type and a default."""
+
+
+@dataclass(frozen=True, slots=True)
+class Rise:
+    """In this `release`, some findings of a check rose from the severity `before` to at most `most`.
+
+    A baseline of an earlier release still accepts them. Releases are counted as in `"severities"` of a baseline.
+    """
+
+    release: int
+    before: Severity
+    most: Severity
 
 
 CheckFunction = Callable[..., Iterable[Finding]]
@@ -414,6 +440,9 @@ class Check:
     causes: tuple[str, ...] = ()
     rules: Mapping[str, str] = field(default_factory=dict, compare=False)
     hides: tuple[str, ...] = ()
+    traits: tuple[Trait, ...] = ()
+    purpose: str = ""
+    rises: tuple[Rise, ...] = ()
 
     @property
     def documentation(self) -> str:
@@ -450,6 +479,9 @@ def check(
     mentions: tuple[str, ...] = (),
     causes: tuple[str, ...] = (),
     rules: Mapping[str, str] | None = None,
+    traits: tuple[Trait, ...] = (),
+    purpose: str = "",
+    rises: tuple[Rise, ...] = (),
 ) -> Callable[[F], F]:
     """Return a decorator that declares a function to be a check.
 
@@ -471,6 +503,11 @@ def check(
     `rules` are for a check that finds several risks, on each of which a team decides apart: by name, what each finds.
     `CODE/name` then selects or ignores one of them.
 
+    `traits` say what the check is, so that the gate, the questions and the trials of Fixes treat it like others of its
+    kind. With a `purpose`, the check runs in the trial of each Fix. If it finds a new risk there, that Fix gets a
+    sentence which starts with the purpose: "So that each replica can start". `{summary}` in it is that of the finding.
+    `rises` are the severities that releases have raised.
+
     `harm` and `when` order findings of one severity, the worst and soonest first.
     `harm`: 5 data or most requests are lost, or work is done twice, for good, 4 it does not recover automatically,
     3 a flow stops, 2 slower, later, or a longer repair, 1 untidy, 0 about the manifest.
@@ -485,6 +522,8 @@ def check(
         raise ValueError(f"{code}: harm is 0 to 5, and when is 0 to 4")
     if not all(map(_CAUSE.match, causes)):
         raise ValueError(f"{code}: a cause is component.NAME; or of a call, target, publisher, broker or system")
+    if not _are_traits(traits):
+        raise ValueError(f"{code}: `traits` is a tuple of members of `Trait`")
     if malformed := [text for text in (name, *(rules or ())) if not _NAME.match(text)]:
         raise ValueError(f"{malformed[0]!r} is not the name of a check: lower-case words joined by hyphens")
 
@@ -514,6 +553,9 @@ def check(
             mentions=mentions,
             causes=causes,
             rules=dict(rules or {}),
+            traits=traits,
+            purpose=purpose,
+            rises=rises,
         )
         return function
 

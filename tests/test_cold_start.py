@@ -14,8 +14,7 @@ import pytest
 from archlint import checks
 from archlint.checks import index
 from archlint.engine.registration import registry_of
-from archlint.engine.running.deferral import FIELDS
-from archlint.plugin import Check
+from archlint.engine.running.deferral import index_row
 
 MANIFEST = """\
 archlint: 1
@@ -138,14 +137,9 @@ def test_archlint_alone_imports_no_inspect() -> None:
     assert run.stdout == "[]\n", run.stderr
 
 
-def row_of(check: Check) -> tuple[object, ...]:
-    others = {"severity": int(check.severity), "function": check.function.__name__, "applies": bool(check.applies)}
-    return tuple(others.get(name, getattr(check, name)) for name in FIELDS)
-
-
 def test_the_index_has_what_the_checks_say() -> None:
     """What a run knows of a check before it imports it. A module that the index does not have is not run."""
     modules = [import_module(found.name) for found in walk_packages(checks.__path__, "archlint.checks.")]
     defined = registry_of(*modules).checks
-    assert tuple(map(row_of, defined)) == index.CHECKS, "run `make schemas`"
+    assert tuple(map(index_row, defined)) == index.CHECKS, "run `make schemas`"
     assert {check.module for check in defined} == set(index.MODULES), "run `make schemas`"

@@ -18,7 +18,7 @@ from archlint.decision.keys import requirements_schema
 from archlint.engine.configuration import schema as configuration
 from archlint.engine.registration import registry_of
 from archlint.engine.rule_files import schema as rules
-from archlint.engine.running.deferral import FIELDS, INDEX
+from archlint.engine.running.deferral import INDEX, index_row
 from archlint.knowledge.incidents import TABLE, write_incidents
 from archlint.knowledge.libraries.schema import libraries_schema
 from archlint.knowledge.planning.schema import prices_schema
@@ -55,16 +55,10 @@ def write_all(folder: Path) -> None:
         (folder / f"{name}.schema.json").write_text(manifest.as_text(schema), encoding="utf-8")
 
 
-def _row(check: Check) -> tuple[object, ...]:
-    """Its severity as a number, its function by name, and of `applies` only whether there is one."""
-    others = {"severity": int(check.severity), "function": check.function.__name__, "applies": bool(check.applies)}
-    return tuple(others.get(name, getattr(check, name)) for name in FIELDS)
-
-
 def write_index(file: Path) -> None:
     """What a run knows of the built-in checks before it imports them."""
     checks = built_in_checks()
-    rows = [_row(check) for check in checks]
+    rows = [index_row(check) for check in checks]
     lines = [*map(repr, sorted({check.module for check in checks}))], [*map(repr, rows)]
     modules, listed = ("".join(f"    {line},\n" for line in part) for part in lines)
     title = "What a run knows of each check before it imports it. Made by `make schemas`."

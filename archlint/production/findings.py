@@ -8,6 +8,7 @@ from archlint.fix import Remedy
 from archlint.production.identity import Address
 from archlint.production.parts import Origin
 from archlint.records import dataclass
+from archlint.traits import Trait
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -37,6 +38,8 @@ class FileFinding:
     """Whether that thing has left the files: `at` is then in the older revision."""
     valid_from: datetime.date = datetime.date.min
     """A run with an earlier `--today` does not report it."""
+    traits: tuple[Trait, ...] = ()
+    """They are added to those of its check."""
 
 
 _FILE_SEPARATOR = " in "

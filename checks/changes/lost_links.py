@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import TypeVar
 
 from archlint.checks.changes.losses import listed
-from archlint.plugin import WARNING, Unknown, check, either
+from archlint.plugin import WARNING, Trait, Unknown, check, either
 from archlint.production.changes import Revisions
 from archlint.production.findings import FileFinding, key_in_file
 from archlint.production.identity import KUBERNETES, Address
@@ -167,6 +167,7 @@ def _lost_mount_finding(old: MountLink, new: MountLink) -> FileFinding:
         at=new.origin,
         about=new.user,
         rule="mount",
+        traits=(Trait.LOST_VOLUME,),
         summary=f"{new.user.name} loses the mount of its data",
         message=f"{new.user} no longer mounts a volume at `{old.folders[0]}`: it starts empty, and each restart loses "
         "its data",

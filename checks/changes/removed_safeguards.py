@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from archlint.checks.changes.differences import attribute
 from archlint.checks.changes.losses import DELETION, REPLACEMENT, is_on, policy_of, spelled
-from archlint.plugin import WARNING, Unknown, check
+from archlint.plugin import WARNING, Trait, Unknown, check
 from archlint.production.changes import Change, Revisions
 from archlint.production.findings import FileFinding, key_in_file
 from archlint.production.parts import Origin
@@ -14,7 +14,7 @@ from archlint.production.resources import Resource
 from archlint.production.stores import Store, store_at
 
 
-@check("CHG006", "safeguard-removed", severity=WARNING, harm=5, when=1)
+@check("CHG006", "safeguard-removed", severity=WARNING, harm=5, when=1, traits=(Trait.REMOVED_SAFEGUARD,))
 def safeguard_removed(change: Change[Resource], revisions: Revisions) -> Iterator[FileFinding]:
     """A change takes the protection against deletion off a store.
 

@@ -8,7 +8,7 @@ from archlint.checks.changes.cuts import Cut, cut_by_deletion, cut_values
 from archlint.checks.changes.losses import listed
 from archlint.checks.changes.queue_names import AbandonedQueue, HalfRename, abandoned_queues, half_renames
 from archlint.checks.changes.value_words import edit_in_words, key_in_words
-from archlint.plugin import INFO, check, either
+from archlint.plugin import INFO, Trait, check, either
 from archlint.production.changes import Revisions
 from archlint.production.findings import FileFinding
 
@@ -65,6 +65,7 @@ _CONDITIONS_OF_DELETIONS = CONDITIONS | {
     harm=3,
     when=3,
     rules={"lower-limit": "a limit that falls sharply", "lost-support": "what is stopped, deleted or moved"},
+    traits=(Trait.CUT,),
 )
 def unproven_cut(revisions: Revisions) -> Iterator[FileFinding]:
     """A change cuts or stops something, and the files do not show that production can do without it.
@@ -158,11 +159,13 @@ def _abandoned_queue_finding(queue: AbandonedQueue) -> FileFinding:
 def _cut_finding(cut: Cut) -> FileFinding:
     value = cut.value
     edit = edit_in_words(cut.address, value)
+    lowers_limit = cut.name in _LOWER_LIMITS
     return FileFinding(
         at=value.after.origin,
         about=cut.address,
         key=".".join(value.keys),
-        rule="lower-limit" if cut.name in _LOWER_LIMITS else "lost-support",
+        rule="lower-limit" if lowers_limit else "lost-support",
+        traits=(Trait.LOWERED_LIMIT,) if lowers_limit else (),
         summary=f"`{value.keys[-1]}` {edit}",
         message=f"`{key_in_words(value)}` of {cut.address} {edit}. That is safe only if {CONDITIONS[cut.name]}",
         remedy=either("Check that", "Keep it as it was"),

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from archlint.checks.changes.differences import bytes_of, differs, edit_of, is_undecided
 from archlint.checks.changes.losses import stopped
 from archlint.checks.changes.value_pairs import changed_values
-from archlint.plugin import Unknown, either
+from archlint.plugin import Trait, Unknown, either
 from archlint.production.certainty import is_certain
 from archlint.production.changes import Revisions
 from archlint.production.findings import FileFinding, key_in_file
@@ -31,9 +31,11 @@ def object_findings(old: Object, new: Object | None, is_renamed: bool, revisions
         yield from _stateful_set_findings(old, new, revisions)
     elif (store := store_at(old.address)) and not _is_kept(old) and (new or not revisions.is_out_of_sight(old)):
         moves = f"moves from the namespace {old.namespace} to {new.namespace}, where it starts empty" if new else ""
+        is_deleted_claim = new is None and old.kind == "PersistentVolumeClaim"
         yield FileFinding(
             at=new.part["metadata"]["namespace"].origin if new else old.origin,
             is_removed=new is None,
+            traits=(Trait.LOST_VOLUME,) if is_deleted_claim else (),
             summary=f"the {store.noun} {old.name} is deleted",
             message=f"The {store.noun} {old.name} {moves or 'leaves the files'}: the deploy deletes the old one, "
             f"and its data unless the volume is retained{stopped(_mounting_workload(old, revisions), revisions)}",

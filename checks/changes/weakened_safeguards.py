@@ -8,7 +8,7 @@ from archlint.checks.changes import guarded
 from archlint.checks.changes.losses import listed
 from archlint.checks.changes.value_words import edit_in_words, key_in_words
 from archlint.checks.changes.weakenings import Weakening, gives, weakenings
-from archlint.plugin import WARNING, Unknown, check
+from archlint.plugin import WARNING, Trait, Unknown, check
 from archlint.production.changes import Revisions
 from archlint.production.findings import FileFinding, key_in_file
 from archlint.production.identity import COMPOSE, TERRAFORM
@@ -50,9 +50,10 @@ HARMS = {
 """The harm of weakening each safeguard of knowledge/safeguards.tsv."""
 _NOTIFICATION_TYPES = ("_sns_topic", "_action_group", "_notification_channel", "_resource_group")
 """The types of resources that an alarm refers to, but does not watch."""
+_KEYS_OF_VOLUMES = ("persistentVolumeClaim", "mounts", "volumes")
 
 
-@check("CHG007", "safeguard-weakened", severity=WARNING, harm=3, when=3)
+@check("CHG007", "safeguard-weakened", severity=WARNING, harm=3, when=3, traits=(Trait.WEAKENED_SAFEGUARD,))
 def safeguard_weakened(revisions: Revisions) -> Iterator[FileFinding]:
     """A change weakens a safeguard.
 
@@ -117,10 +118,13 @@ def _weakening_finding(weakening: Weakening) -> FileFinding:
     if weakening.is_by_name:
         unread = "module or provider" if address.format == TERRAFORM else "chart"
         message += f". Its {unread} is not read, so this is judged by the name of the key"
+    key = ".".join(value.keys)
+    is_of_volume = address.type == "volume" or key.endswith(_KEYS_OF_VOLUMES)
     return FileFinding(
         at=value.after.origin,
         about=address,
-        key=".".join(value.keys),
+        key=key,
+        traits=(Trait.LOST_VOLUME,) if is_of_volume else (),
         summary=f"a safeguard of {address.name or thing} gets weaker",
         message=message,
         remedy=f"Keep `{name}` as it was.",
@@ -163,6 +167,7 @@ def _lost_volume_findings(volume: Resource, revisions: Revisions) -> Iterator[Fi
         yield FileFinding(
             at=volume.origin,
             about=volume.address,
+            traits=(Trait.LOST_VOLUME,),
             is_removed=True,
             summary=f"{volume.label} loses a volume",
             message=f"{volume.label} no longer has a volume at {address.key}: each deploy loses what it writes there",

@@ -4,14 +4,36 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.plugin import WARNING, Evidence, Finding, Iterator, Related, System, Unknown, check, either, need, show
+from archlint.plugin import (
+    WARNING,
+    Evidence,
+    Finding,
+    Iterator,
+    Related,
+    System,
+    Trait,
+    Unknown,
+    check,
+    either,
+    need,
+    show,
+)
 
 MAX_RELATED = 3
 """The number of further components that a finding lists as related places."""
 MAX_ASSUMED = 2
 
 
-@check("DEC004", "cost-over-budget", severity=WARNING, needs=("budget",), harm=1, when=2)
+@check(
+    "DEC004",
+    "cost-over-budget",
+    severity=WARNING,
+    needs=("budget",),
+    harm=1,
+    when=2,
+    traits=(Trait.SHARED_BUDGET,),
+    purpose="To stay within the budget",
+)
 def cost_over_budget(system: System, analyses: Analyses) -> Iterator[Finding]:
     """The system costs more than its budget.
 

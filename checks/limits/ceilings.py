@@ -9,6 +9,7 @@ from archlint.analysis.formulas.thresholds import exceeds, round_up
 from archlint.analysis.limits.ceilings import INSTANCES, NEAR, Use, growth_of_use, use_of
 from archlint.analysis.limits.growth import SOON, months_to_horizon, reached_within
 from archlint.analysis.load.instances import instances_field
+from archlint.checks.purposes import WITHIN_LIMIT
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
@@ -18,6 +19,7 @@ from archlint.plugin import (
     Finding,
     Iterator,
     Remedy,
+    Trait,
     Unknown,
     check,
     edit,
@@ -39,6 +41,8 @@ def _has_ceilings(component: Component) -> bool:
     mentions=("ceilings",),
     harm=3,
     when=3,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.SHARED_BUDGET),
+    purpose=WITHIN_LIMIT,
 )
 def own_ceiling_exceeded(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A component can reach a limit of its own, such as threads or open files.

@@ -7,7 +7,21 @@ from typing import TYPE_CHECKING
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.technology import LIMIT_KEYS, may_have_limits
-from archlint.plugin import ERROR, INFO, WARNING, Component, Finding, Iterator, Known, NotApplicable, Unknown, check
+from archlint.checks.purposes import WITHIN_LIMIT
+from archlint.plugin import (
+    ERROR,
+    INFO,
+    WARNING,
+    Component,
+    Finding,
+    Iterator,
+    Known,
+    NotApplicable,
+    Rise,
+    Trait,
+    Unknown,
+    check,
+)
 from archlint.records import replace
 
 if TYPE_CHECKING:  # what computes is imported where a manifest names a technology
@@ -15,7 +29,17 @@ if TYPE_CHECKING:  # what computes is imported where a manifest names a technolo
     from archlint.analysis.limits.technology_limits import Level
 
 
-@check("LIM001", "hard-limit-exceeded", severity=ERROR, applies=may_have_limits, mentions=LIMIT_KEYS, harm=3, when=4)
+@check(
+    "LIM001",
+    "hard-limit-exceeded",
+    severity=ERROR,
+    applies=may_have_limits,
+    mentions=LIMIT_KEYS,
+    harm=3,
+    when=4,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.HARD_LIMIT, Trait.SHARED_BUDGET),
+    purpose=WITHIN_LIMIT,
+)
 def hard_limit_exceeded(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A hard limit is exceeded: no setting can raise it.
 
@@ -59,7 +83,15 @@ def hard_limit_exceeded(component: Component, analyses: Analyses) -> Iterator[Fi
 
 
 @check(
-    "LIM002", "quota-or-default-exceeded", severity=ERROR, applies=may_have_limits, mentions=LIMIT_KEYS, harm=3, when=3
+    "LIM002",
+    "quota-or-default-exceeded",
+    severity=ERROR,
+    applies=may_have_limits,
+    mentions=LIMIT_KEYS,
+    harm=3,
+    when=3,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.QUOTA, Trait.SHARED_BUDGET),
+    purpose=WITHIN_LIMIT,
 )
 def quota_or_default_exceeded(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A quota or a default setting is too low for the load.
@@ -106,7 +138,18 @@ def quota_or_default_exceeded(component: Component, analyses: Analyses) -> Itera
     yield from _limit_findings(component, analyses, "quota")
 
 
-@check("LIM003", "near-limit", severity=WARNING, applies=may_have_limits, mentions=LIMIT_KEYS, harm=3, when=3)
+@check(
+    "LIM003",
+    "near-limit",
+    severity=WARNING,
+    applies=may_have_limits,
+    mentions=LIMIT_KEYS,
+    harm=3,
+    when=3,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.NEAR_LIMIT, Trait.SHARED_BUDGET),
+    purpose=WITHIN_LIMIT,
+    rises=(Rise(4, INFO, WARNING),),
+)
 def near_limit(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A limit is almost reached: the system is above 80% of it.
 
@@ -142,7 +185,18 @@ def near_limit(component: Component, analyses: Analyses) -> Iterator[Finding]:
     yield from _limit_findings(component, analyses, "near")
 
 
-@check("LIM004", "beyond-recommended", severity=WARNING, applies=may_have_limits, mentions=LIMIT_KEYS, harm=2, when=2)
+@check(
+    "LIM004",
+    "beyond-recommended",
+    severity=WARNING,
+    applies=may_have_limits,
+    mentions=LIMIT_KEYS,
+    harm=2,
+    when=2,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.RECOMMENDED_LIMIT, Trait.SHARED_BUDGET),
+    purpose=WITHIN_LIMIT,
+    rises=(Rise(4, INFO, WARNING),),
+)
 def beyond_recommended(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A system runs outside the range recommended or tested for its technology.
 

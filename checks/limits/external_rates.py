@@ -8,6 +8,7 @@ from archlint.analysis.formulas.thresholds import Threshold, at_least, exceeds, 
 from archlint.analysis.limits.quotas import Quota, let_through, mean_requests, quota_of
 from archlint.analysis.timing.retry_policy import gets_rare, retried_on
 from archlint.analysis.values import Known
+from archlint.checks.purposes import WITHIN_LIMIT
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -19,6 +20,7 @@ from archlint.plugin import (
     Iterator,
     NotApplicable,
     Service,
+    Trait,
     Unknown,
     check,
     edit,
@@ -45,6 +47,8 @@ def _has_rate_limit(external: External) -> bool:
     states=("rate_limit", "capacity"),
     harm=3,
     when=4,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.SHARED_BUDGET),
+    purpose=WITHIN_LIMIT,
 )
 def external_rate_limit_below_demand(external: External, analyses: Analyses) -> Iterator[Finding]:
     """An external service allows fewer requests than the system sends.

@@ -17,6 +17,7 @@ from archlint.plugin import (
     Iterator,
     Related,
     Service,
+    Trait,
     check,
     edit,
     need,
@@ -34,6 +35,7 @@ from archlint.plugin import (
     mentions=("pool.per_thread",),
     harm=3,
     when=4,
+    purpose="So that each thread has a connection",
 )
 def more_threads_than_connections(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """A process has more threads than its pool has connections.
@@ -113,6 +115,7 @@ def _has_unbounded_pool(call: Call) -> bool:
     harm=3,
     when=2,
     causes=("target.connections",),
+    traits=(Trait.PRACTICE,),
 )
 def unbounded_connections(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """Nothing limits the connections that a service opens to a store.
@@ -185,6 +188,7 @@ def unbounded_connections(call: Call, analyses: Analyses) -> Iterator[Finding]:
     mentions=("processes_per_core",),
     harm=3,
     when=2,
+    traits=(Trait.PRACTICE,),
 )
 def processes_follow_the_node(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """The number of processes follows the node, and the limits do not.

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import holder_of
-from archlint.plugin import WARNING, Finding, Iterator, NotApplicable, Related, System, check
+from archlint.plugin import WARNING, Finding, Iterator, NotApplicable, Related, System, Trait, check
 
 if TYPE_CHECKING:
     from archlint.system.elements import Layers
@@ -14,7 +14,15 @@ if TYPE_CHECKING:
 _MAX_NAMED_FILES = 2
 
 
-@check("MAN021", "copy-differs", severity=WARNING, mentions=("drafted",), harm=0, when=1)
+@check(
+    "MAN021",
+    "copy-differs",
+    severity=WARNING,
+    mentions=("drafted",),
+    harm=0,
+    when=1,
+    traits=(Trait.STAYS_IN_MANIFEST,),
+)
 def copy_differs(system: System, analyses: Analyses) -> Iterator[Finding]:
     """A live manifest states another value than a deployment file does.
 

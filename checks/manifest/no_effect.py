@@ -12,7 +12,7 @@ from archlint.analysis.evidence import holder_of, unused_origins
 from archlint.analysis.no_effect.model import NoEffect
 from archlint.analysis.settings.configuration import route_of_key
 from archlint.checks.summaries import fitting
-from archlint.plugin import INFO, WARNING, Component, Finding, Iterator, NotApplicable, System, check, need
+from archlint.plugin import INFO, WARNING, Component, Finding, Iterator, NotApplicable, System, Trait, check, need
 from archlint.system.workspace import unknown_technology_words
 
 
@@ -38,6 +38,7 @@ def no_effect_finding(fact: NoEffect, summary: str = "") -> Finding:
     harm=0,
     when=1,
     applies=lambda component: getattr(component.spec, "technology", None) is not None,
+    traits=(Trait.NOT_IGNORABLE,),
 )
 def unknown_technology(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """The limits of an unknown technology are not checked.
@@ -167,7 +168,15 @@ def misspelt_setting(component: Component, analyses: Analyses) -> Iterator[Findi
         yield no_effect_finding(fact, f"a setting of {component.label} looks misspelt")
 
 
-@check("MAN023", "unused-misread", severity=WARNING, mentions=("drafted",), harm=0, when=1)
+@check(
+    "MAN023",
+    "unused-misread",
+    severity=WARNING,
+    mentions=("drafted",),
+    harm=0,
+    when=1,
+    traits=(Trait.STAYS_IN_MANIFEST,),
+)
 def unused_misread(system: System, analyses: Analyses) -> Iterator[Finding]:
     """A route under `misread` drops nothing.
 

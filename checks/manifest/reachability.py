@@ -15,6 +15,7 @@ from archlint.plugin import (
     NotApplicable,
     Service,
     System,
+    Trait,
     check,
     either,
 )
@@ -33,7 +34,15 @@ def _can_be_unreachable(component: Component) -> bool:
     return not isinstance(component, Service) or bool(system.flows or system.clients)
 
 
-@check("MAN010", "component-unreachable", severity=WARNING, applies=_can_be_unreachable, harm=0, when=1)
+@check(
+    "MAN010",
+    "component-unreachable",
+    severity=WARNING,
+    applies=_can_be_unreachable,
+    harm=0,
+    when=1,
+    traits=(Trait.UNUSED_COMPONENT,),
+)
 def component_unreachable(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """Nothing uses a component: a call is missing, or it is not needed.
 

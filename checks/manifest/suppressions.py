@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from archlint.analysis.analyses import Analyses
-from archlint.plugin import WARNING, Finding, Ignore, Iterator, Options, Waiver, check, either
+from archlint.plugin import WARNING, Finding, Ignore, Iterator, Options, Trait, Waiver, check, either
 from archlint.records import dataclass
 
 
-@check("MAN011", "unused-waiver", severity=WARNING, harm=0, when=1)
+@check("MAN011", "unused-waiver", severity=WARNING, harm=0, when=1, traits=(Trait.UNUSED_ACCEPTANCE,))
 def unused_waiver(waiver: Waiver, analyses: Analyses) -> Iterator[Finding]:
     """A waiver suppresses nothing.
 
@@ -217,7 +217,7 @@ def _join_fields(fields: Iterable[str], conjunction: str) -> str:
     return f"{', '.join(others)} {conjunction} {last}" if others else last
 
 
-@check("MAN014", "unused-ignore", severity=WARNING, harm=0, when=1)
+@check("MAN014", "unused-ignore", severity=WARNING, harm=0, when=1, traits=(Trait.UNUSED_ACCEPTANCE,))
 def unused_ignore(ignore: Ignore, analyses: Analyses) -> Iterator[Finding]:
     """An ignore comment suppresses nothing.
 

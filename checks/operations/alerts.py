@@ -33,6 +33,7 @@ from archlint.plugin import (
     Related,
     Service,
     System,
+    Trait,
     Unknown,
     check,
     implied_edit,
@@ -45,7 +46,15 @@ from archlint.records import dataclass
 MAX_RELATED = 3
 
 
-@check("OPS021", "golden-signals-missing", severity=INFO, mentions=("signals",), harm=2, when=2)
+@check(
+    "OPS021",
+    "golden-signals-missing",
+    severity=INFO,
+    mentions=("signals",),
+    harm=2,
+    when=2,
+    traits=(Trait.PRACTICE,),
+)
 def golden_signals_missing(system: System, analyses: Analyses) -> Iterator[Finding]:
     """A component is nearly full at peak, and nothing watches how full it is.
 
@@ -175,7 +184,15 @@ def _peak_utilization(component: Component, analyses: Analyses) -> float | None:
     return sum(parts) if parts else None
 
 
-@check("OPS022", "alerts-without-runbooks", severity=WARNING, mentions=("runbooks",), harm=2, when=2)
+@check(
+    "OPS022",
+    "alerts-without-runbooks",
+    severity=WARNING,
+    mentions=("runbooks",),
+    harm=2,
+    when=2,
+    traits=(Trait.PRACTICE,),
+)
 def alerts_without_runbooks(system: System, analyses: Analyses) -> Iterator[Finding]:
     """People must recover a component by hand, and no alert says how.
 

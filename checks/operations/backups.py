@@ -22,6 +22,7 @@ from archlint.plugin import (
     Iterator,
     NotApplicable,
     Remedy,
+    Rise,
     check,
     quoted_edit,
     stated,
@@ -34,7 +35,7 @@ _RESTORED_FROM_SNAPSHOTS = (
 """Technologies whose usual backup is a snapshot, without a log that restores any moment."""
 
 
-@check("OPS010", "no-backup", severity=ERROR, harm=5, when=2)
+@check("OPS010", "no-backup", severity=ERROR, harm=5, when=2, rises=(Rise(2, WARNING, ERROR),))
 def no_backup(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """A database has no backup: deleted data cannot be restored.
 

@@ -39,6 +39,7 @@ from archlint.plugin import (
     Related,
     Service,
     System,
+    Trait,
     Unknown,
     check,
     either,
@@ -75,7 +76,15 @@ def _change_element(system: System, name: str) -> Element:
     return Element(system, name, ("changes", name), system.manifest.changes[name])
 
 
-@check("OPS030", "all-at-once-deploy", severity=WARNING, mentions=("changes",), harm=3, when=3)
+@check(
+    "OPS030",
+    "all-at-once-deploy",
+    severity=WARNING,
+    mentions=("changes",),
+    harm=3,
+    when=3,
+    traits=(Trait.PRACTICE,),
+)
 def all_at_once_deploy(system: System, analyses: Analyses) -> Iterator[Finding]:
     """A deploy has replaced all instances before an alert can report that the new version is bad.
 
@@ -215,6 +224,7 @@ def _replaces_all(component: Component) -> bool:
     harm=2,
     when=3,
     causes=("system.rollback",),
+    traits=(Trait.PRACTICE,),
 )
 def no_automatic_rollback(subject: System | Service, analyses: Analyses) -> Iterator[Finding]:
     """A bad change cannot be rolled back: users wait for a fix.

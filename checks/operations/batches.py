@@ -18,6 +18,7 @@ from archlint.plugin import (
     Datastore,
     Finding,
     Iterator,
+    Trait,
     Unknown,
     check,
     quoted_edit,
@@ -37,6 +38,7 @@ LONG_WAIT = 60.0
     mentions=("repeats",),
     harm=4,
     when=3,
+    traits=(Trait.PRACTICE,),
 )
 def one_message_repeats_its_batch(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """One message that fails makes the consumer handle its whole batch again.

@@ -30,6 +30,7 @@ from archlint.plugin import (
     Publish,
     Related,
     Topic,
+    Trait,
     Unknown,
     check,
     edit,
@@ -61,6 +62,7 @@ def _has_bounded_buffer(edge: Item) -> bool:
     harm=5,
     when=2,
     causes=("broker.outage",),
+    traits=(Trait.GROWS_WITH_LOAD,),
 )
 def buffer_shorter_than_outage(edge: Publish | Consume, analyses: Analyses) -> Iterator[Finding]:
     """A buffer is full before the outage that it should bridge ends.

@@ -30,6 +30,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Service,
+    Trait,
     Unknown,
     check,
     edit,
@@ -106,6 +107,7 @@ def service_selects_nothing(service: Service | Datastore | Cache | Broker, analy
     mentions=("deploy", "ecs", "fargate"),
     harm=3,
     when=4,
+    traits=(Trait.PRACTICE,),
 )
 def recreate_behind_service(service: Service | Datastore | Cache | Broker, analyses: Analyses) -> Iterator[Finding]:
     """Each deploy stops a service before the new version starts.
@@ -220,6 +222,7 @@ def _is_dispensable(service: Service | Datastore | Cache | Broker) -> bool:
     mentions=("health_check",),
     harm=3,
     when=3,
+    traits=(Trait.PRACTICE,),
 )
 def rollout_without_health_check(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """A rolling deploy replaces working instances with ones that have never answered a request.
@@ -356,9 +359,10 @@ def deploy_resets_autoscaling(service: Service, analyses: Analyses) -> Iterator[
         or (spare >= 0 and before_deploy.value - reset_replicas == 1)
     )
     evidence = [Evidence("replicas after a deploy", reset_replicas), Evidence("replicas before", before_deploy.value)]
+    traits: tuple[Trait, ...] = ()
     if isinstance(max_replicas, Known) and before_deploy.value == max_replicas.value:
-        # By this row, baselines and the gate know that a higher maximum is no worse.
         evidence.append(Evidence("maximum of the autoscaler", max_replicas.value))
+        traits = (Trait.DEMAND_IS_MAXIMUM,)
     yield Finding(
         at=service,
         field="deploy.replicas",
@@ -371,6 +375,8 @@ def deploy_resets_autoscaling(service: Service, analyses: Analyses) -> Iterator[
         summary=f"each deploy sets {service.label} to {show(reset_replicas, 'replicas')}",
         mistake=not is_slight,
         exposure=before_deploy.value / reset_replicas if reset_replicas else None,
+        limit=reset_replicas,
+        traits=traits,
         evidence=tuple(evidence),
         clears=(Clear("deploy.replicas", before_deploy.value, str(before_deploy.value), INFO),),
         remedy=(

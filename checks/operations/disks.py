@@ -28,6 +28,7 @@ from archlint.plugin import (
     Options,
     Related,
     Remedy,
+    Trait,
     check,
     edit,
     need,
@@ -227,6 +228,7 @@ def _nearly_full_finding(store: Datastore, data: float, disk: float) -> Finding:
     harm=2,
     when=2,
     causes=("system.disk-alerts",),
+    traits=(Trait.PRACTICE,),
 )
 def disk_alert(store: Datastore | Broker, analyses: Analyses, options: Notice) -> Iterator[Finding]:
     """The alert for a disk comes too late to enlarge it, or does not come at all.

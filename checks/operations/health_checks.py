@@ -52,6 +52,7 @@ def is_probed(service: Service) -> bool:
     harm=4,
     when=2,
     causes=("system.deep-checks",),
+    purpose="So that a slow dependency does not take out all replicas",
 )
 def health_check_can_remove_everything(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """One slow dependency takes all instances out of service.

@@ -9,7 +9,7 @@ from archlint.analysis.cascades.loss import hanging_share
 from archlint.analysis.load.instances import fewest
 from archlint.analysis.operations.probes import balancers_of
 from archlint.analysis.replication.rotation import has_no_probe, stays_in_rotation
-from archlint.plugin import INFO, WARNING, Evidence, Finding, Service, check, need, quoted_edit, show
+from archlint.plugin import INFO, WARNING, Evidence, Finding, Service, Trait, check, need, quoted_edit, show
 
 
 @check(
@@ -20,6 +20,8 @@ from archlint.plugin import INFO, WARNING, Evidence, Finding, Service, check, ne
     mentions=("health_check",),
     harm=2,
     when=2,
+    traits=(Trait.PRACTICE,),
+    purpose="So that a replica that hangs gets no requests",
 )
 def hung_instance_stays_in_rotation(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Nothing takes an instance out of service that accepts requests and never answers.

@@ -31,6 +31,7 @@ from archlint.plugin import (
     Remedy,
     Service,
     Topic,
+    Trait,
     Unknown,
     check,
     edit,
@@ -181,6 +182,7 @@ def _topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
         summary=f"{topic.name.rpartition('/')[2]} has no dead letter queue",
         remedy=dead_letter_advice.for_topic(topic),
         rule="no-dead-letters",
+        traits=(Trait.PRACTICE,),
         cause="queue without dead letters",
     )
 
@@ -228,6 +230,7 @@ def _unwatched_dead_letters_finding(topic: Topic, dead_letters: Topic) -> Findin
         remedy=f"Add an alert on the number of messages in {name} (" + quoted_edit("alert: true") + ").",
         key=topic.name,
         rule="no-alert",
+        traits=(Trait.PRACTICE,),
         cause="dead letters without an alert",
         caused_by=alarm and Related(*alarm),
     )
@@ -386,11 +389,20 @@ def _endless_redelivery_finding(consume: Consume, analyses: Analyses, *, crashes
         summary=summary,
         remedy=_LIMIT_DELIVERIES if _has_dead_letters(consume) else dead_letter_advice.for_consumer(consume),
         rule="no-dead-letters",
+        traits=(Trait.PRACTICE,),
         caused_by=None if topic is None else Related(topic.broker, "delivers it again", "topics"),
     )
 
 
-@check("OPS081", "poison-message-blocks", severity=WARNING, applies=_may_give_up, harm=2, when=3)
+@check(
+    "OPS081",
+    "poison-message-blocks",
+    severity=WARNING,
+    applies=_may_give_up,
+    harm=2,
+    when=3,
+    traits=(Trait.PRACTICE,),
+)
 def poison_message_blocks(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """One bad message blocks later messages for longer than the allowed lag.
 

@@ -16,6 +16,7 @@ from archlint.plugin import (
     Related,
     System,
     Topic,
+    Trait,
     check,
     implied_edit,
     quoted_edit,
@@ -26,7 +27,15 @@ MAX_NAMED = 3
 """Components that a message names; the rest are counted."""
 
 
-@check("OPS014", "not-started-again", severity=WARNING, mentions=("restart",), harm=4, when=3)
+@check(
+    "OPS014",
+    "not-started-again",
+    severity=WARNING,
+    mentions=("restart",),
+    harm=4,
+    when=3,
+    traits=(Trait.WHOLE_HOST, Trait.PRACTICE),
+)
 def not_started_again(system: System, analyses: Analyses) -> Iterator[Finding]:
     """A component stays down after a crash or a reboot of its host.
 

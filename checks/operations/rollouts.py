@@ -27,6 +27,7 @@ from archlint.plugin import (
     Known,
     NotApplicable,
     Related,
+    Rise,
     System,
     Unknown,
     check,
@@ -62,6 +63,7 @@ class _Hit:
     mentions=("changes",),
     harm=3,
     when=3,
+    rises=(Rise(2, INFO, ERROR),),
 )
 def change_class_not_staged(system: System, analyses: Analyses) -> Iterator[Finding]:
     """A bad change reaches all users at once.

@@ -13,13 +13,22 @@ from archlint.plugin import (
     Finding,
     Iterator,
     NotApplicable,
+    Trait,
     check,
     quoted_edit,
     stated,
 )
 
 
-@check("OPS015", "data-lost-with-its-instance", severity=WARNING, mentions=("disk.persistent",), harm=5, when=3)
+@check(
+    "OPS015",
+    "data-lost-with-its-instance",
+    severity=WARNING,
+    mentions=("disk.persistent",),
+    harm=5,
+    when=3,
+    traits=(Trait.LOST_VOLUME,),
+)
 def data_lost_with_its_instance(store: Datastore | Broker, analyses: Analyses) -> Iterator[Finding]:
     """A datastore or broker loses its data when its instance is replaced.
 

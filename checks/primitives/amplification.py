@@ -34,6 +34,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Service,
+    Trait,
     Unknown,
     check,
     implied_edit,
@@ -405,6 +406,7 @@ def _flow_findings(flow: Flow) -> Iterator[Finding]:
     harm=2,
     when=2,
     causes=("call.retries", "target.retries"),
+    traits=(Trait.PRACTICE,),
 )
 def no_retry_budget(call: Call | Flow, analyses: Analyses) -> Iterator[Finding]:
     """Retries have no budget, and one request becomes more than four tries.

@@ -36,6 +36,7 @@ from archlint.plugin import (
     Related,
     Service,
     Severity,
+    Trait,
     Unknown,
     check,
     edit,
@@ -66,6 +67,7 @@ def _could_use_a_breaker(call: Call) -> bool:
     harm=2,
     when=2,
     causes=("call.timeout", "target.breaker", "component.slots"),
+    traits=(Trait.PRACTICE,),
 )
 def no_circuit_breaker(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """Calls to a failing service are not stopped, and each request waits.
@@ -366,6 +368,7 @@ def _strictest_availability(call: Call, analyses: Analyses) -> Promise | None:
     harm=2,
     when=2,
     causes=("target.fallback",),
+    traits=(Trait.PRACTICE,),
 )
 def breaker_without_fallback(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """An open circuit breaker stops a flow for longer than its SLO allows.

@@ -25,6 +25,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Service,
+    Trait,
     check,
     edit,
     either,
@@ -48,6 +49,7 @@ def _names_a_pool(call: Call) -> bool:
     harm=3,
     when=2,
     causes=("component.slots",),
+    traits=(Trait.PRACTICE,),
 )
 def shared_pool_across_dependencies(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """One slow dependency takes all connections of a pool that others use too.
@@ -149,6 +151,7 @@ def _has_bulkhead_limit(call: Call) -> bool:
     applies=_has_bulkhead_limit,
     harm=3,
     when=4,
+    traits=(Trait.GROWS_WITH_LOAD,),
 )
 def bulkhead_below_normal_load(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """A bulkhead refuses calls although nothing is slow.

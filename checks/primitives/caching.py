@@ -38,6 +38,7 @@ from archlint.plugin import (
     Known,
     NotApplicable,
     Related,
+    Trait,
     Unknown,
     check,
     either,
@@ -57,7 +58,15 @@ def _may_have_a_source(cache: Cache) -> bool:
     return bool(cache.spec.backed_by != "none")
 
 
-@check("PRM110", "cache-without-invalidation-or-ttl", severity=WARNING, applies=_may_have_a_source, harm=2, when=4)
+@check(
+    "PRM110",
+    "cache-without-invalidation-or-ttl",
+    severity=WARNING,
+    applies=_may_have_a_source,
+    harm=2,
+    when=4,
+    traits=(Trait.PRACTICE,),
+)
 def cache_without_invalidation_or_ttl(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     """A cache can serve outdated data forever.
 
@@ -132,7 +141,15 @@ def _has_backing_store(cache: Cache) -> bool:
     return cache.backed_by is not None
 
 
-@check("PRM112", "cold-cache-overloads-store", severity=ERROR, applies=_has_backing_store, harm=3, when=2)
+@check(
+    "PRM112",
+    "cold-cache-overloads-store",
+    severity=ERROR,
+    applies=_has_backing_store,
+    harm=3,
+    when=2,
+    traits=(Trait.GROWS_WITH_LOAD,),
+)
 def cold_cache_overloads_store(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     """A cold cache overloads the database or service behind it.
 

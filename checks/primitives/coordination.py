@@ -32,6 +32,7 @@ from archlint.plugin import (
     Publish,
     Related,
     Remedy,
+    Rise,
     Topic,
     Unknown,
     check,
@@ -174,7 +175,7 @@ def election_timeout_against_rtt(store: Datastore | Broker, analyses: Analyses) 
     )
 
 
-@check("PRM131", "lock-without-timeout-or-fencing", severity=ERROR, harm=5, when=3)
+@check("PRM131", "lock-without-timeout-or-fencing", severity=ERROR, harm=5, when=3, rises=(Rise(2, WARNING, ERROR),))
 def lock_without_timeout_or_fencing(lock: Lock, analyses: Analyses) -> Iterator[Finding]:
     """A lock is never released, or has two holders.
 

@@ -40,6 +40,7 @@ from archlint.plugin import (
     Publish,
     Related,
     Remedy,
+    Rise,
     Topic,
     Unknown,
     check,
@@ -71,6 +72,7 @@ LONGEST_TTL = 86400.0
     harm=5,
     when=3,
     causes=("publisher.outbox",),
+    rises=(Rise(5, INFO, WARNING),),
 )
 def dual_write(edge: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
     """A crash can leave a database and its messages out of sync.

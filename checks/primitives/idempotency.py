@@ -16,8 +16,18 @@ from archlint.analysis.duplicates.detection import (
 from archlint.checks.grading import grade
 from archlint.checks.primitives.duplicate_grades import SEVERITIES, states_no_write
 from archlint.checks.primitives.duplicate_words import describe
-from archlint.plugin import ERROR, Call, Consume, Finding, Iterator, Severity, check
+from archlint.plugin import ERROR, INFO, WARNING, Call, Consume, Finding, Iterator, Rise, Severity, check
 from archlint.records import replace
+
+_RISES = (
+    Rise(2, INFO, ERROR),
+    Rise(3, INFO, WARNING),
+    Rise(3, WARNING, ERROR),
+    Rise(4, INFO, ERROR),
+    Rise(4, WARNING, ERROR),
+    Rise(5, WARNING, ERROR),
+)
+"""The checks of retried calls and of redelivered messages share their grades."""
 
 
 @check(
@@ -28,6 +38,7 @@ from archlint.records import replace
     hides=("PRM073",),
     harm=5,
     when=3,
+    rises=_RISES,
 )
 def retry_without_idempotency(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """A write is retried and may be done twice.
@@ -109,7 +120,7 @@ def retry_without_idempotency(call: Call, analyses: Analyses) -> Iterator[Findin
     yield from worst_by_key.values()
 
 
-@check("PRM072", "duplicate-delivery-unhandled", severity=ERROR, harm=5, when=3)
+@check("PRM072", "duplicate-delivery-unhandled", severity=ERROR, harm=5, when=3, rises=_RISES)
 def duplicate_delivery_unhandled(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """A message is delivered twice and may be processed twice.
 

@@ -41,9 +41,11 @@ from archlint.plugin import (
     Lock,
     NotApplicable,
     Remedy,
+    Rise,
     Service,
     Severity,
     Topic,
+    Trait,
     Unknown,
     check,
     edit,
@@ -125,6 +127,9 @@ class _Work(NamedTuple):
     mentions=("consumes", "jobs", "locks", "settings"),
     harm=4,
     when=3,
+    traits=(Trait.OVERLAPPING_RUNS,),
+    purpose="So that a message is not delivered again meanwhile",
+    rises=(Rise(3, INFO, WARNING),),
 )
 def work_outlives_its_lease(claim: Consume | Job | Lock | Service, analyses: Analyses) -> Iterator[Finding]:
     """Work takes longer than its lease, and is started a second time.

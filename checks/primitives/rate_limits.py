@@ -28,7 +28,9 @@ from archlint.plugin import (
     Network,
     NotApplicable,
     Related,
+    Rise,
     Service,
+    Trait,
     check,
     edit,
     either,
@@ -54,6 +56,7 @@ def _states_no_load_shedding(service: Service) -> bool:
     applies=_states_no_load_shedding,
     harm=3,
     when=2,
+    traits=(Trait.PRACTICE,),
 )
 def no_load_shedding(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """A service lets in more than it can serve, and refuses nothing.
@@ -192,6 +195,8 @@ def _has_rate_limit(component: Component) -> bool:
     mentions=("rate_limit",),
     harm=3,
     when=4,
+    traits=(Trait.GROWS_WITH_LOAD,),
+    rises=(Rise(4, INFO, WARNING), Rise(5, INFO, WARNING)),
 )
 def rate_limit_below_peak(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A rate limit of your own refuses a part of the normal peak.

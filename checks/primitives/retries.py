@@ -48,6 +48,7 @@ from archlint.plugin import (
     Remedy,
     Service,
     Severity,
+    Trait,
     Unknown,
     check,
     edit,
@@ -81,6 +82,7 @@ TAKES_A_WHOLE_TRY = frozenset({"any", "timeout", "connect"})
     harm=3,
     when=2,
     causes=("call.retries", "target.retries"),
+    traits=(Trait.PRACTICE,),
 )
 def retry_without_backoff(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """Retries follow at once and add load to a failing service.
@@ -176,6 +178,8 @@ def _no_backoff_finding(call: Call, field: str, message: str, unstated: str = ""
     harm=2,
     when=2,
     causes=("call.retries", "target.retries"),
+    traits=(Trait.PRACTICE,),
+    purpose="So that the replicas do not retry together",
 )
 def retry_without_jitter(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """Callers that fail together retry at the same moment.

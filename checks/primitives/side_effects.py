@@ -22,6 +22,7 @@ from archlint.plugin import (
     Iterator,
     NotApplicable,
     Related,
+    Rise,
     Service,
     Severity,
     Unknown,
@@ -56,6 +57,7 @@ def _goes_to_external(call: Call) -> bool:
     harm=5,
     when=2,
     causes=("component.side-effects",),
+    rises=(Rise(2, WARNING, ERROR),),
 )
 def side_effect_before_durable_write(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """Money is charged or a mail is sent again, because the first time was not recorded.

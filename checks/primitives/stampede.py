@@ -21,6 +21,7 @@ from archlint.plugin import (
     Known,
     NotApplicable,
     Related,
+    Trait,
     Unknown,
     check,
     either,
@@ -38,7 +39,15 @@ def _rebuilds_entries(cache: Cache) -> bool:
     return cache.backed_by is not None or (cache.spec.backed_by is None and cache.spec.regeneration is not None)
 
 
-@check("PRM111", "stampede-unprotected", severity=WARNING, applies=_rebuilds_entries, harm=2, when=2)
+@check(
+    "PRM111",
+    "stampede-unprotected",
+    severity=WARNING,
+    applies=_rebuilds_entries,
+    harm=2,
+    when=2,
+    traits=(Trait.PRACTICE,),
+)
 def stampede_unprotected(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     """An expired cache entry is rebuilt by many requests at once.
 

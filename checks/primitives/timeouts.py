@@ -35,6 +35,7 @@ from archlint.plugin import (
     NotApplicable,
     Publish,
     Remedy,
+    Trait,
     check,
     either,
     need,
@@ -68,6 +69,7 @@ def _needs_a_timeout(call: Call | Publish) -> bool:
     harm=4,
     when=2,
     causes=("call.timeout", "target.timeout"),
+    traits=(Trait.PRACTICE,),
 )
 def no_timeout(call: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
     """A call has no timeout and can wait forever.

@@ -36,7 +36,7 @@ API_VERSION ERROR INFO NONE WARNING Broker Cache Call Caller Check Clear Client 
 Element Evaluation Evidence Extension External Finding Flow Ignore Item Iterator Job Known Lock Network NotApplicable
 Options Publish Related Service Severity System Topic Transaction Unknown Waiver check given is_stated need present
 quantity show stated Change FileFinding Object Part Production Resource Revisions Workload is_certain
-Citation Fix Remedy edit either implied_edit quoted_edit
+Citation Fix Remedy edit either implied_edit quoted_edit Rise Trait
 """
 
 

@@ -9,7 +9,7 @@ from importlib import import_module
 from typing import Any
 
 from archlint.engine.plugins import BUILT_IN, EntryPoint
-from archlint.plugin import Check, Severity
+from archlint.plugin import Check, Rise, Severity, Trait
 
 INDEX = "archlint.checks.index"
 
@@ -52,14 +52,29 @@ def deferred_checks(entry: EntryPoint) -> dict[str, Check]:
 
 FIELDS = (
     "module", "code", "name", "severity", "subject", "needs", "states", "subsumes", "status", "since", "default",
-    "absence", "harm", "when", "mentions", "causes", "rules", "hides", "applies", "function",
+    "absence", "harm", "when", "mentions", "causes", "rules", "hides", "traits", "purpose", "rises", "applies",
+    "function",
 )  # fmt: skip
 """The columns of a row in the index. For `applies` it stores whether there is one, for `function` the name."""
+
+
+def index_row(check: Check) -> tuple[object, ...]:
+    """Return the row of a check in the index. It has only plain values."""
+    plain = {
+        "severity": int(check.severity),
+        "traits": tuple(trait.value for trait in check.traits),
+        "rises": tuple((rise.release, int(rise.before), int(rise.most)) for rise in check.rises),
+        "applies": bool(check.applies),
+        "function": check.function.__name__,
+    }
+    return tuple(plain.get(name, getattr(check, name)) for name in FIELDS)
 
 
 def _check_from_index_row(row: tuple[Any, ...]) -> Check:
     fields = dict(zip(FIELDS, row, strict=True))
     fields["severity"] = Severity(fields["severity"])
+    fields["traits"] = tuple(map(Trait, fields["traits"]))
+    fields["rises"] = tuple(Rise(number, Severity(before), Severity(most)) for number, before, most in fields["rises"])
     fields["applies"] = bool if fields["applies"] else None
     fields["function"] = Deferred(fields["module"], fields["function"])
     return Check(**fields)

@@ -125,6 +125,7 @@ def _to_element_finding(finding: FileFinding, place: FilePlace, key: str) -> Fin
         severity=Severity(finding.severity) if finding.severity else None,
         assumes=finding.assumes,
         mistake=True,
+        traits=finding.traits,
     )
 
 

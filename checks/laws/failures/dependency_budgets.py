@@ -26,6 +26,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Remedy,
+    Rise,
     Severity,
     Unknown,
     check,
@@ -64,6 +65,7 @@ def may_have_availability(component: Component) -> bool:
     harm=3,
     when=2,
     causes=("component.loss",),
+    rises=(Rise(2, INFO, WARNING),),
 )
 def promise_above_dependency(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A flow promises more availability than one of its dependencies allows.

@@ -53,7 +53,15 @@ def _must_keep_writes(store: Store) -> bool:
     return isinstance(store, Datastore) or store.spec.rpo is not None or bool(store.spec.holds_jobs)
 
 
-@check("LAW013", "failover-loses-writes", severity=ERROR, applies=_must_keep_writes, harm=5, when=2)
+@check(
+    "LAW013",
+    "failover-loses-writes",
+    severity=ERROR,
+    applies=_must_keep_writes,
+    harm=5,
+    when=2,
+    purpose="So that a failover loses no writes",
+)
 def failover_loses_writes(store: Datastore | Cache | Broker, analyses: Analyses) -> Iterator[Finding]:
     """A failover loses acknowledged writes.
 

@@ -55,8 +55,10 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Remedy,
+    Rise,
     Service,
     Topic,
+    Trait,
     Unknown,
     check,
     edit,
@@ -77,7 +79,15 @@ def _has_a_region(component: Component) -> bool:
     return is_run_here(component) or (isinstance(component, External) and component.spec.region is not None)
 
 
-@check("LAW122", "single-region-for-the-promise", severity=ERROR, applies=_has_a_region, harm=3, when=1)
+@check(
+    "LAW122",
+    "single-region-for-the-promise",
+    severity=ERROR,
+    applies=_has_a_region,
+    harm=3,
+    when=1,
+    traits=(Trait.FAILURE_DOMAIN,),
+)
 def single_region_for_the_promise(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """Losing one region stops a flow.
 
@@ -174,6 +184,7 @@ def _may_fail_over(component: Component) -> bool:
     harm=2,
     when=2,
     causes=("component.loss",),
+    rises=(Rise(2, INFO, WARNING), Rise(4, INFO, WARNING)),
 )
 def failover_manual_or_unproven(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A flow depends on a failover that is manual, untested or too slow.

@@ -21,7 +21,9 @@ from archlint.plugin import (
     Finding,
     NotApplicable,
     Remedy,
+    Rise,
     Severity,
+    Trait,
     check,
     show,
     stated,
@@ -37,6 +39,8 @@ from archlint.plugin import (
     mentions=("capacity", "pool", "consumes", "pools-connections"),
     harm=3,
     when=2,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
+    rises=(Rise(2, INFO, WARNING),),
 )
 def no_capacity_after_instance_loss(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """After losing one instance, the others cannot serve the peak.

@@ -21,6 +21,8 @@ from archlint.checks.laws.failures.single_points.place_remedies import placement
 from archlint.checks.laws.failures.single_points.severities import severity_of
 from archlint.plugin import (
     ERROR,
+    INFO,
+    WARNING,
     Component,
     Evidence,
     Finding,
@@ -28,6 +30,7 @@ from archlint.plugin import (
     Known,
     NotApplicable,
     Related,
+    Rise,
     Severity,
     Topic,
     Unknown,
@@ -53,6 +56,8 @@ def _may_need_a_quorum(component: Component) -> bool:
     mentions=DATA_SECTIONS,
     harm=3,
     when=1,
+    purpose="So that the quorum survives the loss of one place",
+    rises=(Rise(2, INFO, WARNING),),
 )
 def quorum_lost_with_a_domain(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """Losing one zone or rack costs a cluster its quorum and stops a flow.

@@ -22,7 +22,21 @@ from archlint.checks.laws.failures.single_points.messages import (
 )
 from archlint.checks.laws.failures.single_points.place_remedies import remedy_for_domain, remedy_for_zone
 from archlint.checks.laws.failures.single_points.severities import grade_of, is_reported, severity_of
-from archlint.plugin import ERROR, INFO, Component, External, Finding, Iterator, NotApplicable, Topic, Unknown, check
+from archlint.plugin import (
+    ERROR,
+    INFO,
+    WARNING,
+    Component,
+    External,
+    Finding,
+    Iterator,
+    NotApplicable,
+    Rise,
+    Topic,
+    Trait,
+    Unknown,
+    check,
+)
 from archlint.records import replace
 
 
@@ -35,6 +49,14 @@ from archlint.records import replace
     harm=3,
     when=3,
     causes=("component.loss",),
+    traits=(Trait.SINGLE_INSTANCE,),
+    rises=(
+        Rise(2, INFO, WARNING),
+        Rise(3, WARNING, ERROR),
+        Rise(4, INFO, WARNING),
+        Rise(5, INFO, ERROR),
+        Rise(5, WARNING, ERROR),
+    ),
 )
 def single_point_of_failure(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """Losing one instance stops a flow.
@@ -133,7 +155,17 @@ def _worst_of(losses: list[StopsFlows]) -> StopsFlows:
     return max(losses, key=lambda loss: grade_of(loss).severity)
 
 
-@check("LAW121", "single-zone", severity=ERROR, applies=is_run_here, harm=3, when=1, causes=("component.loss",))
+@check(
+    "LAW121",
+    "single-zone",
+    severity=ERROR,
+    applies=is_run_here,
+    harm=3,
+    when=1,
+    causes=("component.loss",),
+    traits=(Trait.FAILURE_DOMAIN,),
+    rises=(Rise(2, INFO, WARNING), Rise(4, INFO, WARNING)),
+)
 def single_zone(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """Losing one zone stops a flow.
 
@@ -193,7 +225,15 @@ def single_zone(component: Component, analyses: Analyses) -> Iterator[Finding]:
             raise NotApplicable
 
 
-@check("LAW124", "shared-failure-domain", severity=ERROR, harm=3, when=1)
+@check(
+    "LAW124",
+    "shared-failure-domain",
+    severity=ERROR,
+    harm=3,
+    when=1,
+    traits=(Trait.FAILURE_DOMAIN,),
+    rises=(Rise(2, INFO, WARNING), Rise(4, INFO, WARNING)),
+)
 def shared_failure_domain(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """Losing one shared rack, power feed, building or account stops a flow.
 

@@ -20,6 +20,7 @@ from archlint.plugin import (
     NotApplicable,
     Remedy,
     Service,
+    Trait,
     check,
     need,
     quoted_edit,
@@ -43,6 +44,8 @@ def _is_in_several_zones(service: Service) -> bool:
     harm=3,
     when=1,
     causes=("component.capacity",),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
+    purpose="So that the peak fits without one zone",
 )
 def no_capacity_after_zone_loss(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """After losing a zone, the other replicas cannot serve the peak.

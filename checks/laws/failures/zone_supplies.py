@@ -21,6 +21,7 @@ from archlint.plugin import (
     Finding,
     NotApplicable,
     Remedy,
+    Trait,
     check,
     edit,
     either,
@@ -47,6 +48,7 @@ def _may_span_zones(component: Component) -> bool:
     mentions=("zones",),
     harm=2,
     when=1,
+    traits=(Trait.GROWS_WITH_LOAD,),
 )
 def resource_short_after_zone_loss(component: Component, analyses: Analyses, options: Ports) -> Iterator[Finding]:
     """After losing a zone, too few connections, consumers or nodes are left for the peak.

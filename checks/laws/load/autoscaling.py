@@ -19,6 +19,7 @@ from archlint.plugin import (
     Known,
     NotApplicable,
     Service,
+    Trait,
     Unknown,
     check,
     either,
@@ -48,6 +49,8 @@ def _has_autoscaling(service: Service) -> bool:
     mentions=("autoscaling",),
     harm=2,
     when=4,
+    traits=(Trait.MARGIN,),
+    purpose="So that requests do not pile up until new replicas start",
 )
 def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """A surge fails requests before autoscaling has added the instances for it.

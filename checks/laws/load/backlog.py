@@ -37,6 +37,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Topic,
+    Trait,
     Unknown,
     check,
     edit,
@@ -65,6 +66,7 @@ Consumers that need longer are more than 80% busy without any outage.
     applies=lambda consume: consume.topic is not None,
     harm=2,
     when=2,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
 )
 def drain_time_after_outage(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """After an outage, consumers take too long to catch up.

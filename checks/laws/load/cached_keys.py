@@ -22,6 +22,7 @@ from archlint.analysis.settings.configuration import size as size_in
 from archlint.analysis.technology import mode_of, runs, with_capacity
 from archlint.checks.split_keys import copies_of_entry
 from archlint.plugin import (
+    INFO,
     NONE,
     WARNING,
     Cache,
@@ -31,6 +32,8 @@ from archlint.plugin import (
     Iterator,
     Known,
     NotApplicable,
+    Rise,
+    Trait,
     Unknown,
     check,
     edit,
@@ -233,7 +236,14 @@ def _memory_size_clear(size: float) -> Clear:
 
 
 @check(
-    "LAW083", "hot-key-on-one-node", severity=WARNING, mentions=("hottest_key", "keys", "zipf", *_CDNS), harm=3, when=4
+    "LAW083",
+    "hot-key-on-one-node",
+    severity=WARNING,
+    mentions=("hottest_key", "keys", "zipf", *_CDNS),
+    harm=3,
+    when=4,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD),
+    rises=(Rise(4, INFO, WARNING),),
 )
 def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     """One hot key overloads the cache node that holds it.

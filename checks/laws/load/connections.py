@@ -28,6 +28,7 @@ from archlint.plugin import (
     Related,
     Remedy,
     Service,
+    Trait,
     Unknown,
     check,
     edit,
@@ -82,6 +83,7 @@ def _has_connection_settings(call: Call | Flow) -> bool:
     harm=2,
     when=4,
     causes=("target.connections",),
+    traits=(Trait.GROWS_WITH_LOAD,),
 )
 def connection_churn(call_or_flow: Call | Flow, analyses: Analyses, options: Ports) -> Iterator[Finding]:
     """Calls fail because ports run out or idle connections close too early.

@@ -30,6 +30,7 @@ from archlint.plugin import (
     Related,
     Remedy,
     Service,
+    Trait,
     check,
     edit,
     either,
@@ -62,6 +63,7 @@ def _may_be_overloaded(component: Component) -> bool:
     mentions=("any_of", "fallback", "failover.to"),
     harm=3,
     when=2,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
 )
 def failure_state_overload(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """When one component fails, its load overloads the component that takes over.
@@ -213,6 +215,7 @@ def _deploy_stops_replicas_first(service: Service, analyses: Analyses) -> bool:
     harm=3,
     when=3,
     causes=("component.capacity",),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
 )
 def capacity_during_deploy(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """While a deploy replaces instances, the others cannot serve the load.

@@ -25,6 +25,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Service,
+    Trait,
     Unknown,
     check,
     edit,
@@ -54,6 +55,7 @@ def _calls_at_start(component: Component) -> bool:
     mentions=("requests_per_start", "reconnect", "phase"),
     harm=4,
     when=1,
+    traits=(Trait.MARGIN,),
 )
 def recovery_herd(caller: Component, analyses: Analyses) -> Iterator[Finding]:
     """When an outage ends, all clients come at the same time and overload the system again.

@@ -24,6 +24,7 @@ from archlint.plugin import (
     NotApplicable,
     Remedy,
     Service,
+    Trait,
     check,
     edit,
     either,
@@ -42,6 +43,7 @@ from archlint.records import replace
     harm=3,
     when=4,
     causes=("component.capacity",),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.OVERLOAD),
 )
 def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """At peak, more requests are in flight than the replicas have slots for.

@@ -30,6 +30,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Service,
+    Trait,
     check,
     edit,
     either,
@@ -60,6 +61,7 @@ def _has_a_pool(call: Call) -> bool:
     mentions=("pool", "through", "settings"),
     harm=3,
     when=4,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.OVERLOAD),
 )
 def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """At peak, requests need more connections than the pools hold.

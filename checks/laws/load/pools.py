@@ -23,6 +23,7 @@ from archlint.analysis.load.offered_load import Load
 from archlint.analysis.technology import known_technology, server_of
 from archlint.checks.counts import edit_count
 from archlint.checks.pool_sizes import MAX_NAMED, add_pooler, fewer_connections, least_size, takes_a_pooler
+from archlint.checks.purposes import WITHIN_CONNECTION_LIMIT
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -36,6 +37,7 @@ from archlint.plugin import (
     Network,
     Related,
     Remedy,
+    Trait,
     Unknown,
     check,
     edit,
@@ -64,6 +66,8 @@ def _has_connection_figures(server: Component) -> bool:
     mentions=("pool", "connections"),
     harm=3,
     when=3,
+    traits=(Trait.CONNECTION_LIMIT, Trait.SHARED_BUDGET),
+    purpose=WITHIN_CONNECTION_LIMIT,
 )
 def pools_exceed_connections(store: Component, analyses: Analyses) -> Iterator[Finding]:
     """Connection pools can open more connections than the store accepts.

@@ -37,6 +37,7 @@ from archlint.plugin import (
     Remedy,
     Service,
     Severity,
+    Trait,
     Unknown,
     check,
     edit,
@@ -64,6 +65,7 @@ def _can_have_utilisation(component: Component) -> bool:
     harm=3,
     when=4,
     causes=("component.capacity",),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.WRITE_LOAD, Trait.OVERLOAD, Trait.MARGIN),
 )
 def utilisation(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """The peak load is close to or above what a component can serve.

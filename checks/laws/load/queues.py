@@ -55,6 +55,7 @@ from archlint.plugin import (
     Service,
     Severity,
     Topic,
+    Trait,
     Unknown,
     check,
     edit,
@@ -100,6 +101,7 @@ def _can_be_unbounded(component: Component) -> bool:
     harm=3,
     when=2,
     causes=("broker.retention",),
+    traits=(Trait.PRACTICE,),
 )
 def unbounded_queue(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A queue without a limit grows until memory or disk is full.
@@ -278,6 +280,7 @@ def _limits_by_default(topic: Topic, analyses: Analyses) -> bool:
     hides=("LIM105",),
     harm=2,
     when=4,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.CONSUMER_LOAD, Trait.OVERLOAD),
 )
 def consumers_slower_than_producers(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """Consumers are slower than producers, so the backlog grows.

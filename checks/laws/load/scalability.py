@@ -32,6 +32,7 @@ from archlint.plugin import (
     NotApplicable,
     Options,
     Service,
+    Trait,
     Unknown,
     check,
     either,
@@ -321,6 +322,7 @@ def _largest_useful_count(law: Usl, min_gain: float, max_count: int) -> int:
     mentions=("usl", "capacity.measured"),
     harm=3,
     when=4,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.OVERLOAD),
 )
 def usl_capacity_below_peak(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Replicas that share state cannot serve the peak load.

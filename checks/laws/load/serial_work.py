@@ -21,6 +21,7 @@ from archlint.plugin import (
     Lock,
     NotApplicable,
     Service,
+    Trait,
     Unknown,
     check,
     edit,
@@ -56,6 +57,7 @@ def _is_partly_serial(service: Service) -> bool:
     mentions=("serial_fraction",),
     harm=3,
     when=4,
+    traits=(Trait.GROWS_WITH_LOAD,),
 )
 def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Serial work limits a service, however many replicas it has.
@@ -202,7 +204,15 @@ def _serial_work_clears(service: Service, serial: float, rate: float, count: int
         yield Clear("replicas", needed, str(needed), ERROR if is_near else WARNING)
 
 
-@check("LAW041", "single-writer-below-demand", severity=ERROR, subsumes=("LAW130",), harm=3, when=4)
+@check(
+    "LAW041",
+    "single-writer-below-demand",
+    severity=ERROR,
+    subsumes=("LAW130",),
+    harm=3,
+    when=4,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.OVERLOAD),
+)
 def single_writer_below_demand(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """More writes arrive than the single writer node can take.
 

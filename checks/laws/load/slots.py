@@ -37,7 +37,9 @@ from archlint.plugin import (
     Publish,
     Related,
     Remedy,
+    Rise,
     Service,
+    Trait,
     Unknown,
     check,
     edit,
@@ -72,6 +74,9 @@ def _holds_a_slot(call_or_publish: Call | Publish) -> bool:
     harm=3,
     when=2,
     causes=("target.slowness", "component.slots", "call.timeout"),
+    traits=(Trait.GROWS_WITH_LOAD,),
+    purpose="So that a slow dependency does not hold all slots",
+    rises=(Rise(2, INFO, WARNING),),
 )
 def slow_dependency_holds_all_slots(item: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
     """One slow dependency holds all slots of its caller.

@@ -47,6 +47,7 @@ from archlint.plugin import (
     Related,
     Remedy,
     Service,
+    Trait,
     Unknown,
     check,
     edit,
@@ -83,6 +84,7 @@ def _may_have_latency_objective(service: Service) -> bool:
     harm=2,
     when=4,
     causes=("component.capacity",),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
 )
 def queueing_delay_over_slo(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Requests wait longer for a free server than the objective allows.
@@ -266,6 +268,7 @@ def _has_capacity_to_check(component: Component) -> bool:
     mentions=("surge", "burst"),
     harm=3,
     when=3,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
 )
 def surge_not_survivable(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A load surge that must be survived is more than a component can serve.

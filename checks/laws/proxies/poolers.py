@@ -8,6 +8,7 @@ from archlint.analysis.load.callers import calls_at, is_pooler, opened_by
 from archlint.analysis.load.instances import greatest, serving_nodes
 from archlint.analysis.load.poolers import keeps_sessions, pool_mode, sessions_of_a_node, stated_pool_mode
 from archlint.checks.pool_sizes import lower_pools, smaller_pools
+from archlint.checks.purposes import WITHIN_CONNECTION_LIMIT
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -19,6 +20,7 @@ from archlint.plugin import (
     Network,
     Related,
     Service,
+    Trait,
     Unknown,
     check,
     edit,
@@ -40,6 +42,8 @@ def _is_used_pooler(component: Component) -> bool:
     mentions=("kind", "pools-connections"),
     harm=4,
     when=4,
+    traits=(Trait.SHARED_BUDGET,),
+    purpose=WITHIN_CONNECTION_LIMIT,
 )
 def sessions_exceed_pooler(pooler: Component, analyses: Analyses) -> Iterator[Finding]:
     """A pooler in session mode has fewer connections than its clients keep open.

@@ -24,6 +24,7 @@ from archlint.plugin import (
     Related,
     Service,
     System,
+    Trait,
     Unknown,
     check,
     either,
@@ -50,6 +51,7 @@ def needs_an_owner(component: Component) -> bool:
     harm=1,
     when=1,
     causes=("system.owners",),
+    traits=(Trait.PRACTICE,),
 )
 def component_without_owner(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """No team gets the alerts of a component.

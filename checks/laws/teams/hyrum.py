@@ -27,6 +27,7 @@ from archlint.plugin import (
     NotApplicable,
     Service,
     Topic,
+    Trait,
     Unknown,
     check,
     either,
@@ -69,6 +70,7 @@ def _consumer_count(service: Service, analyses: Analyses) -> int | None:
     harm=2,
     when=2,
     causes=("system.versions",),
+    traits=(Trait.PRACTICE,),
 )
 def api_without_version_or_deprecation(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """An API can change without a version or notice and break its consumers.
@@ -167,6 +169,7 @@ def _team_of_data(store: Component, analyses: Analyses) -> str | None:
     harm=1,
     when=1,
     causes=("target.interface",),
+    traits=(Trait.PRACTICE,),
 )
 def undocumented_interface(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """A component depends on something that its owner can change any day.
@@ -264,6 +267,7 @@ def undocumented_interface(call: Call, analyses: Analyses) -> Iterator[Finding]:
     harm=2,
     when=2,
     causes=("system.contract-tests",),
+    traits=(Trait.PRACTICE,),
 )
 def consumers_without_contract_tests(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """A release can break API consumers because their tests do not run first.
@@ -324,7 +328,15 @@ def consumers_without_contract_tests(service: Service, analyses: Analyses) -> It
     )
 
 
-@check("LAW113", "topic-schema-without-compatibility", severity=WARNING, harm=2, when=2, causes=("broker.schemas",))
+@check(
+    "LAW113",
+    "topic-schema-without-compatibility",
+    severity=WARNING,
+    harm=2,
+    when=2,
+    causes=("broker.schemas",),
+    traits=(Trait.PRACTICE,),
+)
 def topic_schema_without_compatibility(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
     """A new message format can stop the consumers of a topic.
 

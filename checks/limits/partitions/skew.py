@@ -9,7 +9,7 @@ from archlint.analysis.load.row_locks import locks_rows
 from archlint.checks.limits.partitions.keys import overloads_by_hot_keys, too_few_values
 from archlint.checks.limits.partitions.messages import finding_of, finding_of_other_key
 from archlint.checks.limits.partitions.severities import severity_of
-from archlint.plugin import ERROR, WARNING, Component, Finding, Iterator, check, stated
+from archlint.plugin import ERROR, INFO, WARNING, Component, Finding, Iterator, Rise, Trait, check, stated
 
 
 def may_have_hot_spot(component: Component) -> bool:
@@ -27,6 +27,8 @@ def may_have_hot_spot(component: Component) -> bool:
     states=("partition_key", "key", "indexes"),
     harm=3,
     when=4,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD),
+    rises=(Rise(3, WARNING, ERROR), Rise(4, INFO, WARNING)),
 )
 def hot_partition(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """One hot key overloads its partition.
@@ -124,6 +126,8 @@ def hot_partition(component: Component, analyses: Analyses) -> Iterator[Finding]
     states=("partition_key", "key", "indexes"),
     harm=2,
     when=4,
+    traits=(Trait.PARTITION_LOAD,),
+    rises=(Rise(4, INFO, WARNING),),
 )
 def partition_key_cardinality_too_low(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A partition key with few values loads the partitions unevenly.

@@ -86,6 +86,7 @@ class _Cutoff(NamedTuple):
     harm=2,
     when=4,
     causes=("call.timeout", "component.deadline"),
+    purpose="So that no work continues after its caller has given up",
 )
 def function_timeout_below_its_work(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A function or gateway ends requests before their work is done.

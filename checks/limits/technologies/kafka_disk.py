@@ -9,6 +9,7 @@ from archlint.analysis.limits.partitioned_logs import keeps_partitions
 from archlint.analysis.load.hot_keys import hot_key
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.technology import technology_of
+from archlint.checks.purposes import WITHIN_LIMIT
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -21,6 +22,7 @@ from archlint.plugin import (
     Related,
     Remedy,
     Severity,
+    Trait,
     Unknown,
     check,
     edit,
@@ -74,6 +76,8 @@ def _names_its_technology(broker: Broker) -> bool:
     mentions=("keeps-partitions",),
     harm=3,
     when=3,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.SHARED_BUDGET),
+    purpose=WITHIN_LIMIT,
 )
 def kafka_retention_over_disk(broker: Broker, analyses: Analyses) -> Iterator[Finding]:
     """Kafka keeps more data than the disks of its brokers hold.

@@ -19,6 +19,7 @@ from archlint.plugin import (
     Related,
     Remedy,
     Topic,
+    Trait,
     Unknown,
     check,
     edit,
@@ -53,6 +54,7 @@ def _replaced_limit_names(measure: str, topic: Topic, analyses: Analyses) -> tup
     mentions=("keeps-partitions", "event-hubs"),
     harm=1,
     when=2,
+    purpose="So that each consumer has a partition",
 )
 def kafka_fewer_partitions_than_consumers(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
     """A consumer group has more consumers than partitions, and some stay idle.
@@ -167,6 +169,7 @@ def _idle_consumers_finding(
     mentions=("keeps-partitions", "capacity.partition_throughput"),
     harm=2,
     when=4,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD),
 )
 def kafka_partition_throughput(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
     """A topic gets more data than its partitions can take.

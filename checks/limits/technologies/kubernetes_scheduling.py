@@ -44,6 +44,7 @@ from archlint.plugin import (
     Service,
     Severity,
     Topic,
+    Trait,
     Unknown,
     check,
     edit,
@@ -332,6 +333,7 @@ def _two_replica_findings(component: Component) -> Iterator[Finding]:
             clears=(Clear(instances_field(component), 3, "3", INFO),),
             remedy="Run " + edit(instances_field(component), 3) + " replicas, so that two serve during a drain.",
             rule="two-replicas",
+            traits=(Trait.PRACTICE,),
             key="replicas",
             harm=1,
             when=1,
@@ -467,6 +469,7 @@ def _recreate_findings(component: Component) -> Iterator[Finding]:
         summary=f"{component.label} is down during deploys (Kubernetes)",
         remedy="Set `deploy.strategy` to `rolling`, if old and new versions can run in parallel.",
         rule="recreate",
+        traits=(Trait.PRACTICE,),
         key="deploy strategy",
         harm=3,
         when=4,
@@ -589,6 +592,11 @@ _RULES = {
     "liveness probe": "liveness-probe", "CPU request": "requests", "memory request": "requests",
     "CPU and memory request": "requests", "CPU limit": "cpu-limit", "memory limit": "memory-limit",
 }  # fmt: skip
+_FORMER_KEYS = {
+    "CPU and memory request": "request of processor and memory",
+    "CPU limit": "limit of processor",
+    "memory limit": "limit of memory",
+}
 _GAPS = {"anti-affinity or spread": "can run on one node"}
 
 
@@ -603,6 +611,9 @@ def _missing_control_finding(
 ) -> Finding:
     """Return the finding that a control, such as a probe or a limit, is absent or not stated."""
     verb = "has" if absent.said else "states"
+    traits: tuple[Trait, ...] = (Trait.PRACTICE,)
+    if control == "readiness probe":
+        traits += (Trait.MILD_FOR_ONE_INSTANCE,)
     return Finding(
         at=component,
         field=absent.field,
@@ -614,6 +625,8 @@ def _missing_control_finding(
         question=not absent.said,
         rule=_RULES[control],
         key=control,
+        former_key=_FORMER_KEYS.get(control, ""),
+        traits=traits,
         when=_WHEN_BY_CONTROL.get(control),
         cause="no resources" if control.endswith(("request", "limit")) else f"no {control}",
     )

@@ -4,7 +4,20 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.technology import LIMIT_KEYS, may_have_limits
-from archlint.plugin import ERROR, Broker, Component, Datastore, Finding, Iterator, Topic, check
+from archlint.plugin import (
+    ERROR,
+    INFO,
+    WARNING,
+    Broker,
+    Component,
+    Datastore,
+    Finding,
+    Iterator,
+    Rise,
+    Topic,
+    Trait,
+    check,
+)
 
 
 def may_have_partitions(component: Component) -> bool:
@@ -21,6 +34,8 @@ def may_have_partitions(component: Component) -> bool:
     mentions=LIMIT_KEYS,
     harm=3,
     when=4,
+    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD),
+    rises=(Rise(3, WARNING, ERROR), Rise(4, INFO, WARNING)),
 )
 def partition_rate(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """One partition, key or queue gets more requests than its provider allows.

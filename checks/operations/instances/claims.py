@@ -27,7 +27,15 @@ from archlint.plugin import (
 ONE_NODE = "which only one node can mount (ReadWriteOnce)"
 
 
-@check("OPS097", "volume-against-placement", severity=WARNING, mentions=("scheduling.claims",), harm=4, when=3)
+@check(
+    "OPS097",
+    "volume-against-placement",
+    severity=WARNING,
+    mentions=("scheduling.claims",),
+    harm=4,
+    when=3,
+    purpose="So that each replica can start",
+)
 def volume_against_placement(system: System, analyses: Analyses) -> Iterator[Finding]:
     """Instances on different nodes need a volume that only one node can mount.
 

@@ -19,6 +19,7 @@ from archlint.plugin import (
     Iterator,
     NotApplicable,
     Service,
+    Trait,
     check,
     quoted_edit,
     stated,
@@ -33,7 +34,16 @@ MANY_SERVICES = 4
 """Services on one store: more than the web, worker and scheduler of one application."""
 
 
-@check("OPS101", "all-capacity-on-spot", severity=WARNING, states=("spot",), mentions=("spot",), harm=3, when=2)
+@check(
+    "OPS101",
+    "all-capacity-on-spot",
+    severity=WARNING,
+    states=("spot",),
+    mentions=("spot",),
+    harm=3,
+    when=2,
+    traits=(Trait.PRACTICE,),
+)
 def all_capacity_on_spot(component: Service | Datastore | Cache | Broker, analyses: Analyses) -> Iterator[Finding]:
     """The provider can take back all instances of a component at once.
 
@@ -93,7 +103,16 @@ def _is_spread(component: Component) -> bool:
     return any(rule not in (None, NONE) for rule in rules) or len(stated(component.spec, "zones") or ()) > 1
 
 
-@check("OPS102", "runs-on-cpu-credits", severity=WARNING, states=("settings",), mentions=MACHINE_KEYS, harm=2, when=2)
+@check(
+    "OPS102",
+    "runs-on-cpu-credits",
+    severity=WARNING,
+    states=("settings",),
+    mentions=MACHINE_KEYS,
+    harm=2,
+    when=2,
+    traits=(Trait.PRACTICE,),
+)
 def runs_on_cpu_credits(component: Service | Datastore | Cache | Broker, analyses: Analyses) -> Iterator[Finding]:
     """What a flow needs runs on burstable machines, which slow down under lasting load.
 

@@ -6,7 +6,20 @@ from collections.abc import Iterable
 
 from archlint.analysis.analyses import Analyses
 from archlint.checks.summaries import fitting
-from archlint.plugin import INFO, NONE, WARNING, Finding, Iterator, Job, NotApplicable, Related, check, show, stated
+from archlint.plugin import (
+    INFO,
+    NONE,
+    WARNING,
+    Finding,
+    Iterator,
+    Job,
+    NotApplicable,
+    Related,
+    Trait,
+    check,
+    show,
+    stated,
+)
 from archlint.system.schedules import schedule_of, usual_gap
 from archlint.time_units import WEEK
 
@@ -22,6 +35,7 @@ FREQUENT_GAP = 3600.0
     mentions=("overlap",),
     harm=3,
     when=2,
+    traits=(Trait.PRACTICE,),
 )
 def hung_run_stops_its_schedule(job: Job, analyses: Analyses) -> Iterator[Finding]:
     """One run that hangs keeps all later runs of a job from starting.

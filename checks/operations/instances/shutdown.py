@@ -20,6 +20,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Service,
+    Trait,
     check,
     edit,
     need,
@@ -173,6 +174,7 @@ def _grace_period_findings(service: Service, delay: float, shutdown: float) -> I
     mentions=("deploy.gets_stop_signal",),
     harm=3,
     when=4,
+    traits=(Trait.PRACTICE,),
 )
 def stop_signal_does_not_arrive(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """The program never learns that it has to stop, and is killed.
@@ -246,6 +248,7 @@ def stop_signal_does_not_arrive(service: Service, analyses: Analyses) -> Iterato
     mentions=("deploy.proxy_stops_first",),
     harm=2,
     when=4,
+    traits=(Trait.PRACTICE,),
 )
 def proxy_stops_first(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """The proxy in a pod closes its port while requests still arrive.

@@ -27,6 +27,7 @@ from archlint.plugin import (
     Related,
     Remedy,
     Service,
+    Trait,
     check,
     implied_edit,
     need,
@@ -39,7 +40,14 @@ LONG_MIGRATION = 120.0
 
 
 @check(
-    "OPS098", "singleton-runs-twice", severity=WARNING, states=("singleton",), mentions=("singleton",), harm=5, when=3
+    "OPS098",
+    "singleton-runs-twice",
+    severity=WARNING,
+    states=("singleton",),
+    mentions=("singleton",),
+    harm=5,
+    when=3,
+    purpose="So that each task starts only once",
 )
 def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Two instances of a scheduler run at the same time, and both start each task.
@@ -125,6 +133,7 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
     mentions=("deploy.moving_tag",),
     harm=4,
     when=3,
+    traits=(Trait.PRACTICE,),
 )
 def restart_changes_version(component: Service | Datastore | Cache | Broker, analyses: Analyses) -> Iterator[Finding]:
     """A new instance can get another version of its image, without a deploy.
@@ -205,6 +214,7 @@ def _keeps_data(component: Service | Datastore | Cache | Broker) -> bool:
     hides=("OPS099",),
     harm=3,
     when=3,
+    traits=(Trait.PRACTICE,),
 )
 def migration_at_each_start(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Each instance migrates the database when it starts, next to the others.

@@ -21,6 +21,7 @@ from archlint.plugin import (
     NotApplicable,
     Remedy,
     Service,
+    Trait,
     check,
     implied_edit,
 )
@@ -62,6 +63,7 @@ def _states_a_version(component: Versioned) -> bool:
     ),
     harm=3,
     when=2,
+    traits=(Trait.PRACTICE,),
 )  # fmt: skip
 def version_out_of_support(component: Service | Datastore | Cache | Broker, analyses: Analyses) -> Iterator[Finding]:
     """A store, a cluster or the runtime of a service has a version whose support has ended.

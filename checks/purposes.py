@@ -1,0 +1,4 @@
+"""The `purpose` that several checks share. A Fix names all second changes of one purpose in one sentence."""
+
+WITHIN_CONNECTION_LIMIT = "To stay within the connection limit"
+WITHIN_LIMIT = "To stay within a limit ({summary})"
