@@ -370,7 +370,7 @@ class Finding:
             raise TypeError("`shares` is a tuple of texts, not one text")
         if isinstance(self.also_assumes, str):
             raise TypeError("`also_assumes` is a tuple of texts, not one text")
-        if self.traits and not _are_traits(self.traits):
+        if self.traits != () and not _are_traits(self.traits):
             raise TypeError("`traits` is a tuple of members of `Trait`")
 
 

@@ -144,6 +144,13 @@ class _Run:
         return compare(self.baseline, self.report, self.search)
 
 
+def _read_baseline(file: str, must_exist: bool) -> Baseline:
+    from archlint.engine.acceptance.baseline_file import read_baseline
+    from archlint.engine.registration import load_registry
+
+    return read_baseline(file, load_registry(deferred=True), must_exist)
+
+
 def _run(context: click.Context, options: dict[str, Any], must_exist: bool = True) -> _Run:
     """Read the baseline and run the checks. Raises UsageError."""
     for option, name in (("overrides", "--set"), ("scale_load", "--scale-load")):
@@ -154,12 +161,11 @@ def _run(context: click.Context, options: dict[str, Any], must_exist: bool = Tru
     # The entries of a system that a sparse checkout leaves out are not stale.
     settings = RunSettings(context, tracked_tree(os.environ))
     from archlint.engine.acceptance.baseline import DEFAULT_FILE
-    from archlint.engine.acceptance.baseline_file import read_baseline
 
     file = settings.baseline() or DEFAULT_FILE
     if file == STANDARD_INPUT:
         raise UsageError("a baseline is a file that is read and written again; for one named `-` write ./-")
-    baseline = read_baseline(file, must_exist)
+    baseline = _read_baseline(file, must_exist)
     format, output = options.pop("format"), options.pop("output")
     source, further = options.pop("source"), options.pop("further")
     objective = objective_for(options.pop("objective"), source)
@@ -266,7 +272,7 @@ def _update_baseline(action: str, run: _Run, change: Callable[[Comparison], Upda
 
     Nothing is written if a check or a plug-in failed, because its entries would be lost.
     """
-    from archlint.engine.acceptance.baseline_file import read_baseline, render_baseline
+    from archlint.engine.acceptance.baseline_file import render_baseline
     from archlint.report.findings.comparison import as_change
 
     if run.report.faults:
@@ -275,7 +281,7 @@ def _update_baseline(action: str, run: _Run, change: Callable[[Comparison], Upda
     file = run.baseline.file
     with locked_for_update(file):
         # Another process may have changed it meanwhile.
-        comparison = replace(run, baseline=read_baseline(file, must_exist=False)).compared()
+        comparison = replace(run, baseline=_read_baseline(file, must_exist=False)).compared()
         update = change(comparison)
         to_file(file, render_baseline(update.baseline))
     _print_result(run, comparison, as_change(action, update, comparison, run.sources))

@@ -13,7 +13,7 @@ from archlint.analysis.requests.paths import with_callers
 from archlint.engine.priority import count_dependants, reach
 from archlint.engine.results import Fault
 from archlint.engine.running.outcomes import Outcomes, Raised, in_fixed_order
-from archlint.engine.running.partial_loads import LOAD_CHECK_CODES, with_partial_loads
+from archlint.engine.running.partial_loads import grows_with_load, with_partial_loads
 from archlint.engine.running.profiles import apply_profile, cap_assumed_findings, profile_for
 from archlint.engine.running.runner import run_checks
 from archlint.engine.running.subsumption import without_subsumed
@@ -119,13 +119,13 @@ class SystemChecker:
         self, settings: Settings, systems: list[System], codes: Collection[str], analyses: Analyses
     ) -> Outcomes:
         """Run the checks in `codes` that the settings select. Do not apply the profile or configured severities."""
+        checks = [check for check in settings.checks if check.code in codes]
 
         def run(
-            wanted_codes: Collection[str], used_analyses: Analyses, only: Callable[[Element], bool] | None = None
+            is_wanted: Callable[[Check], bool], used_analyses: Analyses, only: Callable[[Element], bool] | None = None
         ) -> Outcomes:
-            checks = [check for check in settings.checks if check.code in codes and check.code in wanted_codes]
             return run_checks(
-                checks,
+                list(filter(is_wanted, checks)),
                 systems,
                 used_analyses,
                 settings.options,
@@ -134,8 +134,8 @@ class SystemChecker:
                 only=only,
             )
 
-        outcomes = run(codes, analyses, self._is_affected)
-        if not LOAD_CHECK_CODES.isdisjoint(codes):
+        outcomes = run(lambda _: True, analyses, self._is_affected)
+        if any(map(grows_with_load, checks)):
             outcomes = with_partial_loads(outcomes, analyses, run, with_thresholds=not self._is_trial)
         return _hide_unselected_rules(outcomes, settings.left_out)
 

@@ -11,7 +11,6 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.filling import read_settings
 from archlint.engine.acceptance.admission import Admits, admit_all
 from archlint.engine.asking.questions import Questions
-from archlint.engine.asking.wording import UNUSED
 from archlint.engine.configuration.settings import CommandLine, SettingsFinder, SettingsOf, verify_required_plugins
 from archlint.engine.drafts import Drafts
 from archlint.engine.judging import SystemChecker, all_checks
@@ -30,6 +29,7 @@ from archlint.files.errors import UsageError
 from archlint.files.log import stage
 from archlint.knowledge.catalogue import Catalogue, CatalogueError
 from archlint.manifest.loading import Loaded, load_document
+from archlint.plugin import Trait
 from archlint.records import dataclass, field, replace
 from archlint.system.elements import Element, Path, System
 from archlint.system.workspace import Workspace, link
@@ -218,22 +218,23 @@ def _add_questions(report: Report, outcomes: Outcomes, linked: Linked, settings_
     documents = {file.document.name: file.document for file in linked.files}
     trials = partial(answer_trials, report, documents.__getitem__, analyses.knowledge, settings_of)
     questions = Questions(
-        [system.name for system in analyses.own_systems], _gap_finder(outcomes, analyses, report), trials
+        [system.name for system in analyses.own_systems], _gap_finder(outcomes, analyses, settings_of), trials
     )
     return replace(report, questions=questions)
 
 
-def _gap_finder(outcomes: Outcomes, analyses: Analyses, report: Report) -> Callable[[str], Gaps]:
+def _gap_finder(outcomes: Outcomes, analyses: Analyses, settings_of: SettingsOf) -> Callable[[str], Gaps]:
     """Return a function that finds the unstated fields of a system, given its name."""
     unknown = cache(lambda: group_by_system(outcomes.unknown))
-    uncalled = [raised.finding.at for raised in outcomes.raised if raised.check.code == UNUSED]
+    uncalled = [raised.finding.at for raised in outcomes.raised if Trait.UNUSED_COMPONENT in raised.check.traits]
 
     def gaps_of(name: str) -> Gaps:
         from archlint.engine.asking.gaps import GapFinder
 
         system = analyses.systems[name]
         unused = [element for element in uncalled if element.system is system]
-        return GapFinder(system, unknown().get(system, {}), analyses, report.scope.codes_of[name], unused).gaps()
+        checks = settings_of(system.document.name).checks
+        return GapFinder(system, unknown().get(system, {}), analyses, checks, unused).gaps()
 
     return gaps_of
 

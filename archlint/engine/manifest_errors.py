@@ -21,10 +21,14 @@ class ManifestError:
         return self.documentation.split("\n\n", 1)[0]
 
 
+NOT_YAML = "MAN001"
+SCHEMA_VIOLATION = "MAN002"
+UNKNOWN_REFERENCE = "MAN004"
+
 _SOURCES = "Sources: YAML 1.2.2, https://yaml.org/spec/1.2.2/"
 
 _PAGES = {
-    ("MAN001", "not-yaml"): f"""The file cannot be read, so nothing in it was checked.
+    (NOT_YAML, "not-yaml"): f"""The file cannot be read, so nothing in it was checked.
 
 What it finds: text that is not YAML or not UTF-8, control characters, an empty file, more than one document, or a
 top level that is not a mapping.
@@ -48,7 +52,7 @@ Safe:
     archlint: 1
     system: {{name: shop}}
 """,
-    ("MAN002", "schema-violation"): """A field is unknown, missing or has a wrong value, so checks miss it.
+    (SCHEMA_VIOLATION, "schema-violation"): """A field is unknown, missing or has a wrong value, so checks miss it.
 
 What it finds: keys that the language does not have (with the line that says the same), values outside their
 list or range, the texts `yes` or "no" instead of true or false, empty values, and missing required fields.
@@ -107,7 +111,10 @@ Safe:
     caches:
       search-cache: {{nodes: 3}}
 """,
-    ("MAN004", "unknown-reference"): """A name refers to nothing, so the dependency is missing from all results.
+    (
+        UNKNOWN_REFERENCE,
+        "unknown-reference",
+    ): """A name refers to nothing, so the dependency is missing from all results.
 
 What it finds: a component, topic, team, zone, flow or operation that is used but not declared, or a name that can
 mean two components. Teams and zones are checked only if the manifest has `teams` or `topology`.

@@ -289,6 +289,11 @@ def _to_reported_finding(raised: Raised) -> ReportedFinding:
         lost=finding.lost,
         dependants=raised.dependants,
         priority=priority(harm, check.when if finding.when is None else finding.when, raised.reach),
+        traits=check.traits + finding.traits,
+        purpose=check.purpose,
+        rises=check.rises,
+        limit=finding.limit,
+        former_key=finding.former_key,
     )
 
 
@@ -331,6 +336,8 @@ def report_file_finding(raised: Raised) -> ReportedFinding:
         excerpt=excerpt_with_figure(origin) if origin and subject.address else "",
         mistake=finding.mistake,
         assumes=finding.assumes,
+        traits=check.traits + finding.traits,
+        rises=check.rises,
     )
     ordinal = 1
     if isinstance(subject, FilePlace):

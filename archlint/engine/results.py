@@ -12,7 +12,7 @@ from archlint.engine.plugins import BUILT_IN
 from archlint.engine.scope import Scope
 from archlint.fix import join_alternatives
 from archlint.manifest.text.problems import Path, Place
-from archlint.plugin import Check, Citation, Severity
+from archlint.plugin import Check, Citation, Rise, Severity, Trait
 from archlint.production.identity import Address
 from archlint.records import dataclass, field, replace
 
@@ -241,6 +241,12 @@ class ReportedFinding:
     """The labels of the components or failure domains whose outage it is about."""
     elsewhere: str = ""
     """If it concerns another team and has moved to the own line behind it: what it is about, as `billing/ledger`."""
+    traits: tuple[Trait, ...] = ()
+    """Those of its check, and its own."""
+    purpose: str = ""
+    rises: tuple[Rise, ...] = ()
+    limit: float | None = None
+    former_key: str = ""
 
     @property
     def advised(self) -> tuple[AdvisedValue, ...]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
+from archlint.engine.manifest_errors import SCHEMA_VIOLATION
 from archlint.manifest.text.problems import On, Path, Problem
 from archlint.phrases import did_you_mean
 
@@ -33,7 +34,7 @@ class JsonSchemaValidator:
         """Yield each schema violation of the value, which is at `path`. The problems have no line and column yet."""
         for error in self._validator.iter_errors(value):
             for inner_path, key_or_value, message in _describe_error(_most_relevant_error(error)):
-                yield Problem("MAN002", message, (*path, *inner_path), key_or_value)
+                yield Problem(SCHEMA_VIOLATION, message, (*path, *inner_path), key_or_value)
 
 
 def _most_relevant_error(error: Any) -> Any:

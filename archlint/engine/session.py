@@ -48,7 +48,7 @@ def run(request: Request, registry: Registry | None = None) -> Report:
     request, sources = _read_manifests(request, notes.append)
     if request.others.settings_from:
         settings_of = settings_finder(request, registry)
-    baselines = _read_baselines([source for source in sources if not source.is_other], request, files)
+    baselines = _read_baselines([source for source in sources if not source.is_other], request, registry, files)
     report = _check_or_compare(sources, request, settings_of, registry, baselines)
     notes += request.configurations.left_out if request.configurations else []
     notes += filter(None, [note_on_age(request.today)]) if report.since is None else ()
@@ -81,7 +81,7 @@ def _names_others(request: Request, sources: Sequence[Source]) -> bool:
     return bool(request.other_paths) or any(configuration.stated("others") for configuration in configurations)
 
 
-def _read_baselines(sources: Sequence[Source], request: Request, files: Files) -> list[Baseline]:
+def _read_baselines(sources: Sequence[Source], request: Request, registry: Registry, files: Files) -> list[Baseline]:
     """Return the baselines of the projects if the request asks for them, then that of the run."""
     if request.baseline is None and not request.takes_project_baselines:
         return []
@@ -93,12 +93,12 @@ def _read_baselines(sources: Sequence[Source], request: Request, files: Files) -
             if stated := request.configurations.of_manifest(source.name).stated("baseline"):
                 manifests_by_file.setdefault(stated.located(stated.value), set()).add(source.name)
     baselines = [
-        replace(read_baseline(file, must_exist=False, files=files), manifests=frozenset(manifests))
+        replace(read_baseline(file, registry, must_exist=False, files=files), manifests=frozenset(manifests))
         for file, manifests in manifests_by_file.items()
     ]
     if request.baseline is not None:
         is_new = not files.is_file(request.baseline) and os.path.isfile(request.baseline)
-        baselines.append(read_baseline(request.baseline, not is_new, files))
+        baselines.append(read_baseline(request.baseline, registry, not is_new, files))
     return baselines
 
 

@@ -12,7 +12,7 @@ import yaml
 from archlint.engine.acceptance.admission import admit_all
 from archlint.engine.linting import check_linked, load_and_link, settings_finder
 from archlint.engine.registration import load_registry
-from archlint.engine.running.partial_loads import LOAD_CHECK_CODES
+from archlint.engine.running.partial_loads import grows_with_load
 from archlint.engine.session import Request
 from archlint.files.discovery import Source
 from archlint.queries.headroom import headroom
@@ -34,7 +34,8 @@ def written(row: dict, form: str, value: int, folder: Path) -> Request:
     elif form == "cloudformation":
         (folder / "template.yaml").write_text("Resources:\n" + textwrap.indent(text, "  "))
     (folder / "archlint.yaml").write_text(yaml.safe_dump(manifest, sort_keys=False))
-    return Request(today=TODAY, paths=(str(folder / "archlint.yaml"),), select=("LAW022", *sorted(LOAD_CHECK_CODES)))
+    codes = [check.code for check in load_registry().checks if grows_with_load(check)]
+    return Request(today=TODAY, paths=(str(folder / "archlint.yaml"),), select=("LAW022", *codes))
 
 
 def verdicts(request: Request) -> tuple[list[str], bool]:

@@ -29,7 +29,6 @@ from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import edited
 from archlint.engine.causes import distinct_findings
 from archlint.engine.configuration.settings import uniform_settings
-from archlint.engine.fixes.budgets import PURPOSES
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.registration import load_registry
 from archlint.engine.results import Report, ReportedFinding
@@ -477,7 +476,7 @@ def _unannounced(sample: Sample) -> Iterator[str]:
             if any(risk.fingerprint == finding.fingerprint for risk in risks):
                 yield f"{advice} leaves it"
             added = distinct_findings(risk for risk in risks if risk.severity > before.get(risk.fingerprint, 0))
-            added = tuple(risk for risk in added if risk.code in PURPOSES)
+            added = tuple(risk for risk in added if risk.purpose)
             if added and not any(risk.code in finding.remedy for risk in added):
                 yield f"{advice} adds {added[0].code}"
 

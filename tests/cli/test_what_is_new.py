@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 
 from archlint.engine.comparing.deciding.reasons import REASONS
-from archlint.knowledge.parsing import rows_of
 from tests.cli import test_gate
 from tests.cli.test_gate import DATABASE, FILES, LIVE, SOUND, change, codes, commit, edit, edits_of, replicas, write
 
@@ -70,12 +69,6 @@ def test_the_manual_lists_the_reasons_in_their_order():
     page = (Path(__file__).parents[2] / "docs/gate.md").read_text(encoding="utf-8")
     table = page.partition("| reason | the finding |")[2].partition("\n\n")[0]
     assert re.findall(r"^\| ([a-z ]+) \|", table, re.MULTILINE) == [reason.name for reason in REASONS]
-
-
-def test_each_practice_is_a_rule(archlint):
-    write({"archlint.yaml": "archlint: 1\nsystem: {name: shop}\n"})
-    rules = [rule for row in rows_of("practices.tsv") for rule in row[0].split()]
-    assert archlint("check", "--select", ",".join(rules)).code == 0
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,6 @@ import sys
 
 import pytest
 
-from archlint.engine.fixes.budgets import PURPOSES
 from archlint.engine.fixes.stage import TOO_LARGE
 from archlint.engine.registration import load_registry
 from archlint.engine.registry import Registry
@@ -35,7 +34,7 @@ def report_with(manifest=SHOP, **advice):
 
     checks = (too_few.check, *load_registry().checks)
     registry = Registry(checks, _by_key={known.code: known for known in checks})
-    select = ("ACM001", *PURPOSES)
+    select = ("ACM001", *(known.code for known in checks if known.purpose))
     request = Request(today=TODAY, paths=("-",), stdin=manifest.encode(), tries_fixes=True, select=select)
     report = run(request, registry)
     (finding,) = [finding for finding in report.findings if finding.code == "ACM001"]

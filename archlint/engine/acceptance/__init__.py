@@ -15,6 +15,6 @@ nothing.
   template that moves and keeps its names. Entries by names (`v1:`) still match; `write` and `prune` give each the new
   fingerprint.
 - An entry without a finding stays unless `absence.py` shows that its project, production, file and check were judged.
-- `"severities"` in a baseline tells which release wrote it. An entry of OPS093 has the replicas after a deploy as its
-  `limit`: a higher maximum of the autoscaler is no worse.
+- `"severities"` in a baseline tells which release wrote it. An entry has a `limit` if its demand is only a maximum, as
+  of an autoscaler: a higher maximum is no worse.
 """

@@ -7,12 +7,8 @@ from typing import Protocol
 
 from archlint.engine.acceptance.suppression import has_worsened
 from archlint.engine.results import EvidenceRow, Report, ReportedFinding
-from archlint.plugin import Severity
+from archlint.plugin import Severity, Trait
 from archlint.records import dataclass, replace
-
-_REPLICAS_AFTER_DEPLOY = "replicas after a deploy"
-_AUTOSCALER_MAXIMUM = "maximum of the autoscaler"
-"""Names of evidence rows of OPS093. A finding has the second if that maximum is used as the demand."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,22 +18,18 @@ class Accepted:
     severity: Severity
     exposure: float | None
     limit: float | None = None
-    """Only set if the demand was an autoscaler's maximum. A higher maximum is no worse, but a lower limit is."""
+    """Only set if the demand was a maximum, as of an autoscaler. A higher maximum is no worse, but a lower limit is."""
 
     @classmethod
     def of(cls, finding: ReportedFinding) -> Accepted:
         """Return the severity, exposure and limit that the finding has now."""
-        limit = (
-            _evidence_number(finding, _REPLICAS_AFTER_DEPLOY)
-            if _evidence_number(finding, _AUTOSCALER_MAXIMUM)
-            else None
-        )
+        limit = finding.limit if Trait.DEMAND_IS_MAXIMUM in finding.traits else None
         return cls(finding.severity, finding.exposure, limit)
 
     def outgrown_by(self, finding: ReportedFinding) -> bool:
         """Return whether the finding is now worse than when it was accepted, by severity or by exposure."""
-        if self.limit is not None and (_evidence_number(finding, _REPLICAS_AFTER_DEPLOY) or 0) >= self.limit:
-            return finding.severity > self.severity and not _evidence_number(finding, _AUTOSCALER_MAXIMUM)
+        if self.limit is not None and (finding.limit or 0) >= self.limit:
+            return finding.severity > self.severity and Trait.DEMAND_IS_MAXIMUM not in finding.traits
         return finding.severity > self.severity or has_worsened(finding.exposure, self.exposure)
 
     def rows(self, finding: ReportedFinding, exposure_label: str, severity_label: str) -> Iterator[EvidenceRow]:
@@ -46,11 +38,6 @@ class Accepted:
             yield EvidenceRow(exposure_label, self.exposure, "", exposure_text(self.exposure))
         if finding.severity > self.severity:
             yield EvidenceRow(severity_label, self.severity.label, "", self.severity.label)
-
-
-def _evidence_number(finding: ReportedFinding, name: str) -> float | None:
-    """Return the number in the finding's evidence row of this name, or None."""
-    return next((row.value for row in finding.evidence if row.name == name and not isinstance(row.value, str)), None)
 
 
 class AcceptanceRecord(Protocol):

@@ -46,6 +46,8 @@ class Entry:
     source: str = ""
     objective: str = ""
     file: str = ""
+    may_have_risen: bool = False
+    """Whether a release has raised findings of its check from its severity. Only then does a file store `release`."""
 
     @property
     def identity(self) -> Identity:

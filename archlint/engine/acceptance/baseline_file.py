@@ -11,6 +11,7 @@ from typing import Any, NoReturn
 from archlint.engine.acceptance.baseline import Baseline, Entry, Identity, baseline_of
 from archlint.engine.acceptance.raised import FIRST_WITH_ADDRESSES, FIRST_WITH_PROJECTS, SEVERITIES, may_have_risen
 from archlint.engine.fingerprint import ADDRESS_VERSION
+from archlint.engine.registry import Registry
 from archlint.files.boundary import refuse_link_out
 from archlint.files.discovery import display_name
 from archlint.files.errors import UsageError
@@ -38,7 +39,7 @@ def render_baseline(baseline: Baseline) -> str:
     lines = (json.dumps(row_of(entry), ensure_ascii=False, allow_nan=False) for entry in baseline.entries.values())
     rows = ",\n".join(f"  {line}" for line in lines)
     findings = f"[\n{rows}\n ]" if rows else "[]"
-    release_dependent = [entry for entry in baseline.entries.values() if may_have_risen(entry.code, entry.severity)]
+    release_dependent = [entry for entry in baseline.entries.values() if entry.may_have_risen]
     release = min((entry.release for entry in release_dependent), default=1)
     severities = f' "severities": {release},\n' if release > 1 else ""
     return f'{{\n "version": {VERSION},\n{severities} "findings": {findings}\n}}\n'
@@ -54,7 +55,7 @@ def row_of(entry: Entry) -> dict[str, object]:
     return row | {"severity": entry.severity.label}
 
 
-def read_baseline(file: str, must_exist: bool = True, files: Files = DISK) -> Baseline:
+def read_baseline(file: str, registry: Registry, must_exist: bool = True, files: Files = DISK) -> Baseline:
     """Read and parse a baseline file. Return an empty baseline if the file is absent and `must_exist` is false.
 
     Raises UsageError, with the place, for a file that is absent, unreadable or malformed.
@@ -69,7 +70,7 @@ def read_baseline(file: str, must_exist: bool = True, files: Files = DISK) -> Ba
         raise UsageError(f"{name}: no such baseline; make one with `archlint baseline write`") from error
     except OSError as error:
         raise UsageError(f"{name}: cannot be read: {error.strerror}") from error
-    return _BaselineReader(file, content, name).baseline()
+    return _BaselineReader(file, content, name, registry).baseline()
 
 
 class _MalformedError(Exception):
@@ -83,8 +84,9 @@ class _MalformedError(Exception):
 class _BaselineReader:
     """Parses a baseline with the standard JSON decoder. It computes offsets only for error messages."""
 
-    def __init__(self, file: str, content: bytes, name: str) -> None:
+    def __init__(self, file: str, content: bytes, name: str, registry: Registry) -> None:
         self.file, self.name = file, name
+        self._registry = registry
         try:
             self.text = content.decode(encoding_of(content))
         except UnicodeDecodeError as error:
@@ -129,7 +131,9 @@ class _BaselineReader:
             raise _MalformedError(problem or "an entry is a mapping", self._entry_offset(index))
         fields: dict[str, Any] = {name: row[name] for name in _STRING_KEYS} | {"severity": _SEVERITIES[row["severity"]]}
         fields |= {name: row.get(name, "") for name in _OPTIONAL_TEXTS}
-        if not may_have_risen(row["code"], fields["severity"]):
+        check = self._registry.find(row["code"])
+        fields["may_have_risen"] = check is not None and may_have_risen(check.rises, fields["severity"])
+        if not fields["may_have_risen"]:
             release = SEVERITIES
         # The file has the release of its oldest entry, and only if that matters. An entry may show that it is newer.
         elif fields["project"]:

@@ -14,12 +14,6 @@ from archlint.files.tree import DISK, Tree
 from archlint.records import replace
 
 _MAX_TWINS = 100
-_FORMER_KEYS = {
-    "CPU and memory request": "request of processor and memory",
-    "CPU limit": "limit of processor",
-    "memory limit": "limit of memory",
-}
-"""Keys of findings that the first release spelt differently. A key is part of the fingerprint."""
 
 
 class BaselineMatch:
@@ -164,9 +158,9 @@ def _fingerprints_in_systems(finding: ReportedFinding, systems: Sequence[str]) -
 
 
 def _fingerprints_under_former_key(finding: ReportedFinding, systems: Sequence[str]) -> Iterator[str]:
-    if key := _FORMER_KEYS.get(finding.key):
+    if finding.former_key:
         for system in systems or [finding.system]:
-            yield fingerprint(finding.code, system, without_indexes(finding.path), key)
+            yield fingerprint(finding.code, system, without_indexes(finding.path), finding.former_key)
 
 
 def _fingerprints_under_former_names(finding: ReportedFinding, systems: Sequence[str]) -> Iterator[str]:

@@ -8,6 +8,7 @@ from archlint.engine.acceptance.absence import Absences, Search, Unjudged
 from archlint.engine.acceptance.accepted import Accepted
 from archlint.engine.acceptance.baseline import Baseline, Entry, baseline_of, round_exposure
 from archlint.engine.acceptance.baseline_match import BaselineMatch, key_to_store, renewed
+from archlint.engine.acceptance.raised import may_have_risen
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.results import Report, ReportedFinding
 from archlint.records import dataclass, replace
@@ -129,6 +130,7 @@ def _entry_for(finding: ReportedFinding, comparison: Comparison, reason: str | N
         reason=reason,
         key=key_to_store(finding),
         limit=Accepted.of(finding).limit,
+        may_have_risen=may_have_risen(finding.rises, finding.severity),
     )
     return _placed(entry, finding, comparison)
 

@@ -22,7 +22,7 @@ from archlint.engine.acceptance.admission import (
 from archlint.engine.acceptance.reach import is_shared
 from archlint.engine.acceptance.suppression import deciding_suppression
 from archlint.engine.acceptance.targets import Target, Targets, shortened
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.manifest_errors import MANIFEST_ERRORS, UNKNOWN_REFERENCE
 from archlint.engine.places import route_of
 from archlint.engine.reporting import system_name_in
 from archlint.engine.results import EvidenceRow, Report, ReportedFinding, Suppressed
@@ -39,7 +39,7 @@ _DIRECTIVE = re.compile(r"ignore\[([^\[\]]*)\](.*)")
 _SYNTAX_REMEDY = "Write `# archlint: ignore[CODE, ...] reason`."
 _SUBJECT_IN_A_SYSTEM = re.compile(r"[\w.-]+/[\w./-]+:\s")
 """Starts the reason of an ignore that accepts what a change does in another system. It is never unused."""
-_BROKEN_REFERENCE = ("MAN004", MANIFEST_ERRORS["MAN004"].name)
+_BROKEN_REFERENCE = (UNKNOWN_REFERENCE, MANIFEST_ERRORS[UNKNOWN_REFERENCE].name)
 _SEPARATORS = " \t:;,-–—"
 _BLANK_OR_COMMENT = re.compile(r"[ \t]*(?:#[^\r\n]*)?")
 _SKIPPED_LINES = re.compile(rf"(?:{_BLANK_OR_COMMENT.pattern}(?:\r\n|\r|\n))+")

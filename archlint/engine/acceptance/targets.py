@@ -11,7 +11,7 @@ from archlint.engine.registry import MANIFEST_ERRORS, Registry
 from archlint.engine.results import Report, ReportedFinding
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS, CHANGE_SUBJECTS
 from archlint.knowledge.catalogue import Catalogue
-from archlint.plugin import Check
+from archlint.plugin import Check, Trait
 from archlint.records import dataclass
 from archlint.system.elements import System
 from archlint.system.suppressions import Mistake
@@ -19,7 +19,7 @@ from archlint.system.suppressions import Mistake
 _PREFIX = re.compile(r"[A-Z]{1,3}[0-9]{0,2}|ALL|.*\*.*")
 _LIMIT = re.compile(r"(?:([a-z0-9]+(?:-[a-z0-9]+)*)/)?([a-z0-9]+(?:_[a-z0-9]+)*)")
 _MANIFEST_ERROR_NAMES = frozenset(key for error in MANIFEST_ERRORS.values() for key in (error.code, error.name))
-_LIMIT_CODE_PREFIX = "LIM"
+_DOCUMENTED_LIMITS = frozenset({Trait.HARD_LIMIT, Trait.QUOTA, Trait.RECOMMENDED_LIMIT})
 _MAX_TEXT_LENGTH = 60
 
 
@@ -107,7 +107,10 @@ class Targets:
         """Return the codes of the checks that can find what the target names."""
         if target.code:
             return frozenset((target.code,))
-        return frozenset(check.code for check in self._registry.checks if check.code.startswith(_LIMIT_CODE_PREFIX))
+        # The checks of single technologies report the same limits as the general ones, and are of their family.
+        checks = self._registry.checks
+        families = tuple(check.code[:3] for check in checks if not _DOCUMENTED_LIMITS.isdisjoint(check.traits))
+        return frozenset(check.code for check in checks if check.code.startswith(families))
 
     def _resolve(self, name: str) -> Target | Mistake | None:
         """Return the check, rule or limit of a name, or a mistake. Return None if a failed plug-in may define it."""
@@ -148,8 +151,8 @@ def _is_check_of_changes(check: Check | None) -> bool:
 
 
 def _can_be_ignored(check: Check) -> bool:
-    """Return whether an ignore can suppress the check: all but MAN011 to MAN016 and checks of ignores and waivers."""
-    return check.subject not in ACCEPTANCE_SUBJECTS and not "MAN011" <= check.code <= "MAN016"
+    """Return whether an ignore can suppress the check. It cannot suppress a check of ignores or waivers."""
+    return check.subject not in ACCEPTANCE_SUBJECTS and Trait.NOT_IGNORABLE not in check.traits
 
 
 def shortened(text: str) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache, cached_property
 from itertools import islice
 from typing import TYPE_CHECKING
@@ -17,7 +17,7 @@ from archlint.engine.asking.open_loads import open_loads
 from archlint.engine.asking.plans import questions_on_plans
 from archlint.engine.asking.specific import elements_pointing_to_risk
 from archlint.engine.asking.unlikely import needs_no_objective
-from archlint.engine.asking.wording import UNUSED, question_at, route_pattern, stated_at
+from archlint.engine.asking.wording import codes_with, question_at, route_pattern, stated_at
 from archlint.engine.lazy_rows import LazyRows
 from archlint.engine.places import concrete_path
 from archlint.engine.priority import reach
@@ -27,6 +27,7 @@ from archlint.engine.scope import Unevaluated
 from archlint.knowledge.questions import FieldQuestion, OrdinaryAnswer, field_questions, ordinary_answers
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.routes import RouteError, parse_route, resolve
+from archlint.plugin import Check, Trait
 from archlint.records import dataclass, field, replace
 from archlint.system.elements import (
     NONE,
@@ -122,20 +123,21 @@ class _MissedField:
 
 
 class GapFinder:
-    """Finds the gaps of one system. `codes` are those of the checks that ran, `unused` is what nothing calls."""
+    """Finds the gaps of one system. `checks` are those that ran, `unused` is what nothing calls."""
 
     def __init__(
         self,
         system: System,
         unknown: Unevaluated,
         analyses: Analyses,
-        codes: Collection[str],
+        checks: Sequence[Check],
         unused: Sequence[Element],
     ) -> None:
         self._system = system
         self._unknown = unknown
         self._analyses = analyses
-        self._codes = codes
+        self._checks = checks
+        self._codes = {check.code for check in checks}
         components = (element for element in unused if isinstance(element, Component))
         self._unused = [component for component in components if not isinstance(component, Topic)]
         self._reach = cache(lambda element: reach(element, analyses.objectives))
@@ -171,17 +173,17 @@ class GapFinder:
                 words = replace(stake.applied_to(words), stake=stake.sentence)
             question = question_at(self._system, place.path, words, place.reach, place.codes, place.count)
             yield Missed(route, question, _weight(words, place.reach), has_threshold=stake is not None)
-        for load in open_loads(self._system, self._unknown, self._analyses):
-            if load.code in self._codes:
-                path, importance = concrete_path(load.at, load.field), self._reach(load.at)
-                question = question_at(self._system, path, load.words, importance, [load.code])
-                weight = _weight(load.words, importance)
-                yield Missed(route_pattern(path), question, weight, has_threshold=True, is_specific=load.is_specific)
+        for load in open_loads(self._system, self._unknown, self._analyses, self._checks):
+            path, importance = concrete_path(load.at, load.field), self._reach(load.at)
+            question = question_at(self._system, path, load.words, importance, load.codes)
+            weight = _weight(load.words, importance)
+            yield Missed(route_pattern(path), question, weight, has_threshold=True, is_specific=load.is_specific)
         if callee := self._callee():
             words = FieldQuestion(
                 "who calls {name}?", _WHERE_TO_FIND_CALLS, f"[{callee.name}]", _UNJUDGED, 3, 2, "code"
             )
-            question = question_at(self._system, callee.path, words, 1, [UNUSED], len(self._unused))
+            codes = codes_with(Trait.UNUSED_COMPONENT, self._checks)
+            question = question_at(self._system, callee.path, words, 1, codes, len(self._unused))
             line = f"services.CALLER.calls: `{words.example}`, with the name of the caller for CALLER"
             question = replace(question, answer_lines=(line,), at_stake=_UNTIL_STATED)
             yield Missed(words.text, question, _weight(words, 1))
@@ -291,12 +293,14 @@ class GapFinder:
         words = FieldQuestion(
             "what does {name} call?", _WHERE_TO_FIND_CALLS, f"[{callee.name}]", _UNJUDGED, 5, 4, "code"
         )
-        question = question_at(self._system, (*isolated_entry.path, "calls"), words, 2, [UNUSED])
+        codes = codes_with(Trait.UNUSED_COMPONENT, self._checks)
+        question = question_at(self._system, (*isolated_entry.path, "calls"), words, 2, codes)
         return replace(question, at_stake=_UNTIL_STATED)
 
     def _question_on_topics(self) -> Question | None:
         """Return the question whether the busiest service that needs a broker uses a topic that has no known use."""
-        if not self._system.drafted or "LAW133" not in self._codes:
+        codes = codes_with(Trait.CONSUMER_LOAD, self._checks)
+        if not self._system.drafted or not codes:
             return None
         topics = (topic for topic in self._system.topics.values() if topic not in self._analyses.dead_letters.topics)
         users = [(service, topic) for topic in topics for service in _unexplained_users(topic)]
@@ -307,14 +311,14 @@ class GapFinder:
         text = f"does {{name}} {verb} {topic.name}?"
         words = FieldQuestion(text, "code: producers and consumers", f"[{topic.name}]", _OVERLOADED, 3, 4, "code")
         words = replace(words, choices="`{example}` if yes")
-        question = question_at(self._system, (*service.path, role), words, 2, ["LAW133"], len(users))
+        question = question_at(self._system, (*service.path, role), words, 2, codes, len(users))
         return replace(question, at_stake="If so, its load can be compared with the limits of that topic.")
 
     def _questions_on_plans(self) -> tuple[Question, ...]:
         """Return the questions for the plans that a check of limits has missed."""
         missed_codes = {code for code, fields in self._unknown if any(name.startswith("settings.") for name in fields)}
-        questions = questions_on_plans(self._system, self._analyses) if missed_codes else ()
-        return tuple(question for question in questions if missed_codes.issuperset(question.codes))
+        checks = [check for check in self._checks if check.code in missed_codes]
+        return tuple(questions_on_plans(self._system, self._analyses, checks)) if checks else ()
 
     def _question_on_load(self) -> Question | None:
         """Return the question for the peak of the most important flow, or None if something has a load."""

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.analysis.load.known_load import assumed_load
 from archlint.analysis.load.messages import may_be_for_batch
+from archlint.engine.asking.wording import codes_with
 from archlint.knowledge.questions import FieldQuestion, field_questions
-from archlint.plugin import show
+from archlint.plugin import Check, Trait, show
 from archlint.records import NamedTuple, replace
 from archlint.system.elements import Call, Element, System
 from archlint.system.schedules import schedule_of
@@ -19,7 +20,7 @@ if TYPE_CHECKING:
 
 
 class OpenLoad(NamedTuple):
-    """The `words` of a question for the unstated `field` of an element. The check `code` would judge the answer.
+    """The `words` of a question for the unstated `field` of an element. The checks of `codes` would judge the answer.
 
     `is_specific` means that one of the answers is known to give a finding.
     """
@@ -27,17 +28,21 @@ class OpenLoad(NamedTuple):
     at: Element
     field: str
     words: FieldQuestion
-    code: str
+    codes: Sequence[str]
     is_specific: bool = False
 
 
-def open_loads(system: System, unknown: Unevaluated, analyses: Analyses) -> Iterator[OpenLoad]:
-    yield from _calls_without_access(system, analyses)
-    yield from _calls_after_batches(unknown, analyses)
-    yield from _unread_schedules(system)
+def open_loads(system: System, unknown: Unevaluated, analyses: Analyses, checks: Sequence[Check]) -> Iterator[OpenLoad]:
+    """Yield the open loads whose answer one of the `checks` would judge."""
+    if codes := codes_with(Trait.WRITE_LOAD, checks):
+        yield from _calls_without_access(system, analyses, codes)
+    selected = {check.code for check in checks}
+    yield from (load for load in _calls_after_batches(unknown, analyses) if selected.issuperset(load.codes))
+    if codes := codes_with(Trait.OVERLAPPING_RUNS, checks):
+        yield from _unread_schedules(system, codes)
 
 
-def _calls_without_access(system: System, analyses: Analyses) -> Iterator[OpenLoad]:
+def _calls_without_access(system: System, analyses: Analyses, codes: Sequence[str]) -> Iterator[OpenLoad]:
     for store in (*system.datastores.values(), *system.caches.values()):
         if not analyses.load.without_access(store):
             continue
@@ -48,7 +53,7 @@ def _calls_without_access(system: System, analyses: Analyses) -> Iterator[OpenLo
             stake = f"If over {show(writes.most, '/s')} of {show(writes.rate, '/s')} are writes, {store.label} is full."
             route = "datastores.*.load.writes" if writes.at is store else "services.*.calls.*.access"
             words = replace(field_questions()[route], stake=stake)
-            yield OpenLoad(writes.at, writes.field, words, "LAW130", is_specific=True)
+            yield OpenLoad(writes.at, writes.field, words, codes, is_specific=True)
 
 
 def _calls_after_batches(unknown: Unevaluated, analyses: Analyses) -> Iterator[OpenLoad]:
@@ -61,14 +66,14 @@ def _calls_after_batches(unknown: Unevaluated, analyses: Analyses) -> Iterator[O
         least = getattr(analyses.load.of_call_at_least(call), "value", 0.0)
         stake = f"For each message it makes {show(most, '/s')}, once for each batch {show(least, '/s')}."
         words = replace(field_questions()["services.*.calls.*.per_request"], stake=stake)
-        yield OpenLoad(call, "per_request", words, code, is_specific=True)
+        yield OpenLoad(call, "per_request", words, [code], is_specific=True)
 
 
-def _unread_schedules(system: System) -> Iterator[OpenLoad]:
+def _unread_schedules(system: System, codes: Sequence[str]) -> Iterator[OpenLoad]:
     for job in system.jobs.values():
         if job.spec.at is not None and schedule_of(job) is None:
             words = field_questions()["jobs.*.every"]
             if job.spec.duration_max:
                 stake = f"Its `at` is not understood. Below {show(job.spec.duration_max, 's')}, its runs overlap."
                 words = replace(words, stake=stake)
-            yield OpenLoad(job, "every", words, "PRM074", is_specific=bool(job.spec.duration_max))
+            yield OpenLoad(job, "every", words, codes, is_specific=bool(job.spec.duration_max))

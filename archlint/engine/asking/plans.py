@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from archlint.analysis.technology import may_have_limits, tier_in
-from archlint.engine.asking.wording import question_at
+from archlint.engine.asking.wording import codes_with, question_at
 from archlint.knowledge.questions import FieldQuestion
-from archlint.plugin import show
+from archlint.plugin import Check, Trait, show
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -16,12 +17,15 @@ if TYPE_CHECKING:
     from archlint.engine.results import Question
     from archlint.system.elements import Component, System
 
-_CODE_OF_LEVEL = {"hard": "LIM001", "quota": "LIM002", "beyond": "LIM004"}
+_TRAIT_OF_LEVEL = {"hard": Trait.HARD_LIMIT, "quota": Trait.QUOTA, "beyond": Trait.RECOMMENDED_LIMIT}
 _SYMBOLS = {"bytes": "B", "seconds": "s", "per_second": "/s", "bytes_per_second": "B/s", "fraction": "fraction"}
 
 
-def questions_on_plans(system: System, analyses: Analyses) -> list[Question]:
-    """Return a question for each component whose plan decides whether a figure fits, the largest excess first."""
+def questions_on_plans(system: System, analyses: Analyses, checks: Sequence[Check]) -> list[Question]:
+    """Return a question for each component whose plan decides whether a figure fits, the largest excess first.
+
+    Leave out a question if none of the `checks` would judge its answer.
+    """
     comparisons = map(analyses.measures.compare, filter(may_have_limits, system.components.values()))
     breaches = [breach for comparison in comparisons if comparison for breach in comparison.beyond_some_plan]
     worst: dict[Component, Breach] = {}
@@ -29,17 +33,19 @@ def questions_on_plans(system: System, analyses: Analyses) -> list[Question]:
         holder = breach.subject.plan_holder
         if tier_in(holder, breach.subject.technology) is None:  # else it states a plan that the catalogue does not have
             worst.setdefault(holder, breach)
-    return [_question(component, breach) for component, breach in worst.items()]
+    questions = (_question(component, breach, checks) for component, breach in worst.items())
+    return [question for question in questions if question.codes]
 
 
-def _question(component: Component, breach: Breach) -> Question:
+def _question(component: Component, breach: Breach, checks: Sequence[Check]) -> Question:
     technology = breach.subject.technology
     plans, stake = technology.plans, _stake(breach)
     example = _usual_plan(breach)
     text = f"which {plans.key.replace('_', ' ')} of {technology.name} does {{name}} have?"
     words = FieldQuestion(text, "console or invoice of the provider", example, stake, 3, 4, "provider")
     path = (*component.path, "settings", plans.key)
-    return replace(question_at(component.system, path, words, 2, [_CODE_OF_LEVEL[breach.level]]), at_stake=stake)
+    codes = codes_with(_TRAIT_OF_LEVEL[breach.level], checks)
+    return replace(question_at(component.system, path, words, 2, codes), at_stake=stake)
 
 
 def _usual_plan(breach: Breach) -> str:

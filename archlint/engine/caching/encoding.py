@@ -7,12 +7,11 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable
+from enum import Enum
 from functools import cache
 from operator import attrgetter
 from types import UnionType
 from typing import Any, TypeVar, cast, get_args, get_origin
-
-from archlint.plugin import Severity
 
 T = TypeVar("T")
 Convert = Callable[[Any], Any]
@@ -75,4 +74,6 @@ def _converter(hint: Any) -> Convert | None:
         return lambda values: tuple(
             convert(value) if convert else value for convert, value in zip(converters, values, strict=True)
         )
-    return _record_decoder(hint) if hasattr(hint, "__record__") else Severity if hint is Severity else None
+    if isinstance(hint, type) and issubclass(hint, Enum):
+        return hint
+    return _record_decoder(hint) if hasattr(hint, "__record__") else None

@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal
 
+from archlint.engine.manifest_errors import NOT_YAML
 from archlint.files.boundary import why_outside
 from archlint.files.discovery import display_name
 from archlint.files.errors import UsageError
@@ -175,7 +176,7 @@ def _build_error(name: str, text: str, placed_messages: Iterable[tuple[Place, st
     messages: list[str] = []
     lines: list[str] = []
     for given_place, given_message in placed_messages:
-        problem = invisible_near(Problem("MAN001", given_message, (), place=given_place), text)
+        problem = invisible_near(Problem(NOT_YAML, given_message, (), place=given_place), text)
         place = problem.place or given_place
         message = problem.message
         messages.append(f"{name}:{place.line}:{place.column}: {message}")

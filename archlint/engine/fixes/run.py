@@ -7,7 +7,7 @@ from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING
 
-from archlint.engine.fixes.budgets import alternative_to_try
+from archlint.engine.fixes.plan import alternative_to_try
 from archlint.engine.fixes.second_changes import TryValues, complete_fix
 from archlint.engine.fixes.trials import FixTrials, may_cause
 from archlint.engine.fixes.values import UnfitValueError

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from archlint.engine.fixes.budgets import HARD_LIMIT, PURPOSES
 from archlint.engine.results import AdvisedValue, ReportedAlternative, ReportedFinding, with_sentence
+from archlint.plugin import Trait
 from archlint.records import replace
 
 MAX_NAMED_CHANGES = 3
@@ -41,7 +41,7 @@ def _for_added_risks(
     """
     alternatives = list(fix)
     paths = {value.path for value in tried.values}
-    limit = next((risk for risk in added if risk.code == HARD_LIMIT and risk.path in paths), None)
+    limit = next((risk for risk in added if Trait.HARD_LIMIT in risk.traits and risk.path in paths), None)
     if limit is not None:
         alternatives.remove(tried)
         return _as_sentences(alternatives) or (ReportedAlternative(_no_value_fits(limit)),)
@@ -79,7 +79,7 @@ def _second_change(added: Sequence[ReportedFinding], applied: Sequence[AdvisedVa
 
 def _purpose(risk: ReportedFinding) -> str:
     """Return the start of the sentence for a risk, such as "To stay within the connection limit"."""
-    return PURPOSES[risk.code].format(summary=risk.summary or risk.name)
+    return risk.purpose.replace("{summary}", risk.summary or risk.name)
 
 
 def _way_out(risk: ReportedFinding, applied: Sequence[AdvisedValue]) -> ReportedAlternative | None:

@@ -5,11 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.fixes.budgets import SHARED_BUDGETS, alternative_to_try
-from archlint.engine.fixes.plan import plan_trials
+from archlint.engine.fixes.plan import alternative_to_try, plan_trials
 from archlint.engine.results import Report, TriedFix
 from archlint.files.log import debug, stage
-from archlint.plugin import WARNING
+from archlint.plugin import WARNING, Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -45,7 +44,8 @@ def with_tried_fixes(
     risks = [finding for finding in report.unsuppressed if finding.harm and finding.remedy]
     if risks and plan.least_cost > plan.budget:
         return replace(report, notes=(*report.notes, TOO_LARGE))
-    findings = [finding for finding in risks if finding.code not in SHARED_BUDGETS and alternative_to_try(finding)]
+    # The Fix for a shared budget gives back what other Fixes take, so it needs no trial.
+    findings = [risk for risk in risks if Trait.SHARED_BUDGET not in risk.traits and alternative_to_try(risk)]
     if not findings:
         return report
 

@@ -1,4 +1,8 @@
-"""Checks a copy of a system in which the values of a Fix are set."""
+"""Checks a copy of a system in which the values of a Fix are set.
+
+A check knows the value that removes its finding. It cannot know what that value takes away from other components. The
+checks with a `purpose` can: those of limits, of shared resources, and of risks that come with more copies.
+"""
 
 from __future__ import annotations
 
@@ -8,7 +12,6 @@ from typing import TYPE_CHECKING, Any
 
 from archlint.engine.acceptance.admission import admit_all
 from archlint.engine.causes import distinct_findings
-from archlint.engine.fixes.budgets import PURPOSES
 from archlint.engine.fixes.reach import find_affected
 from archlint.engine.fixes.values import UnfitValueError, fields_of, with_fields
 from archlint.engine.linting import Linked, Trial, check_linked, link_files
@@ -48,6 +51,7 @@ class FixTrials:
         self._request = request
         self._settings_of = settings_of
         self._registry = registry
+        self._codes = {check.code for check in registry.checks if check.purpose}
         self._budget = budget
         self.systems = linked.workspace.systems
         self._size = sum(len(system.components) for system in self.systems.values())
@@ -82,7 +86,7 @@ class FixTrials:
         """Link the files, run the checks of a trial on the affected elements, and return the report."""
         linked = link_files(files, self._request, self._linked.analyses.knowledge)
         linked = replace(linked, drafts=self._linked.drafts)
-        trial = Trial(PURPOSES, is_affected)
+        trial = Trial(self._codes, is_affected)
         return check_linked(linked, self._request, self._settings_of, self._registry, admit_all, trial=trial)[0]
 
 

@@ -8,6 +8,7 @@ from archlint.engine.live.comparable import import_comparable, import_key
 from archlint.engine.live.errors import JoinError
 from archlint.engine.live.from_field import empty_folder_problems, read_from_field
 from archlint.engine.live.joining import Joined
+from archlint.engine.manifest_errors import UNKNOWN_REFERENCE
 from archlint.engine.request import FromFiles, Request
 from archlint.files.errors import UsageError
 from archlint.files.inventory import ProductionPair
@@ -32,7 +33,9 @@ def draft_for(manifest: Document, request: Request) -> Joined:
         last.pop(manifest.name, None)  # if reading fails, an editor must not go on with the old files
         last[manifest.name] = _read_for_manifest(files, request)
     if manifest.name not in last:
-        raise JoinError([Problem("MAN004", "save the manifest to have the files of `from` read", (FROM,), "key")])
+        raise JoinError(
+            [Problem(UNKNOWN_REFERENCE, "save the manifest to have the files of `from` read", (FROM,), "key")]
+        )
     if _is_further_production(manifest, request):
         from archlint.engine.live.other_production import join_without_load
 
@@ -139,7 +142,7 @@ def _read_for_manifest(files: FromFiles, request: Request) -> Imported:
     try:
         imported = _import_once(files, request)
     except UsageError as error:
-        raise JoinError([Problem("MAN004", str(error), (FROM,), "key")], is_unread=True) from error
+        raise JoinError([Problem(UNKNOWN_REFERENCE, str(error), (FROM,), "key")], is_unread=True) from error
     if problems := list(empty_folder_problems(files.asked, imported, request.tree)):
         raise JoinError(problems, is_unread=True)
     return imported

@@ -9,6 +9,7 @@ from typing import Any
 
 from archlint.engine.live.choice import configured_choice
 from archlint.engine.live.errors import JoinError
+from archlint.engine.manifest_errors import UNKNOWN_REFERENCE
 from archlint.engine.request import Request
 from archlint.files.boundary import root_of, why_outside
 from archlint.files.discovery import STANDARD_INPUT
@@ -98,7 +99,9 @@ def _path_problems(from_field: dict[str, Any], folder: str, tree: Tree) -> Itera
     root = root_of(folder, tree=tree)
     for key in from_field:
         if from_field[key] == []:
-            yield Problem("MAN004", f"`{key}` of `from` names no path", (FROM, key), hint="Name one, or remove it.")
+            yield Problem(
+                UNKNOWN_REFERENCE, f"`{key}` of `from` names no path", (FROM, key), hint="Name one, or remove it."
+            )
         for manifest_path, path in _paths_under_key(from_field, key):
             located = _join_with_folder(folder, path)
             reason = why_outside(located, root, tree) or (None if tree.has(located) else "does not exist")
@@ -106,7 +109,7 @@ def _path_problems(from_field: dict[str, Any], folder: str, tree: Tree) -> Itera
                 reason = "is a folder; name a file"
             if reason is not None:
                 hint = "Write a path inside the repository, from the folder of the manifest."
-                yield Problem("MAN004", f"`{path}` of `from` {reason}", manifest_path, hint=hint)
+                yield Problem(UNKNOWN_REFERENCE, f"`{path}` of `from` {reason}", manifest_path, hint=hint)
 
 
 def empty_folder_problems(sources: Sequence[Asked], imported: Imported, tree: Tree) -> Iterator[Problem]:
@@ -126,5 +129,8 @@ def empty_folder_problems(sources: Sequence[Asked], imported: Imported, tree: Tr
             if tree.is_folder(path) and not any(file.startswith(os.path.join(tree.real(path), "")) for file in files):
                 message = f"`{path}` of `from` has nothing for the source `{source.source}`"
                 yield Problem(
-                    "MAN004", message, (FROM, source.source), hint="Correct the path or the source, or remove it."
+                    UNKNOWN_REFERENCE,
+                    message,
+                    (FROM, source.source),
+                    hint="Correct the path or the source, or remove it.",
                 )

@@ -31,15 +31,12 @@ from archlint.manifest.routes import RouteError, format_route, parse_route, reso
 from archlint.manifest.text.problems import Path, Place
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import ABSENT, value_at
+from archlint.plugin import Trait
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.parts import Origin
 from archlint.production.workloads import SCALED
 from archlint.records import replace
 
-_MANIFEST_ONLY_CODES = frozenset({"MAN010"})
-"""Checks of what a manifest leaves out. A source that cannot state a field has not left it out."""
-_COPIED_VALUE_CODES = frozenset({"MAN021", "MAN023"})
-"""Checks of values that a live manifest states without effect. Their findings stay in the manifest."""
 _ENDINGS_WITH_IGNORES = (".yaml", ".yml", ".tf", ".tfvars")
 """Endings of files in which a comment can accept a finding."""
 _NOWHERE = Place(1, 1, 1, 1)
@@ -130,7 +127,7 @@ class Relocation:
 
     def _is_wanted(self, finding: ReportedFinding) -> bool:
         """Return whether a moved finding is kept: its check is not only for manifests, and is selected for its file."""
-        if finding.code in _MANIFEST_ONLY_CODES:
+        if Trait.UNUSED_COMPONENT in finding.traits:  # a source that cannot state a call has not left it out
             return False
         if finding.code not in self._codes:
             return True
@@ -147,7 +144,7 @@ class Relocation:
         origin = self._origin_for_finding(path)
         finding = self._with_places_of_values(finding, origin)
         if self._is_written and (
-            origin is None or finding.code in _COPIED_VALUE_CODES or finding.code in MANIFEST_ERRORS
+            origin is None or Trait.STAYS_IN_MANIFEST in finding.traits or finding.code in MANIFEST_ERRORS
         ):
             return self._with_keys_of_files(finding)
         # What was read is shown as the place of the finding, and its related places.
@@ -271,7 +268,7 @@ class Relocation:
             fix = self._remedies.translate(finding, subject)
         for sentence in (key, self._describe_keys_of_other_components(finding, subject.path)):
             fix = with_sentence(fix, len(fix) - 1, sentence)
-        if subject.needs_other_deployment(finding.code):
+        if subject.needs_other_deployment(finding):
             return [replace(alternative, values=()) for alternative in fix]
         return fix
 

@@ -21,6 +21,7 @@ from archlint.knowledge.known_signs import CHARTS
 from archlint.knowledge.parsing import rows_of
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.text.problems import Path
+from archlint.plugin import Trait
 from archlint.production.parts import Origin, SourceError, SourceFile
 from archlint.records import dataclass, replace
 
@@ -91,9 +92,9 @@ class Subject:
         slug = self.technology.partition("@")[0]
         return "stream" if self.path[2:3] == ("consumes",) and slug in _STREAMS else slug
 
-    def needs_other_deployment(self, code: str) -> bool:
+    def needs_other_deployment(self, finding: ReportedFinding) -> bool:
         """Return whether a higher count cannot help: Compose has one host; a plain container replicates no store."""
-        if code == "LAW120" and self.source == "compose" and not self.has_other_hosts:
+        if Trait.SINGLE_INSTANCE in finding.traits and self.source == "compose" and not self.has_other_hosts:
             return True
         is_container = self.source in ("compose", "kubernetes") and not self.is_operated
         return self.field == "nodes" and self.has_one_node and is_container
@@ -136,9 +137,10 @@ class Remedies:
             return with_sentence(fix, 0, chart)
         if native is None and not setter and _has_other_keys(source, subject.origin):
             return fix
-        needs_other_host = subject.field not in _REPLICA_FIELDS or finding.code == "LAW120"
+        is_single_instance = Trait.SINGLE_INSTANCE in finding.traits
+        needs_other_host = subject.field not in _REPLICA_FIELDS or is_single_instance
         if source == "compose" and needs_other_host and not subject.has_other_hosts:
-            advises_other_host = subject.field == "domains.host" or (finding.code == "LAW120" and value)
+            advises_other_host = subject.field == "domains.host" or (is_single_instance and value)
             return with_sentence(fix, len(fix) - 1, _ONE_HOST) if advises_other_host else fix
         instruction = self._choose_instruction(finding, source, subject)
         is_direct = source == "kubernetes" or bool(_key_of_count(subject))

@@ -8,14 +8,14 @@ limits and stated loads that cannot be believed. Last, the calls after a batch c
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Collection, Iterator, Set
+from collections.abc import Callable, Iterator, Set
 from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.demand import RATE_LIMIT, DemandedLoad, HiddenLoad, LoadProtections, has_partitions
 from archlint.analysis.load.known_load import KnownLoad, assumed_load, calls_after_batches, partly_known
 from archlint.engine.running.outcomes import Outcomes, Raised
-from archlint.plugin import INFO, WARNING, Finding, Related, Severity, given, show
+from archlint.plugin import INFO, WARNING, Check, Finding, Related, Severity, Trait, given, show
 from archlint.records import replace
 from archlint.system.elements import Broker, Call, Component, Consume, Element, Publish
 
@@ -23,25 +23,21 @@ if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
     from archlint.analysis.load.forwarding import Forward
 
-LOAD_CHECK_CODES = frozenset(
-    {
-        "LAW020", "LAW021", "LAW024", "LAW025", "LAW026", "LAW027", "LAW028", "LAW032", "LAW040", "LAW041",
-        "LAW080", "LAW083", "LAW125", "LAW130", "LAW131", "LAW133", "LAW134", "LAW135", "LAW137", "LAW139",
-        "LIM001", "LIM002", "LIM003", "LIM004", "LIM007", "LIM009", "LIM106", "LIM107", "LIM170",
-        "OPS043", "PRM102", "PRM112", "PRM121",
-    }
-)  # fmt: skip
-"""The checks whose findings cannot go away with more load."""
-
-PARTITION_CHECK_CODES = frozenset({"LAW080", "LAW082", "LAW083", "LAW133", "LIM001", "LIM004", "LIM106", "LIM170"})
-
 SHARE_STEP = 1e-3
 """The fraction by which the assumed shares are lowered, to see how the exposure of a finding follows them."""
 
-Run = Callable[[Collection[str], "Analyses", Callable[[Element], bool]], Outcomes]
-"""Runs the checks of some codes with these analyses, on the subjects that the predicate accepts."""
+Run = Callable[[Callable[[Check], bool], "Analyses", Callable[[Element], bool]], Outcomes]
+"""Runs the checks that the first predicate accepts with these analyses, on the subjects that the second accepts."""
 
 _Key = tuple[str, Element, str]
+
+
+def grows_with_load(check: Check) -> bool:
+    return Trait.GROWS_WITH_LOAD in check.traits
+
+
+def _judges_partitions(check: Check) -> bool:
+    return Trait.PARTITION_LOAD in check.traits
 
 
 def with_partial_loads(outcomes: Outcomes, analyses: Analyses, run: Run, *, with_thresholds: bool) -> Outcomes:
@@ -52,7 +48,7 @@ def with_partial_loads(outcomes: Outcomes, analyses: Analyses, run: Run, *, with
     load = analyses.load
     if partly_loaded := partly_known(load):
         known_outcomes = run(
-            LOAD_CHECK_CODES, analyses.under(KnownLoad(load.systems, {})), _reads_load_of(partly_loaded)
+            grows_with_load, analyses.under(KnownLoad(load.systems, {})), _reads_load_of(partly_loaded)
         )
         proven = [_as_lower_bound(raised) for raised in _new_or_worse(known_outcomes.raised, outcomes)]
         outcomes = _merge_findings(outcomes, proven, known_outcomes)
@@ -75,7 +71,7 @@ def _add_findings_of_single_messages(outcomes: Outcomes, analyses: Analyses, lea
     busier = {part for part in analyses.load.solution.handled if most.at_least(part) > least.at_least(part)}
     if not busier:
         return outcomes
-    rerun = run(LOAD_CHECK_CODES, analyses.under(most), _reads_load_of(busier))
+    rerun = run(grows_with_load, analyses.under(most), _reads_load_of(busier))
     risks = (raised for raised in _new_or_worse(rerun.raised, outcomes, at_most=INFO) if raised.severity >= WARNING)
     unknown = outcomes.unknown.copy()
     notes = []
@@ -105,7 +101,7 @@ def _name_both_rates(raised: Raised, calls: list[Call], least: KnownLoad, most: 
 def _add_findings_of_hidden_load(outcomes: Outcomes, analyses: Analyses, demanded: DemandedLoad, run: Run) -> Outcomes:
     """Add the findings about partitions that only a protection hides which falls short."""
     loaded = {component for component in demanded.behind_hidden() if has_partitions(component)}
-    rerun = run(PARTITION_CHECK_CODES, analyses.under(demanded), _reads_load_of(loaded))
+    rerun = run(_judges_partitions, analyses.under(demanded), _reads_load_of(loaded))
     # A warning that a partition is nearly full must not hide that it is overloaded.
     overloaded = {_key(raised) for raised in rerun.raised if _is_over_limit(raised)}
     standing = [raised for raised in outcomes.raised if _is_over_limit(raised) or _key(raised) not in overloaded]
@@ -146,7 +142,7 @@ def _add_findings_of_assumed_load(
     }
     if not busier:
         return outcomes
-    rerun = run(LOAD_CHECK_CODES, analyses.under(assumed), _reads_load_of(busier))
+    rerun = run(grows_with_load, analyses.under(assumed), _reads_load_of(busier))
     new_findings = _new_or_worse(rerun.raised, outcomes, at_most=WARNING)
     thresholds = (
         dict(_overload_thresholds(new_findings, analyses, assumed, run)) if new_findings and with_thresholds else {}
@@ -187,14 +183,14 @@ def _reads_load_of(components: Set[Component]) -> Callable[[Element], bool]:
     return lambda subject: not components.isdisjoint(_components_with_relevant_load(subject))
 
 
-def reruns_on_known_load(code: str, subject: Element, partly_known_components: Set[Component]) -> bool:
+def reruns_on_known_load(check: Check, subject: Element, partly_known_components: Set[Component]) -> bool:
     """Return whether the check runs again on the subject, if these components' loads are only partly known."""
-    return code in LOAD_CHECK_CODES and _reads_load_of(partly_known_components)(subject)
+    return grows_with_load(check) and _reads_load_of(partly_known_components)(subject)
 
 
-def reruns_on_hidden_load(code: str, subject: Element, behind_hidden: Set[Component]) -> bool:
+def reruns_on_hidden_load(check: Check, subject: Element, behind_hidden: Set[Component]) -> bool:
     """Return whether the check runs again on the subject, if a protection hides the load of these components."""
-    return code in PARTITION_CHECK_CODES and _reads_load_of(behind_hidden)(subject)
+    return _judges_partitions(check) and _reads_load_of(behind_hidden)(subject)
 
 
 def _key(raised: Raised) -> _Key:
@@ -259,7 +255,7 @@ def _overload_thresholds(
         """Run the checks with this fraction of the assumed shares, and return each finding's exposure."""
         shares = {publish: share * fraction for publish, share in assumed.shares.items()}
         load = KnownLoad(analyses.systems, shares, assumed.forwards)
-        rerun_findings = run(codes, analyses.under(load), subjects.__contains__).raised
+        rerun_findings = run(lambda check: check.code in codes, analyses.under(load), subjects.__contains__).raised
         return {_key(raised): raised.finding.exposure or 0.0 for raised in rerun_findings}
 
     lower = exposures(1 - SHARE_STEP)

@@ -63,10 +63,10 @@ class Probe:
             self._visited, outcomes = self._visited or SubjectGroups([self._subject], [self._check]), Outcomes()
             with self._growing.at(multiple) as analyses:
                 Visit(self._check, analyses, self._options, outcomes).all(self._visited)
-            if outcomes.unknown and reruns_on_known_load(self._check.code, self._subject, self._growing.partly_known):
+            if outcomes.unknown and reruns_on_known_load(self._check, self._subject, self._growing.partly_known):
                 with self._growing.known_part_at(multiple) as analyses:
                     Visit(self._check, analyses, self._options, outcomes).all(self._visited)
-            if reruns_on_hidden_load(self._check.code, self._subject, self._growing.behind_hidden):
+            if reruns_on_hidden_load(self._check, self._subject, self._growing.behind_hidden):
                 with self._growing.demanded_at(multiple) as demanded:
                     if demanded is not None:
                         Visit(self._check, demanded, self._options, outcomes).all(self._visited)

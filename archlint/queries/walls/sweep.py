@@ -142,7 +142,7 @@ class Sweep:
                 for (code, _), subjects in outcomes.unknown.items():
                     undecided += [(code, subject) for subject in subjects]
         for code, subject in undecided:
-            if reruns_on_known_load(code, subject, self.growing.partly_known):
+            if reruns_on_known_load(self._checks[code], subject, self.growing.partly_known):
                 raised += self.probe(code, subject).at(multiple).values()
         return overloads((*raised, *self._behind_protections(multiple)))
 
@@ -154,11 +154,11 @@ class Sweep:
                 for system, settings in self._settings.items() if demanded else ():
                     checks = [check for check in settings.checks if check.code in self._codes]
                     raised += run_checks(checks, (system,), given(demanded), settings.options).raised
-        return [finding for finding in raised if reruns_on_hidden_load(finding.check.code, finding.subject, hidden)]
+        return [finding for finding in raised if reruns_on_hidden_load(finding.check, finding.subject, hidden)]
 
     def hidden_load(self, raised: Raised, multiple: float) -> HiddenLoad | None:
         """Return the load that a protection hides from the subject of a finding at a multiple, or None."""
-        if not reruns_on_hidden_load(raised.check.code, raised.subject, self.growing.behind_hidden):
+        if not reruns_on_hidden_load(raised.check, raised.subject, self.growing.behind_hidden):
             return None
         with self.growing.demanded_at(multiple) as demanded:
             load = None if demanded is None else demanded.load

@@ -19,6 +19,7 @@ from archlint.engine.acceptance.baseline import Baseline, Entry, baseline_of, ro
 from archlint.engine.acceptance.baseline_file import read_baseline, render_baseline
 from archlint.engine.acceptance.baseline_match import BaselineMatch
 from archlint.engine.acceptance.baseline_update import compare, pruned, written
+from archlint.engine.registration import load_registry
 from archlint.engine.results import EvidenceRow, Report, Suppressed
 from archlint.engine.scope import includes_folder
 from archlint.engine.session import Request
@@ -85,7 +86,7 @@ def run(registry: Registry, *paths: str, **options: Any) -> Report:
 
 def accept(registry: Registry, *paths: str, reason: str | None = None, **options: Any) -> Baseline:
     """`archlint baseline write`."""
-    before, report = read_baseline(FILE, must_exist=False), run(registry, *paths, **options)
+    before, report = read_baseline(FILE, registry, must_exist=False), run(registry, *paths, **options)
     after = written(compare(before, report), reason).baseline
     Path(FILE).write_text(render_baseline(after), encoding="utf-8")
     return after
@@ -93,7 +94,7 @@ def accept(registry: Registry, *paths: str, reason: str | None = None, **options
 
 def prune(registry: Registry, *paths: str, whole: bool = False, **options: Any) -> Baseline:
     """`archlint baseline prune`."""
-    before, report = read_baseline(FILE), run(registry, *paths, **options)
+    before, report = read_baseline(FILE, registry), run(registry, *paths, **options)
     after = pruned(compare(before, report, WHOLE if whole else None)).baseline
     Path(FILE).write_text(render_baseline(after), encoding="utf-8")
     return after
@@ -322,7 +323,7 @@ def test_what_is_written_is_read_whatever_the_order(entries: list[Entry], order:
     assert render_baseline(baseline_of(entries)) == text
     place = Path("round.json")
     place.write_bytes(text.encode("utf-8", "surrogatepass"))
-    assert render_baseline(read_baseline("round.json")) == text
+    assert render_baseline(read_baseline("round.json", load_registry())) == text
 
 
 GOOD = (
@@ -359,7 +360,7 @@ def good(old: str = "", new: str = "") -> str:
 def test_a_malformed_file_is_refused_with_its_place(rows: str, message: str) -> None:
     Path(FILE).write_text(f'{{"version": 1, "findings": {rows}\n}}\n', encoding="utf-8")
     with pytest.raises(UsageError, match=rf"^{FILE}.*{message}"):
-        read_baseline(FILE)
+        read_baseline(FILE, load_registry())
 
 
 @pytest.mark.parametrize(
@@ -376,13 +377,13 @@ def test_a_malformed_file_is_refused_with_its_place(rows: str, message: str) -> 
 def test_what_is_no_baseline_is_refused_with_its_place(content: bytes, message: str) -> None:
     Path(FILE).write_bytes(content)
     with pytest.raises(UsageError, match=rf"^{FILE}{message}.*; fix it, or delete it and create a new one$"):
-        read_baseline(FILE)
+        read_baseline(FILE, load_registry())
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
 def test_a_mark_of_the_byte_order_and_other_ends_of_lines_are_read(encoding: str) -> None:
     Path(FILE).write_bytes(f'{{"findings": [{GOOD}],\r\n"version": 1}}\r\n'.encode(encoding))
-    assert [entry.fingerprint for entry in read_baseline(FILE).entries.values()] == ["v1:1"]
+    assert [entry.fingerprint for entry in read_baseline(FILE, load_registry()).entries.values()] == ["v1:1"]
 
 
 def test_a_baseline_that_is_named_and_absent_is_wrong_usage(registry: Registry) -> None:
@@ -471,7 +472,7 @@ def test_an_older_baseline_accepts_what_only_a_release_has_raised(
     row = {"fingerprint": then.fingerprint, "code": "LAW024", "system": "shop", "route": then.path}
     row |= {"exposure": 62.5, "severity": "info"}
     (tmp_path / FILE).write_text(json.dumps({"version": 1, **release, "findings": [row]}))
-    baseline = read_baseline(str(tmp_path / FILE))
+    baseline = read_baseline(str(tmp_path / FILE), load_registry())
     assert (now.severity, BaselineMatch(baseline, lint(SLOW_SHARD % peak)).suppress(now) is not None) == (
         WARNING,
         is_accepted,
@@ -495,6 +496,6 @@ def test_a_baseline_accepts_the_rises_of_all_later_releases(tmp_path: Path, rele
     row = {"fingerprint": finding.fingerprint, "code": "PRM072", "system": "shop", "route": finding.path}
     document = {"version": 1, "severities": release, "findings": [row | {"severity": "info"}]}
     (tmp_path / FILE).write_text(json.dumps(document))
-    baseline = read_baseline(str(tmp_path / FILE))
+    baseline = read_baseline(str(tmp_path / FILE), load_registry())
     assert (finding.severity, BaselineMatch(baseline, report).suppress(finding) is not None) == (WARNING, is_accepted)
     assert json.loads(render_baseline(baseline)).get("severities", 1) == release

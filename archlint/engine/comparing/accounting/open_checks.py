@@ -6,10 +6,9 @@ import os
 from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.engine.comparing.deciding.change import Compared
-from archlint.engine.comparing.deciding.weakenings import CUT
 from archlint.engine.results import FileVerdict, Report
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
-from archlint.plugin import INFO, Check
+from archlint.plugin import INFO, Check, Trait
 from archlint.production.findings import key_and_file
 from archlint.records import replace
 
@@ -55,12 +54,12 @@ def _unknown_values(report: Report) -> Iterator[FileVerdict]:
 
 
 def _unevaluated_cuts(report: Report) -> Iterator[FileVerdict]:
-    """Yield "not judged" for each CHG008 finding of severity info: a cut whose effect no check can tell.
+    """Yield "not judged" for each cut of severity info: no check can tell its effect.
 
     A team that raises these findings to warnings gets a verdict.
     """
     for finding in report.unsuppressed:
-        if finding.code == CUT and finding.severity == INFO:
+        if Trait.CUT in finding.traits and finding.severity == INFO:
             file = finding.edits[0].file if finding.edits else finding.file
             reason = f"{finding.summary}, and no check can tell what follows"
-            yield FileVerdict(file, "not-judged", reason, f"check it manually, see `archlint explain {CUT}`")
+            yield FileVerdict(file, "not-judged", reason, f"check it manually, see `archlint explain {finding.code}`")

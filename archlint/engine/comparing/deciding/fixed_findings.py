@@ -13,15 +13,13 @@ from archlint.engine.comparing.edits.fields import THERE, ChangedField, overlap
 from archlint.engine.comparing.matching.findings import Matching
 from archlint.engine.fingerprint import Route, route_steps
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.plugin import Trait
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.lost_parts import LostParts
     from archlint.engine.comparing.edits.causes import Edits
     from archlint.engine.comparing.loading.sides import Sides
     from archlint.engine.results import Report, ReportedFinding
-
-_LOW_COVERAGE = "MAN020"
-"""This finding disappears when one more value is known, even a bad one."""
 
 
 class Repairs:
@@ -51,7 +49,7 @@ class Repairs:
 
     def is_cleared(self, old: ReportedFinding) -> bool:
         """Return whether an old finding is gone, its check ran again, and no weaker safeguard may be the reason."""
-        if not self._matching.is_gone(old) or old.code == _LOW_COVERAGE:
+        if not self._matching.is_gone(old) or Trait.COVERAGE in old.traits:
             return False
         if old.code in MANIFEST_ERRORS:
             return old.file in self._sides.after.report.sources

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from archlint.plugin import Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -13,9 +14,7 @@ if TYPE_CHECKING:
     from archlint.engine.results import ReportedFinding
     from archlint.production.identity import Address
 
-_DELETED_CLAIM = "CHG001"
-_BY_PRECEDENCE = ("OPS015", "CHG007", "CHG009/mount")
-_KEYS_OF_VOLUMES = ("persistentVolumeClaim", "mounts", "volumes")
+_CLAIM = "PersistentVolumeClaim"
 
 
 def merge_lost_volumes(
@@ -26,27 +25,27 @@ def merge_lost_volumes(
     A deleted claim is a further harm, so its finding stays. It gets the same cause, so both are shown as one.
     """
     remaining = {finding.fingerprint for finding in findings}
-    losses = [finding for finding in new if finding.fingerprint in remaining and _reports_lost_volume(finding)]
+    losses = [finding for finding in new if finding.fingerprint in remaining and Trait.LOST_VOLUME in finding.traits]
     owners = {finding.fingerprint: _workload_of_volume(finding, matching.pair(finding.system)) for finding in losses}
     winners: dict[Address | None, str] = {}
-    for selector in _BY_PRECEDENCE:
-        for finding in (finding for finding in losses if finding.selector == selector):
+    for finding in sorted(losses, key=_precedence):
+        if not _is_deleted_claim(finding):
             winners.setdefault(owners[finding.fingerprint], finding.selector)
     for finding in findings:
         owner = owners.get(finding.fingerprint)
         if owner is None:
             yield finding
-        elif finding.selector in (_DELETED_CLAIM, winners.get(owner)):
+        elif _is_deleted_claim(finding) or finding.selector == winners.get(owner):
             yield replace(finding, causes=(*finding.causes, (finding.system, owner.identity, "lost volume")))
 
 
-def _reports_lost_volume(finding: ReportedFinding) -> bool:
-    kind = finding.address.type if finding.address else ""
-    if finding.code == "CHG007":
-        return kind == "volume" or finding.key.endswith(_KEYS_OF_VOLUMES)
-    if finding.code == _DELETED_CLAIM:
-        return kind == "PersistentVolumeClaim" and finding.is_removed
-    return finding.selector in _BY_PRECEDENCE
+def _precedence(finding: ReportedFinding) -> tuple[bool, bool]:
+    """Return a sort key that puts the findings on the draft first, and then those on a weakened safeguard."""
+    return finding.address is not None, Trait.WEAKENED_SAFEGUARD not in finding.traits
+
+
+def _is_deleted_claim(finding: ReportedFinding) -> bool:
+    return finding.is_removed and finding.address is not None and finding.address.type == _CLAIM
 
 
 def _workload_of_volume(finding: ReportedFinding, pair: Pair) -> Address | None:
@@ -56,7 +55,7 @@ def _workload_of_volume(finding: ReportedFinding, pair: Pair) -> Address | None:
         return None
     if address.type == "volume":
         return replace(address, type="service", key=None)
-    if address.type != "PersistentVolumeClaim":
+    if address.type != _CLAIM:
         return address
     for workload in pair.revisions.before.workloads:
         claims = [volume["persistentVolumeClaim"]["claimName"].text() for volume in workload.pod["volumes"].each()]

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 from archlint.engine.acceptance.suppression import has_worsened
 from archlint.engine.comparing.deciding.copied_parts import is_copied_in
 from archlint.engine.comparing.matching.risks import (
-    NO_RESTART,
     has_less_exposure,
     has_more_room,
     is_margin_of,
@@ -17,6 +16,7 @@ from archlint.engine.comparing.matching.risks import (
     is_same_limit,
 )
 from archlint.engine.fingerprint import COMPONENT, route_steps
+from archlint.plugin import Trait
 from archlint.records import dataclass
 
 if TYPE_CHECKING:
@@ -200,9 +200,10 @@ def _only_gets_users(finding: ReportedFinding, change: JudgedChange) -> bool:
 def _is_like_siblings(finding: ReportedFinding, change: JudgedChange) -> bool:
     """Return whether an added component only skips a practice that two or more older ones of its kind skip too."""
     pair = change.matching.pair(finding.system)
-    if finding.code == NO_RESTART and (before := change.matching.old.get(finding.fingerprint)):
+    if Trait.WHOLE_HOST in finding.traits and (before := change.matching.old.get(finding.fingerprint)):
         # All siblings on a host share one finding. An added component is one field, so this edit is of an older one.
-        edits_older = any(route[2:] == ("restart",) for route in change.edits(finding.system).fields)
+        field = route_steps(finding.path)[2:]
+        edits_older = any(route[2:] == field for route in change.edits(finding.system).fields)
         return (
             is_practice(finding)
             and not edits_older

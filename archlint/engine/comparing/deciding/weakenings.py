@@ -5,12 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 
 from archlint.engine.results import Edit, ReportedFinding
-from archlint.plugin import WARNING
-
-WEAKENED = "CHG007"
-UNPROTECTED = "CHG006"
-CUT = "CHG008"
-_LOWER_LIMIT = "lower-limit"
+from archlint.plugin import WARNING, Trait
 
 _Line = tuple[str, int]
 
@@ -21,13 +16,19 @@ def weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, s
     No finding on them counts as fixed: one replica needs no spread, but that is no repair. The name is empty for the
     values of a chart or module, which may be for any component.
     """
-    weakenings = (finding for finding in findings if finding.code in (WEAKENED, UNPROTECTED, CUT))
-    return {(finding.system, finding.component) for finding in weakenings if finding.rule != _LOWER_LIMIT}
+    weakenings = (
+        finding for finding in findings if _is_weakening(finding) or Trait.REMOVED_SAFEGUARD in finding.traits
+    )
+    return {(finding.system, finding.component) for finding in weakenings if Trait.LOWERED_LIMIT not in finding.traits}
+
+
+def _is_weakening(finding: ReportedFinding) -> bool:
+    return Trait.WEAKENED_SAFEGUARD in finding.traits or Trait.CUT in finding.traits
 
 
 def repairing_cuts(new: Iterable[ReportedFinding], fixed: Iterable[ReportedFinding]) -> set[str]:
     """Return the fingerprints of the lowered limits whose file also has a fixed finding, as with a smaller pool."""
-    cuts = [finding for finding in new if (finding.code, finding.rule) == (CUT, _LOWER_LIMIT)]
+    cuts = [finding for finding in new if Trait.LOWERED_LIMIT in finding.traits]
     if not cuts:
         return set()
     repaired: set[str] = set()
@@ -44,12 +45,12 @@ def repeated_weakenings(
 
     Accepted findings count too: a team decides on each edit once.
     """
-    weakenings = [finding for finding in new if finding.code in (WEAKENED, CUT)]
+    weakenings = [finding for finding in new if _is_weakening(finding)]
     if not weakenings:
         return set()
     reported: set[_Line] = set()
     for finding in new:
-        if finding.code not in (WEAKENED, CUT) and finding.severity >= WARNING:
+        if not _is_weakening(finding) and finding.severity >= WARNING:
             reported |= _edited_lines(finding, edits_of(finding))
     repeated = set()
     for finding in sorted(weakenings, key=_precedence):

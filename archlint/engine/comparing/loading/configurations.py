@@ -132,7 +132,7 @@ def _load_file(key: str, path: str, files: Files) -> None:
     if key == "rules":
         load_registry(rules=[path], source=files, deferred=True)
     else:
-        read_baseline(path, must_exist=not DISK.is_file(path), files=files)
+        read_baseline(path, load_registry(deferred=True), must_exist=not DISK.is_file(path), files=files)
 
 
 def _paths(configuration: Configuration, key: str) -> list[str]:

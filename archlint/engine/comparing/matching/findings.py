@@ -7,11 +7,11 @@ from functools import cached_property
 
 from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.comparing.matching.risks import (
-    HOST_CODES,
     Risk,
     has_less_exposure,
     is_same_risk_of_host,
     is_worse,
+    may_be_of_host,
     risk_of,
     without_name_of_domain,
 )
@@ -72,7 +72,7 @@ class Matching:
     def _match_hosts(self, newer: list[ReportedFinding]) -> None:
         """Match the unmatched findings on a host that are the same risk under another code or component."""
         for risk, before in list(self._unmatched.values()):
-            if before.code not in HOST_CODES:
+            if not may_be_of_host(before):
                 continue
             free = (
                 finding for finding in newer if finding.system == risk.system and finding.fingerprint not in self.old

@@ -6,14 +6,12 @@ The field, the name and the message are no part of a risk.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from functools import cache
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.accepted import Accepted
 from archlint.engine.fingerprint import COMPONENT, Route, route_steps
-from archlint.knowledge.parsing import rows_of
 from archlint.manifest.text.tree import value_at
-from archlint.plugin import ERROR
+from archlint.plugin import ERROR, Trait
 from archlint.records import dataclass
 
 if TYPE_CHECKING:
@@ -21,34 +19,32 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.matching.systems import Pair
     from archlint.engine.results import ReportedFinding
 
-_DOMAIN_CODES = ("LAW121", "LAW122", "LAW124")
-"""Checks whose key names a zone, region or host. Their findings are placed at its first component."""
-_LIMIT_STAGES = {"LIM005": 0, "LIM003": 1, "LIM002": 2, "LIM001": 2, "LAW022": 2}
-"""The checks of one limit, by stage: growth will reach it (0), it is near (1), it is exceeded (2)."""
-_OVERLOADS = ("LAW020", "LAW021", "LAW032", "LAW041", "LAW130", "LAW133")
-_MARGINS = ("LAW028", "LAW125", "LAW130", "LAW131", "LAW134", "LAW135", "LAW136", "LAW137", "LAW138", "LAW139")
-"""Checks of spare capacity for a failure, a deploy or a surge. Most report nothing while the peak overloads."""
+_LIMIT_STAGES = {
+    Trait.FUTURE_LIMIT: 0,
+    Trait.NEAR_LIMIT: 1,
+    Trait.QUOTA: 2,
+    Trait.HARD_LIMIT: 2,
+    Trait.CONNECTION_LIMIT: 2,
+}
+"""The stages of one limit: growth will reach it (0), it is near (1), it is exceeded (2)."""
 _CONNECTIONS = ("connections", "max")
 _LOSS_OF_DATA = 5
 """On the scale of `harm`."""
-NO_RESTART = "OPS014"
-"""The exposure of this check is the number of components."""
-_SINGLE_INSTANCE = "LAW120"
-_SHARED_HOST = "LAW124"
-_NO_READINESS = "LIM190/readiness-probe"
-HOST_CODES = (NO_RESTART, _SINGLE_INSTANCE, _SHARED_HOST)
-_MAY_BE_ONE_RISK = ({NO_RESTART}, {_SINGLE_INSTANCE, _SHARED_HOST})
 
 
 @dataclass(frozen=True, slots=True)
 class Risk:
-    """What a finding is about, in the names of the newer revision. `field` is only where the finding is placed."""
+    """What a finding is about, in the names of the newer revision. `field` is only where the finding is placed.
+
+    `is_of_domain` means that `key` names a zone, region or host. The finding is placed at its first component.
+    """
 
     system: str
     rule: str
     thing: Route
     key: str
     field: Route
+    is_of_domain: bool = False
 
 
 def risk_of(finding: ReportedFinding, pair: Pair | None = None) -> Risk:
@@ -64,14 +60,15 @@ def risk_of(finding: ReportedFinding, pair: Pair | None = None) -> Risk:
         key = finding.key.removeprefix(address.scope).strip()
         return Risk(system, finding.selector, (moved.identity,), key, (moved.identity,))
     key = pair.renamed(finding.key) if pair else finding.key
-    return Risk(system, finding.selector, _subject_route(finding, route), key, route)
+    is_of_domain = Trait.FAILURE_DOMAIN in finding.traits
+    return Risk(system, finding.selector, _subject_route(finding, route), key, route, is_of_domain)
 
 
 def _subject_route(finding: ReportedFinding, route: Route) -> Route:
     """Return the route cut to the finding's subject: its component, topic or flow, or a list item such as a call."""
     if finding.unproven or not finding.harm or route[0] not in (COMPONENT, "flows"):
         return route
-    if finding.code in _DOMAIN_CODES and finding.key:
+    if Trait.FAILURE_DOMAIN in finding.traits and finding.key:
         return ()
     item, bracket, _ = finding.path.partition(".settings[")[0].rpartition("]")
     if bracket:
@@ -81,9 +78,9 @@ def _subject_route(finding: ReportedFinding, route: Route) -> Route:
 
 def without_name_of_domain(risk: Risk) -> Risk:
     """Return the risk of a zone, region or host keyed by its component and the kind of domain, without its name."""
-    if risk.rule not in _DOMAIN_CODES:
+    if not risk.is_of_domain:
         return risk
-    return Risk(risk.system, risk.rule, risk.field[:2], risk.key.partition(" ")[0], ())
+    return Risk(risk.system, risk.rule, risk.field[:2], risk.key.partition(" ")[0], (), is_of_domain=True)
 
 
 def is_worse(finding: ReportedFinding, before: ReportedFinding) -> bool:
@@ -100,7 +97,12 @@ def is_worse(finding: ReportedFinding, before: ReportedFinding) -> bool:
 
 def _may_rest_on_default(finding: ReportedFinding) -> bool:
     """Return whether the finding has an assumption, or is about a limit, whose value may be a default."""
-    return bool(finding.assumes) or finding.code in _LIMIT_STAGES
+    return bool(finding.assumes) or bool(_stages_of(finding))
+
+
+def _stages_of(finding: ReportedFinding) -> list[int]:
+    """Return the stage for each trait of the finding that says how close it is to a limit."""
+    return [_LIMIT_STAGES[trait] for trait in finding.traits if trait in _LIMIT_STAGES]
 
 
 def has_less_exposure(finding: ReportedFinding, other: ReportedFinding) -> bool:
@@ -110,35 +112,35 @@ def has_less_exposure(finding: ReportedFinding, other: ReportedFinding) -> bool:
 
 def is_same_limit(finding: ReportedFinding, other: ReportedFinding) -> bool:
     """Return whether two findings of different checks on one component are about the same limit."""
-    if finding.code == other.code or not {finding.code, other.code} <= _LIMIT_STAGES.keys():
+    if finding.code == other.code or not _stages_of(finding) or not _stages_of(other):
         return False
     return _limit_of(finding) == _limit_of(other) or finding.key == other.key
 
 
 def _limit_of(finding: ReportedFinding) -> Route:
     """Return a key for the limit that a finding is about. All connection limits get the same key."""
-    # Technologies have different names for the limit on connections, and LAW022 uses none.
+    # Technologies have different names for the limit on connections, and a check of all technologies uses none.
     is_of_connections = route_steps(finding.path)[-2:] == _CONNECTIONS or "connections" in finding.key
-    return _CONNECTIONS if is_of_connections or finding.code == "LAW022" else (finding.key,)
+    return _CONNECTIONS if is_of_connections or Trait.CONNECTION_LIMIT in finding.traits else (finding.key,)
 
 
 def has_more_room(finding: ReportedFinding, before: ReportedFinding) -> bool:
     """Return whether a finding is further from its limit than the old finding on the same limit."""
-    steps_back = _LIMIT_STAGES[before.code] - _LIMIT_STAGES[finding.code]
+    steps_back = max(_stages_of(before)) - max(_stages_of(finding))
     return steps_back > 0 or (steps_back == 0 and has_less_exposure(finding, before))
 
 
 def is_margin_of(finding: ReportedFinding, overload: ReportedFinding) -> bool:
     """Return whether the finding is about spare capacity, and the other an overload of the same component.
 
-    A component that could not serve its peak had no spare capacity either.
+    A component that could not serve its peak had no spare capacity either, but most checks report none then.
     """
-    return finding.code in _MARGINS and overload.code in _OVERLOADS and (overload.exposure or 0) >= 1
+    return Trait.MARGIN in finding.traits and Trait.OVERLOAD in overload.traits and (overload.exposure or 0) >= 1
 
 
 def is_milder_for_one_instance(finding: ReportedFinding, single_point: ReportedFinding) -> bool:
     """Return whether the other finding is about a single instance, for which this risk is only information."""
-    return finding.selector == _NO_READINESS and single_point.code == _SINGLE_INSTANCE
+    return Trait.MILD_FOR_ONE_INSTANCE in finding.traits and _is_single_instance(single_point)
 
 
 def is_practice(finding: ReportedFinding) -> bool:
@@ -146,36 +148,50 @@ def is_practice(finding: ReportedFinding) -> bool:
     if finding.severity >= ERROR or finding.harm >= _LOSS_OF_DATA:
         return False
     # A named rule finds one thing. A whole check may find a mistake too.
-    return finding.selector in _practices() and (bool(finding.rule) or not finding.mistake)
+    return Trait.PRACTICE in finding.traits and (bool(finding.rule) or not finding.mistake)
 
 
-@cache
-def _practices() -> frozenset[str]:
-    """Return the selectors that practices.tsv lists."""
-    return frozenset(rule for rules, _ in rows_of("practices.tsv") for rule in rules.split())
+def may_be_of_host(finding: ReportedFinding) -> bool:
+    """Return whether another check, or a finding at another component of the host, may report the same risk."""
+    return Trait.WHOLE_HOST in finding.traits or _is_single_instance(finding) or _is_shared_host(finding)
+
+
+def _is_single_instance(finding: ReportedFinding) -> bool:
+    return Trait.SINGLE_INSTANCE in finding.traits
+
+
+def _is_shared_host(finding: ReportedFinding) -> bool:
+    return Trait.FAILURE_DOMAIN in finding.traits and finding.key.startswith("host ")
+
+
+def _may_be_one_risk(finding: ReportedFinding, before: ReportedFinding) -> bool:
+    """Return whether two findings are one risk, if they are about the same host."""
+    if Trait.WHOLE_HOST in finding.traits:
+        return finding.selector == before.selector
+    # A host is a single instance while it runs one, and a failure domain while it runs more.
+    if _is_shared_host(finding):
+        return _is_single_instance(before)
+    return _is_single_instance(finding) and _is_shared_host(before)
 
 
 def is_same_risk_of_host(finding: ReportedFinding, before: ReportedFinding, pair: Pair) -> bool:
-    """Return whether a new and an old finding are about the same risk of the same host.
-
-    The loss of a host is LAW120 while it runs one instance, and LAW124 while it runs more.
-    """
-    if {finding.code, before.code} not in _MAY_BE_ONE_RISK or pair.old is None or pair.new is None:
+    """Return whether a new and an old finding are about the same risk of the same host."""
+    if not _may_be_one_risk(finding, before) or pair.old is None or pair.new is None:
         return False
     old_hosts = _values_by_component(pair.old, "domains", "host")
     hosts = _values_by_component(pair.new, "domains", "host")
     host = hosts.get(finding.component)
     if not isinstance(host, str) or host == "none" or host != old_hosts.get(before.component):
         return False
-    if finding.code == NO_RESTART:
+    if Trait.WHOLE_HOST in finding.traits:
         return True
     guests = {name for name in hosts if hosts[name] == host}
     old_guests = {pair.renamed(name) for name in old_hosts if old_hosts[name] == host}
     if f"host {host}" not in (finding.key, before.key) or not guests <= old_guests:
         return False
-    return finding.code == _SHARED_HOST or _instances(pair.old, finding.component) == _instances(
-        pair.new, finding.component
-    )
+    if _is_shared_host(finding):
+        return True
+    return _instances(pair.old, finding.component) == _instances(pair.new, finding.component)
 
 
 def _instances(version: Version, component: str) -> list[object]:

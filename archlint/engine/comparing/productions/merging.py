@@ -9,11 +9,10 @@ from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.results import Report, ReportedFinding, Since, Suppressed
 from archlint.files.inventory import ProductionPair
 from archlint.importers.selection.environments import production_of
-from archlint.plugin import ERROR, INFO
+from archlint.plugin import ERROR, INFO, Trait
 from archlint.records import replace
 
 FurtherComparison = tuple[ProductionPair, Compared]
-_UNUSED_ACCEPTANCES = ("MAN011", "MAN014")
 
 
 def merge_productions(first: Compared, name: str, others: Sequence[FurtherComparison]) -> Report:
@@ -143,7 +142,7 @@ def _equality_key(finding: ReportedFinding) -> tuple[object, ...]:
 
 def _is_used_elsewhere(finding: ReportedFinding, reports: Sequence[Report]) -> bool:
     """Return whether the finding reports an unused ignore or waiver that another production does use."""
-    if finding.code not in _UNUSED_ACCEPTANCES:
+    if Trait.UNUSED_ACCEPTANCE not in finding.traits:
         return False
     reading = (report for report in reports if finding.file in report.sources)
     return not all(any(other.order[:4] == finding.order[:4] for other in report.findings) for report in reading)
