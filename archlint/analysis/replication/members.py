@@ -11,7 +11,7 @@ from archlint.analysis.technology import behaves, does, is_home_made, mode_of, r
 from archlint.analysis.values import Known, Unknown
 from archlint.knowledge.catalogue import Catalogue
 from archlint.records import dataclass
-from archlint.system.elements import NONE, Component, Topic, stated
+from archlint.system.elements import NONE, Component, Topic, present, stated
 
 if TYPE_CHECKING:
     from archlint.manifest.models.components.storage import MemberSpec
@@ -119,7 +119,7 @@ def has_two_controllers(broker: Component) -> bool:
     """Return whether a Kafka without ZooKeeper has two nodes, and nothing shows controllers that run apart."""
     if stated(broker.spec, "nodes") != 2 or not runs(broker, "kafka") or not runs_itself(broker):
         return False
-    if stated(broker.spec, "voters") or stated(broker.spec, "failover.controller"):
+    if stated(broker.spec, "voters") or present(stated(broker.spec, "failover.controller")):
         return False
     if (voters := voters_of(broker)) is not None and voters.count > 2:
         return False
