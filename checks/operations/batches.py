@@ -7,6 +7,8 @@ from math import inf
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.consumers import stated_batch
 from archlint.analysis.primitives.deliveries import deliveries_of, hides_deliveries
+from archlint.analysis.primitives.idempotency import shortfall_of_dedupe
+from archlint.analysis.protections.model import assumed_by
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     INFO,
@@ -43,10 +45,10 @@ LONG_WAIT = 60.0
 def one_message_repeats_its_batch(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """One message that fails makes the consumer handle its whole batch again.
 
-    What it finds: a consumer with `repeats: batch`, a `batch` above 1 and no `dedupe`. Drafts state that for a Lambda
-    function on an SQS queue without `ReportBatchItemFailures`. Unless an objective needs the consumer, it is
-    information in two cases: it waits a minute or more for a batch (`batch.delay`), which is then likely one piece of
-    work. Or `max_deliveries` ends the repeats, and nothing shows that the consumer writes or publishes.
+    What it finds: a consumer with `repeats: batch`, a `batch` above 1 and no `dedupe` that works. Drafts state that
+    for a Lambda function on an SQS queue without `ReportBatchItemFailures`. Unless an objective needs the consumer, it
+    is information in two cases: it waits a minute or more for a batch (`batch.delay`), which is then likely one piece
+    of work. Or `max_deliveries` ends the repeats, and nothing shows that the consumer writes or publishes.
 
     Why it matters: the messages that were handled return with the bad one, so their mails and payments are sent
     again. After the last delivery, good messages reach the dead letter queue too.
@@ -77,7 +79,10 @@ def one_message_repeats_its_batch(consume: Consume, analyses: Analyses) -> Itera
         brokers:
           work: {topics: {letters: {}}}
     """
-    if consume.spec.repeats != "batch" or consume.spec.dedupe not in (None, NONE):
+    if consume.spec.repeats != "batch":
+        return
+    shortfall = shortfall_of_dedupe(consume)
+    if consume.spec.dedupe not in (None, NONE) and shortfall is None:
         return
     size = stated_batch(consume)
     if size is None:
@@ -85,6 +90,7 @@ def one_message_repeats_its_batch(consume: Consume, analyses: Analyses) -> Itera
     if size <= 1:
         return
     name = consume.consumer.label
+    reason = "" if shortfall is None else f"; {shortfall.reason}"
     yield Finding(
         at=consume,
         field="batch" if isinstance(consume.spec.batch, int) else "batch.size",
@@ -94,7 +100,7 @@ def one_message_repeats_its_batch(consume: Consume, analyses: Analyses) -> Itera
         message=(
             f"{name} takes {show(size, 'messages')} at once and does not report "
             f"which of them failed: if it fails at one, up to {size - 1:,} that were handled come again; if it only "
-            "logs the failure, that message is lost"
+            f"logs the failure, that message is lost{reason}"
         ),
         summary=fitting(f"one bad message can repeat a batch of {name}", f"{name} can repeat whole batches"),
         mistake=True,
@@ -105,6 +111,7 @@ def one_message_repeats_its_batch(consume: Consume, analyses: Analyses) -> Itera
             + "; in Lambda, `ReportBatchItemFailures`)."
         ),
         cause="repeats whole batches",
+        also_assumes=assumed_by(shortfall),
     )
 
 
