@@ -498,9 +498,15 @@ def _batch_size(consume: Consume, analyses: Analyses) -> int | None:
 
 
 def _stated_function_timeout(consumer: Component, analyses: Analyses) -> float | None:
-    """Return the timeout in seconds that a serverless function states, or None."""
+    """Return the timeout in seconds that a serverless function states, or None.
+
+    With `timeout: none`, that is the most that its platform allows.
+    """
     limit = run_limit(consumer, analyses.measures)
-    return limit.seconds if limit is not None and limit.is_stated else None
+    if limit is None:
+        return None
+    is_stated = limit.is_stated or stated(consumer.spec, "timeout") == "none"
+    return limit.seconds if is_stated else None
 
 
 def _is_known_by_timeout(consume: Consume) -> bool:
