@@ -358,7 +358,9 @@ def _failover_findings(component: Component, analyses: Analyses) -> Iterator[Fin
 def _outlasting_failover_finding(component: Component, analyses: Analyses, *, manual: bool) -> Finding | None:
     """Return the finding that a failover outlasts a cached answer or a buffer by more than the error budget."""
     time = failover_time(component)
-    if time is None or needs_failover(component, analyses.single_failures) is not True:
+    if time is None:
+        return None
+    if needs_failover(component, analyses.single_failures) is not True and not elects_slowly(component):
         return None
     lapse = analyses.lapses.of_failover(component, time.seconds)
     if lapse is None:
