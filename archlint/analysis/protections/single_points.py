@@ -176,6 +176,8 @@ UNMEASURED_RECOVERY = Gap(
 
 _INSTANCE = ("LAW120",)
 _ANY_LOSS = ("LAW120", "LAW121", "LAW124")
+_SLOW_FAILOVER = ("LAW123",)
+_LOST_QUORUM = ("LAW152",)
 
 SECOND_INSTANCE = Protection(
     "second instance",
@@ -208,7 +210,7 @@ READ_REPLICA = Protection(
     "read replica",
     "`reads_from: replicas` or `any`",
     "reads continue without the leader; writes do not",
-    _ANY_LOSS,
+    (*_ANY_LOSS, *_SLOW_FAILOVER),
 )
 SECOND_PLACE = Protection(
     "second place",
@@ -232,28 +234,28 @@ ALTERNATIVE = Protection(
     "alternative",
     "`any_of`, or `fallback: {use: alternate, to: ...}`; without `to`, that is the question",
     "another component answers. LAW137 judges its capacity, PRM021 a write to a copy",
-    _ANY_LOSS,
+    (*_ANY_LOSS, *_SLOW_FAILOVER, *_LOST_QUORUM),
     (NEEDS_THE_LOST, HAS_FAILED, RUNS_NOTHING, LEADS_BACK),
 )
 CACHED_ANSWER = Protection(
     "cached answer",
     "`fallback: cached`, for its `max_age`",
     "reads get the last answer",
-    _ANY_LOSS,
+    (*_ANY_LOSS, *_SLOW_FAILOVER, *_LOST_QUORUM),
     (ENDS_EARLY, FEW_HITS, HAS_FAILED),
 )
 REDUCED_ANSWER = Protection(
     "reduced answer",
     "`fallback: default` or `degrade`",
     "the request goes without that part",
-    _ANY_LOSS,
+    (*_ANY_LOSS, *_LOST_QUORUM),
     (DROPS_A_WRITE, NO_FULL_ANSWER, HAS_FAILED),
 )
 QUEUED_WRITE = Protection(
     "queued write",
     "`fallback: {use: queue, to: ...}`, until the topic expires or is full; without `to`, that is the question",
     "writes wait in a queue",
-    _ANY_LOSS,
+    (*_ANY_LOSS, *_SLOW_FAILOVER, *_LOST_QUORUM),
     (ANSWERS_NO_READ, NEEDS_THE_LOST, ENDS_EARLY),
 )
 CACHE = Protection(
@@ -274,7 +276,7 @@ BUFFER = Protection(
     "buffer",
     "`on_failure: buffer` on a publish; without a `buffer`, that is the question",
     "the publisher keeps the messages",
-    _ANY_LOSS,
+    (*_ANY_LOSS, *_SLOW_FAILOVER),
     (ENDS_EARLY,),
 )
 LATER_WORK = Protection(
@@ -288,7 +290,7 @@ OPTIONAL_USE = Protection(
     "optional use",
     "`required: false`, `on_failure: drop`, a call on a timer or in another `phase`",
     "no request needs it. PRM092 and LAW024 judge how long requests wait for it",
-    _ANY_LOSS,
+    (*_ANY_LOSS, *_SLOW_FAILOVER, *_LOST_QUORUM),
 )
 LITTLE_AT_STAKE = Protection(
     "little at stake",
