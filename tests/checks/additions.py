@@ -50,9 +50,12 @@ NEIGHBOURS = {
 
 
 class Addition(NamedTuple):
-    """The value is merged into what is at the route."""
+    """The value is merged into what is at the route.
 
-    name: str
+    `facts` is what it states, such as `calls.required=false`. A field brings the required ones of its mapping.
+    """
+
+    facts: tuple[str, ...]
     route: Route
     value: Any
 
@@ -129,11 +132,23 @@ def new_fields(kind: str, route: Route, element: dict) -> Iterator[Addition]:
         for depth in range(1, len(leaf) + 1):
             stated, value = value_at(element, leaf[:depth]), value_at(whole, leaf[1:depth])
             if stated is ABSENT and value is not ABSENT and not _has_short_form((*route, *leaf[:depth]), value):
-                shown = value_at(whole, leaf[1:])
-                name = f"{kind}.{'.'.join(leaf)}={whole if shown is ABSENT else shown}"
-                yield Addition(name, (*route, *leaf[:depth]), value)
+                facts = _facts(".".join((kind, *leaf[:depth])), value)
+                yield Addition(tuple(facts), (*route, *leaf[:depth]), value)
             if not isinstance(stated, dict):
                 break
+
+
+def _facts(field: str, value: Any) -> Iterator[str]:
+    if isinstance(value, dict) and "failed" in value:  # the other fields of such a control do not hold
+        yield f"{field}.failed={value['failed']}"
+    elif isinstance(value, dict) and value:
+        for key, inner in value.items():
+            yield from _facts(f"{field}.{key}", inner)
+    elif isinstance(value, list) and value:
+        for item in value:
+            yield from _facts(field, item)
+    else:
+        yield f"{field}={value if isinstance(value, str) else json.dumps(value)}"
 
 
 def _has_short_form(route: Route, value: Any) -> bool:
@@ -165,4 +180,4 @@ def new_neighbours(kind: str, route: Route) -> Iterator[Addition]:
         found["publisher with 1/s"] = service, {"publishes": [{"to": name, "rate": "1/s"}]}
         found["consumer of another group"] = service, {"consumes": [{"from": name, "group": "other"}]}
         found["second topic"] = (*route[:3], "other"), {}
-    yield from (Addition(f"{kind}+{what}", *change) for what, change in found.items())
+    yield from (Addition((f"{kind}+{what}",), *change) for what, change in found.items())

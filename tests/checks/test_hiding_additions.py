@@ -1,35 +1,41 @@
 """Saying more never hides one of the three risks.
 
 Each field of the schema and each ordinary neighbour is added to each case that fires. The worst finding of the risk at
-each component must stay as severe; a question replaces none. fixtures/sweeps/mitigations.tsv lists the exceptions.
+each component must stay as severe; a question replaces none. Only a protection of the check may take it away (`facts`
+in archlint/analysis/protections/). fixtures/sweeps/mitigations.tsv lists the exceptions.
 
-Neighbours are added one by one. Fields are added in groups, and a group that hides something is halved.
+Most fields change nothing, so they are added in groups. A group that changes a word or a figure of a finding is halved,
+down to single fields. One field might exactly undo another, so each is in a second group, with none of the first.
 """
 
 from __future__ import annotations
 
 import datetime
-import re
+import math
 from collections.abc import Iterator
-from functools import cache
+from functools import cached_property
+from itertools import groupby
 from pathlib import Path
 from typing import NamedTuple
 
 import pytest
 import yaml
 
+from archlint.analysis.protections.listing import BY_RISK, protections_of
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.judging import SystemChecker
 from archlint.engine.linting import link_files
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
+from archlint.engine.running.outcomes import Raised
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load_document
 from archlint.manifest.text.reader import read
+from archlint.manifest.text.tree import TreeCopy
 from archlint.manifest.validation import Known
-from archlint.plugin import INFO, WARNING
+from archlint.plugin import ERROR, INFO, WARNING
 from archlint.records import replace
-from archlint.testing import TODAY, cases, whole
+from archlint.testing import TODAY, whole
 from tests.checks.additions import (
     OF_STRUCTURE,
     SCHEMA,
@@ -41,13 +47,12 @@ from tests.checks.additions import (
     new_neighbours,
     with_additions,
 )
+from tests.fixture_cases import all_cases
 
-FIXTURES = Path(__file__).parents[2] / "fixtures"
+SWEEPS = Path(__file__).parents[2] / "fixtures" / "sweeps"
 CHECKS = {check.code: check for check in load_registry().checks}
 CATALOGUE = Catalogue()
-
-MORE_DEMAND = re.compile(r"\.(rate|peak|burst|surge|per_request|reads|writes|payload|message_size|hottest|grows)=")
-"""Added alone: in a group, such a field could bring back the finding that another one hides."""
+GROUP_SIZE = 16
 
 RISKS = {
     "ceiling": "LAW020 LAW041 LAW080 LAW082 LAW083 LAW130 LAW133 LIM002 LIM009 LIM105 LIM106 LIM160 LIM170",
@@ -58,36 +63,58 @@ RELATED = " LAW022 LIM001 LIM004"
 """Checks of more general limits, to which a finding may move."""
 RISK_OF = {code: risk for risk, codes in RISKS.items() for code in codes.split()}
 
+NOTHING = 0
+LEFT = {"nothing": NOTHING, "info": INFO, "warning": WARNING}
+
+Severities = dict[str, int]
+"""The highest severity at each component."""
+
 
 class Case(NamedTuple):
     name: str
     code: str
     text: str
     today: datetime.date = TODAY
-    group: int = 8
-    """Fields that are added at once."""
 
 
 def _cases() -> Iterator[Case]:
-    for seed in yaml.safe_load((FIXTURES / "sweeps" / "seeds.yaml").read_text("utf-8")):
+    for seed in yaml.load((SWEEPS / "seeds.yaml").read_text("utf-8"), yaml.CSafeLoader):
         yield Case(seed["name"], seed["fires"], whole(seed["manifest"]))
-    for case in cases(FIXTURES / "checks"):
+    for case in all_cases():
         if case.code in RISK_OF and case.fires and case.profile == "standard" and not case.has_files:
-            yield Case(str(case), case.code, case.manifest.read_text("utf-8"), case.today, group=20)
+            yield Case(str(case), case.code, case.manifest.read_text("utf-8"), case.today)
+
+
+def _read_exceptions() -> dict[tuple[str, str], int]:
+    """Return, by check and fact, the severity that must be left."""
+    exceptions = {}
+    for line in (SWEEPS / "mitigations.tsv").read_text("utf-8").splitlines():
+        if not line.startswith("#"):
+            code, fact, left, reason = line.split("\t")
+            assert reason, line
+            assert (code, fact) not in exceptions, line
+            exceptions[code, fact] = LEFT[left]
+    return exceptions
 
 
 CASES = list(_cases())
+EXCEPTIONS = _read_exceptions()
+PROTECTING = {code: {fact for protection in protections_of(code) for fact in protection.facts} for code in RISK_OF}
 
 
-@cache
-def _mitigations(code: str, leaves: str) -> re.Pattern[str]:
-    """The names of the additions that may leave of a check's finding `nothing`, `info`, or a `warning`."""
-    lines = (FIXTURES / "sweeps" / "mitigations.tsv").read_text("utf-8").splitlines()
-    rows = [line.split("\t") for line in lines if not line.startswith("#")]
-    names = [
-        name for checks, name, left, _reason in rows if left == leaves and {code, RISK_OF[code]} & set(checks.split())
-    ]
-    return re.compile(rf"(?:{'|'.join(names or ['$'])})(?:$|[.= ])")
+def _states(addition: Addition, facts: set[str]) -> bool:
+    """Return whether the addition states one of the facts. One without a value means each value but `none`."""
+    for fact in addition.facts:
+        field, _, value = fact.partition("=")
+        if fact in facts or (field in facts and value != "none"):
+            return True
+    return False
+
+
+def _ends_requests(addition: Addition) -> bool:
+    """Return whether the addition states that a call is made on a timer or in another phase, and not for requests."""
+    field, _, value = addition.facts[0].partition("=")
+    return field in ("calls.every", "calls.rate", "calls.phase") and value != "runtime"
 
 
 class Sweep:
@@ -95,81 +122,117 @@ class Sweep:
         self.case = case
         self.document = read(case.text.encode(), "shop.yaml")
         self.validated: Known = {}
-        self.before = self.worst([], case.code)
+        raised = self.raised(self.document.data, case.code)
+        self.before = _worst(raised)
+        self.words_before = _words(raised)
 
-    def worst(self, additions: list[Addition], codes: str, *, also_named: bool = False) -> dict[str, int] | None:
-        """The highest severity by component; None where the manifest is not valid with the additions."""
-        changed = replace(self.document, data=with_additions(self.document.data, additions))
-        loaded = load_document(changed, known=self.validated)
+    @cached_property
+    def fields(self) -> list[Addition]:
+        return [field for element in elements_of(self.document.data) for field in new_fields(*element)]
+
+    @cached_property
+    def neighbours(self) -> list[Addition]:
+        elements = elements_of(self.document.data)
+        return [neighbour for kind, route, _ in elements for neighbour in new_neighbours(kind, route)]
+
+    def raised(self, data: dict, codes: str) -> list[Raised] | None:
+        """Return what the checks find, or None if the manifest is not valid."""
+        loaded = load_document(replace(self.document, data=data), known=self.validated)
         if loaded.manifest is None:
             return None
         analyses = link_files([loaded], Request(self.case.today), CATALOGUE).analyses
         checks = [CHECKS[code] for code in codes.split()]
-        outcomes = SystemChecker(analyses.systems.values(), uniform_settings(checks, "standard"), analyses, 0, {}).run(
-            checks
-        )
-        assert not outcomes.faults, additions
-        worst = {}
-        for raised in sorted((*outcomes.raised, *outcomes.subsumed), key=lambda raised: raised.severity):
-            finding = raised.finding
-            named = (finding.at, *finding.concerns, *(related.at for related in finding.related)) if also_named else ()
-            for element in (raised.subject, *named):
-                worst[".".join(element.path[:2])] = raised.severity
-        return worst
+        checker = SystemChecker(analyses.systems.values(), uniform_settings(checks, "standard"), analyses, 0, {})
+        outcomes = checker.run(checks)
+        assert not outcomes.faults, data
+        return [*outcomes.raised, *outcomes.subsumed]
 
-    def keeps(self, additions: list[Addition], at_most: int, codes: str) -> bool | None:
-        after = self.worst(additions, codes, also_named=True)
-        if after is None:
-            return None
-        return all(after.get(place, 0) >= min(severity, at_most) for place, severity in self.before.items())
+    def hides(self, addition: Addition, left: int) -> bool:
+        """Return whether the addition makes a finding milder than it was, and milder than `left`."""
+        least = {place: min(severity, left) for place, severity in self.before.items()}
+        if _ends_requests(addition):
+            without_call = self.without(addition.route[:-1])
+            least = {place: min(severity, without_call.get(place, NOTHING)) for place, severity in least.items()}
+        data = with_additions(self.document.data, [addition])
+        for codes in (self.case.code, RISKS[RISK_OF[self.case.code]] + RELATED):
+            raised = self.raised(data, codes)
+            if raised is None:
+                return False
+            after = _worst(raised, also_named=True)
+            if all(after.get(place, NOTHING) >= severity for place, severity in least.items()):
+                return False
+        return True
 
-    def hiding(self, additions: list[Addition], at_most: int) -> Iterator[str]:
-        kept = self.keeps(additions, at_most, self.case.code)
-        if not kept and len(additions) > 1:
-            yield from self.hiding(additions[::2], at_most)
-            yield from self.hiding(additions[1::2], at_most)
-        elif kept is False and not self.keeps(additions, at_most, RISKS[RISK_OF[self.case.code]] + RELATED):
-            yield additions[0].name
+    def without(self, call: tuple) -> Severities:
+        """Return what is found without a call. That much must stay if requests do not make it."""
+        tree = TreeCopy(self.document.data)
+        tree.remove(call)
+        return _worst(self.raised(tree.data, self.case.code))
 
-    def faults(self, *, only_grouped: bool = False) -> Iterator[str]:
-        removes, lowers = (_mitigations(self.case.code, leaves).match for leaves in ("nothing", "warning"))
-        leaves_info = _mitigations(self.case.code, "info").match
-        worst = max(self.before.values())
-        for kind, route, element in elements_of(self.document.data):
-            fields = [field for field in new_fields(kind, route, element) if not removes(field.name)]
-            for addition in () if only_grouped else (field for field in fields if leaves_info(field.name)):
-                yield from self.hiding([addition], INFO)
-            fields = [field for field in fields if not leaves_info(field.name)]
-            harmless = [field for field in fields if not lowers(field.name)]
-            louder = [field for field in harmless if MORE_DEMAND.search(field.name)]
-            others = [field for field in harmless if not MORE_DEMAND.search(field.name)]
-            for group in _groups(others, self.case.group):
-                yield from self.hiding(group, worst)
-            if only_grouped:
-                continue
-            for addition in louder:
-                yield from self.hiding([addition], worst)
-            for addition in (*new_neighbours(kind, route), *(field for field in fields if lowers(field.name))):
-                if not removes(addition.name):
-                    yield from self.hiding([addition], WARNING if lowers(addition.name) else worst)
+    def must_leave(self, addition: Addition) -> int:
+        code = self.case.code
+        if _states(addition, PROTECTING[code]):
+            return NOTHING
+        return min(EXCEPTIONS.get((code, fact), ERROR) for fact in addition.facts)
 
+    def suspects(self, group: list[Addition]) -> Iterator[Addition]:
+        """Yield the fields that must be added alone: all but those that together leave each finding as it is."""
+        if len(group) <= 1:
+            yield from group
+            return
+        raised = self.raised(with_additions(self.document.data, group), self.case.code)
+        if raised is None or _words(raised) != self.words_before:
+            yield from self.suspects(group[::2])
+            yield from self.suspects(group[1::2])
 
-def _groups(additions: list[Addition], size: int) -> list[list[Addition]]:
-    """No two of a group state the same field, or a field and a part of it."""
-    groups: list[dict[str, Addition]] = []
-    for addition in additions:
-        field = addition.name.partition("=")[0] + "."
-        open_groups = (group for group in groups if len(group) < size)
-        free = next((group for group in open_groups if not _overlaps(field, group)), None)
-        if free is None:
-            groups.append(free := {})
-        free[field] = addition
-    return [list(group.values()) for group in groups]
+    def faults(self) -> Iterator[str]:
+        fields = [field for field in self.fields if self.must_leave(field) != NOTHING]
+        alone = [neighbour for neighbour in self.neighbours if self.must_leave(neighbour) != NOTHING]
+        for group in _groups(fields):
+            alone += self.suspects([field for field in group if field not in alone])
+        for addition in alone:
+            if self.hides(addition, self.must_leave(addition)):
+                yield " ".join(addition.facts)
 
 
-def _overlaps(field: str, group: dict[str, Addition]) -> bool:
-    """Fields come in the order of the schema, so only the last one of a group can overlap with the next."""
-    return any(field.startswith(other) or other.startswith(field) for other in list(group)[-1:])
+def _worst(raised: list[Raised], *, also_named: bool = False) -> Severities:
+    worst = {}
+    for entry in sorted(raised, key=lambda entry: entry.severity):
+        finding = entry.finding
+        named = (finding.at, *finding.concerns, *(related.at for related in finding.related)) if also_named else ()
+        for element in (entry.subject, *named):
+            worst[".".join(element.path[:2])] = entry.severity
+    return worst
+
+
+def _words(raised: list[Raised]) -> list[tuple]:
+    return [(entry.subject.path, entry.severity, entry.finding.message, entry.finding.exposure) for entry in raised]
+
+
+def _groups(fields: list[Addition]) -> Iterator[list[Addition]]:
+    """Yield each field in two groups. Two fields meet at most once, and never if they are parts of the same field."""
+    # The parts of a field follow each other, so a step that is longer than their number keeps them apart.
+    most_parts = max(len(list(parts)) for _, parts in groupby(fields, _whole_field))
+    step = max(GROUP_SIZE, math.ceil(len(fields) / GROUP_SIZE), most_parts)
+    for count in (step, step + 1):
+        for first in range(count):
+            yield fields[first::count]
+
+
+def _whole_field(addition: Addition) -> list[str]:
+    """Return the kind of the element, and its field that the addition states, or states a part of."""
+    return addition.facts[0].partition("=")[0].split(".")[:2]
+
+
+def _is_needed(codes: tuple[str, ...], fact: str, left: int) -> bool:
+    """Return whether the fact leaves less than `left` of a finding, in some case of these checks."""
+    for case in CASES:
+        if case.code in codes:
+            sweep = Sweep(case)
+            additions = (addition for addition in (*sweep.fields, *sweep.neighbours) if _states(addition, {fact}))
+            if any(sweep.hides(addition, left) for addition in additions):
+                return True
+    return False
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
@@ -179,10 +242,16 @@ def test_no_addition_hides_a_finding(case: Case) -> None:
     assert sorted(set(sweep.faults())) == []
 
 
-@pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
-def test_no_field_of_a_group_masks_another(case: Case) -> None:
-    """Adds alone each field that the test above adds in a group."""
-    assert sorted(set(Sweep(case._replace(group=1)).faults(only_grouped=True))) == []
+@pytest.mark.parametrize(("code", "fact"), EXCEPTIONS)
+def test_each_exception_is_needed(code: str, fact: str) -> None:
+    assert {fact, fact.partition("=")[0]}.isdisjoint(PROTECTING[code]), "that is a protection"
+    assert _is_needed((code,), fact, EXCEPTIONS[code, fact] + 1), "remove the row, or let it leave more"
+
+
+@pytest.mark.parametrize("risk", BY_RISK)
+def test_each_fact_of_a_protection_takes_a_finding_away(risk: str) -> None:
+    facts = [(protection.checks, fact) for protection in BY_RISK[risk] for fact in protection.facts]
+    assert [fact for codes, fact in facts if not _is_needed(codes, fact, ERROR)] == []
 
 
 @pytest.mark.parametrize("kind", SPECS)

@@ -185,6 +185,7 @@ SPLIT_KEY = Protection(
     "each hot value is split, and each part gets an equal share of its load",
     _OF_KEYS,
     (SPLIT_TOO_SMALL, SPLIT_BREAKS_ORDER, SPLIT_AFTER_RISING_PART, SPLIT_WITHOUT_FIGURE),
+    facts=("datastores.partition_key.split", "topics.partition_key.split"),
 )
 HASHED_KEY = Protection(
     "a hashed key",
@@ -228,6 +229,7 @@ MEASURED_CAPACITY = Protection(
     "`capacity` of a store, `capacity.partition_throughput` of a broker",
     "it replaces a recommendation, and never a hard limit",
     ("LAW080", "LIM106"),
+    facts=("brokers.capacity.partition_throughput",),
 )
 MORE_CONSUMERS = Protection(
     "more consumers",
@@ -249,6 +251,7 @@ FASTER_CONSUMER = Protection(
     "one consumer handles that rate",
     ("LAW080", "LAW133"),
     (RATE_BEYOND_SLOTS, RATE_BEYOND_CALLS),
+    facts=("consumes.per_instance", "services.capacity.per_replica"),
 )
 CONSUMER_BATCHES = Protection(
     "batches of a consumer",
@@ -256,6 +259,7 @@ CONSUMER_BATCHES = Protection(
     "at best a whole batch takes the time of one message, so `per_instance` is the question",
     ("LAW080", "LAW133"),
     (BATCH_IN_ORDER,),
+    facts=("consumes.batch.delay",),
 )
 PRODUCER_BATCHES = Protection(
     "batches of a producer",
@@ -269,6 +273,7 @@ ALLOWED_LAG = Protection(
     "the backlog of one hour of peak, or of the run of a job, may be that late",
     ("LAW133",),
     (QUEUE_IS_FULL,),
+    facts=("flows.mean", "publishes.mean", "services.load.mean", "topics.load.mean"),
 )
 CACHE = Protection(
     "a cache",
@@ -297,6 +302,7 @@ STATED_LOAD = Protection(
     "it counts in place of all that the callers get",
     _OF_LOAD,
     (SENDERS_SEND_MORE,),
+    facts=("calls.share",),
 )
 LONGER_RUN = Protection(
     "a longer run of a job",

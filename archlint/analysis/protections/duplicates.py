@@ -311,6 +311,7 @@ KEY = Protection(
         EXPIRES,
         HAS_FAILED,
     ),
+    facts=("calls.idempotency.key",),
 )
 COMPARE_AND_SET = Protection(
     "a conditional write",
@@ -318,6 +319,7 @@ COMPARE_AND_SET = Protection(
     "the target refuses a write whose condition no longer holds",
     (*_CALLS, *_MESSAGES),
     (TAKES_NO_KEY, OTHER_PROVIDER, SEVERAL_LEADERS, KEY_NOT_SAVED),
+    facts=("calls.idempotency=compare-and-set",),
 )
 NATURAL = Protection(
     "a write that can be repeated",
@@ -325,6 +327,7 @@ NATURAL = Protection(
     "a second write changes nothing, or the caller first asks whether it is done",
     (*_CALLS, *_MESSAGES),
     (UNSAFE_WRITE_BEHIND, OTHER_PROVIDER, TRIES_AT_ONCE),
+    facts=("calls.idempotency=natural",),
 )
 READ = Protection(
     "a read",
@@ -353,6 +356,12 @@ SAFE_RETRIES = Protection(
     "the first try has done nothing",
     (*_CALLS, "LAW160"),
     (LOWER_LAYER_RETRIES, RETRIES_LOST_CONNECTIONS),
+    facts=(
+        "calls.retries.on=connect",
+        "calls.retries.on=429",
+        "networks.retries.on=connect",
+        "networks.retries.on=429",
+    ),
 )
 GUARD = Protection(
     "a guard in a store",
@@ -417,6 +426,7 @@ REPEATABLE_WORK = Protection(
     "a second delivery changes nothing",
     _MESSAGES,
     (WORK_IS_NOT_REPEATABLE,),
+    facts=("consumes.dedupe=natural",),
 )
 AT_MOST_ONCE = Protection(
     "a delivery at most once",
@@ -424,6 +434,7 @@ AT_MOST_ONCE = Protection(
     "the broker sends no message again",
     _MESSAGES,
     (BROKER_CANNOT, CONSUMER_ASKS_AGAIN, PUBLISHED_AGAIN, EACH_INSTANCE_GETS_IT, READ_FROM_START),
+    facts=("topics.delivery=at-most-once", "consumes.commit=before-work"),
 )
 ONE_DELIVERY = Protection(
     "one delivery",
@@ -452,6 +463,12 @@ HARMLESS = Protection(
     "the finding is information",
     (*_CALLS, *_MESSAGES),
     (STATED_HARMFUL,),
+    facts=(
+        "calls.duplicates=harmless",
+        "consumes.duplicates=harmless",
+        "externals.duplicates=harmless",
+        "services.duplicates=harmless",
+    ),
 )
 
 PROTECTIONS = (

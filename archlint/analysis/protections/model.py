@@ -60,7 +60,9 @@ def assumed_by(*shortfalls: Shortfall | None) -> tuple[str, ...]:
 class Protection:
     """A kind of stated fact that removes or lowers a finding of the `checks`.
 
-    `stated` says how a manifest states it, and `covers` what it does then.
+    `stated` says how a manifest states it, and `covers` what it does then. `facts` are single fields that can take a
+    finding away, as `calls.required=false`, or as `consumes.per_instance` with any figure. Adding another field must
+    hide no finding of the three risks.
     """
 
     name: str
@@ -68,3 +70,4 @@ class Protection:
     covers: str
     checks: tuple[str, ...]
     gaps: tuple[Gap, ...] = ()
+    facts: tuple[str, ...] = ()

@@ -185,12 +185,20 @@ SECOND_INSTANCE = Protection(
     "the others serve. LAW028 judges their capacity",
     _INSTANCE,
     (COMMON_CAUSE, ALONE_IN_CELL, STAYS_IN_ROTATION, WAITS_FOR_ALL, EMBEDDED),
+    facts=("services.failover.standbys",),
 )
 QUORUM = Protection(
     "quorum",
     "more copies than a write or an election needs",
     "the other members continue. LAW152 judges their zones",
     _INSTANCE,
+    facts=(
+        "brokers.voters",
+        "brokers.replication.voters",
+        "datastores.replication.factor",
+        "datastores.replication.members.count",
+        "datastores.replication.voters",
+    ),
 )
 COPIES_OF_A_TOPIC = Protection(
     "copies of a topic",
@@ -211,6 +219,7 @@ READ_REPLICA = Protection(
     "`reads_from: replicas` or `any`",
     "reads continue without the leader; writes do not",
     (*_ANY_LOSS, *_SLOW_FAILOVER),
+    facts=("calls.reads_from=replicas", "calls.reads_from=any"),
 )
 SECOND_PLACE = Protection(
     "second place",
@@ -236,6 +245,7 @@ ALTERNATIVE = Protection(
     "another component answers. LAW137 judges its capacity, PRM021 a write to a copy",
     (*_ANY_LOSS, *_SLOW_FAILOVER, *_LOST_QUORUM),
     (NEEDS_THE_LOST, HAS_FAILED, RUNS_NOTHING, LEADS_BACK),
+    facts=("calls.fallback.use=alternate", "calls.fallback.then.use=alternate"),
 )
 CACHED_ANSWER = Protection(
     "cached answer",
@@ -243,6 +253,7 @@ CACHED_ANSWER = Protection(
     "reads get the last answer",
     (*_ANY_LOSS, *_SLOW_FAILOVER, *_LOST_QUORUM),
     (ENDS_EARLY, FEW_HITS, HAS_FAILED),
+    facts=("calls.fallback.use=cached", "calls.fallback.then.use=cached"),
 )
 REDUCED_ANSWER = Protection(
     "reduced answer",
@@ -250,6 +261,12 @@ REDUCED_ANSWER = Protection(
     "the request goes without that part",
     (*_ANY_LOSS, *_LOST_QUORUM),
     (DROPS_A_WRITE, NO_FULL_ANSWER, HAS_FAILED),
+    facts=(
+        "calls.fallback.use=default",
+        "calls.fallback.use=degrade",
+        "calls.fallback.then.use=default",
+        "calls.fallback.then.use=degrade",
+    ),
 )
 QUEUED_WRITE = Protection(
     "queued write",
@@ -257,6 +274,7 @@ QUEUED_WRITE = Protection(
     "writes wait in a queue",
     (*_ANY_LOSS, *_SLOW_FAILOVER, *_LOST_QUORUM),
     (ANSWERS_NO_READ, NEEDS_THE_LOST, ENDS_EARLY),
+    facts=("calls.fallback.use=queue", "calls.fallback.then.use=queue"),
 )
 CACHE = Protection(
     "cache",
@@ -278,6 +296,7 @@ BUFFER = Protection(
     "the publisher keeps the messages",
     (*_ANY_LOSS, *_SLOW_FAILOVER),
     (ENDS_EARLY,),
+    facts=("publishes.on_failure=buffer",),
 )
 LATER_WORK = Protection(
     "later work",
@@ -285,12 +304,14 @@ LATER_WORK = Protection(
     "no request waits, and the work is done after the recovery",
     ("LAW120", "LAW121"),
     (TOO_LATE, QUEUE_REFUSES, QUEUE_DROPS, MESSAGES_EXPIRE),
+    facts=("publishes.via=outbox", "publishes.via=cdc", "calls.async=true"),
 )
 OPTIONAL_USE = Protection(
     "optional use",
     "`required: false`, `on_failure: drop`, a call on a timer or in another `phase`",
     "no request needs it. PRM092 and LAW024 judge how long requests wait for it",
     (*_ANY_LOSS, *_SLOW_FAILOVER, *_LOST_QUORUM),
+    facts=("calls.required=false", "publishes.on_failure=drop"),
 )
 LITTLE_AT_STAKE = Protection(
     "little at stake",
