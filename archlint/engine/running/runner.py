@@ -2,7 +2,7 @@
 
 Checks of plug-ins run after the built-in ones, one at a time. If a check changes the model, the change is rolled back
 before the next check runs. Each plug-in has separate analyses, so that no other check sees figures computed from a
-changed model.
+changed model. Only the load of a second run (`partial_loads.py`) is shared.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from functools import cached_property
 from typing import TYPE_CHECKING
 
+from archlint.analysis.load.known_load import KnownLoad
 from archlint.analysis.memo import remembering
 from archlint.engine.results import Fault
 from archlint.engine.running.outcomes import Outcomes
@@ -195,7 +196,11 @@ class _CheckRunner:
         """Return the analyses for the check of a plug-in. All checks of one distribution share them."""
         owner = self._plugin_of(check)
         if owner not in self._plugin_analyses:
-            self._plugin_analyses[owner] = _fresh_analyses(self._analyses)
+            analyses = _fresh_analyses(self._analyses)
+            # A run on a partial load is about that load, which the systems alone do not give.
+            if isinstance(self._analyses.load, KnownLoad):
+                analyses = analyses.under(self._analyses.load)
+            self._plugin_analyses[owner] = analyses
         return self._plugin_analyses[owner]
 
     def _discard_analyses(self, check: Check) -> None:
