@@ -12,9 +12,8 @@
 - A finding that rests on a default or an estimate has `assumes`, and is at most a warning.
 - A finding points to the field that its first remedy changes.
 - A missing test breaks nothing, so it does not get the harm of what it would find. `harms.py` grades overload.
-- If more load cannot take the findings of a check away, add it to `LOAD_CHECK_CODES` in
-  `engine/running/partial_loads.py`. The tables in `fixtures/sweeps/` test that no added field hides a finding, and
-  that each ceiling is compared.
+- If more load cannot take the findings of a check away, give it `Trait.GROWS_WITH_LOAD`. The tables in
+  `fixtures/sweeps/` test that no added field hides a finding, and that each ceiling is compared.
 - The rule of a capability (`capabilities/`) says for each hop that it is broken, kept or open. What a technology gives
   is data, under `guarantees` in its file.
 - A check is imported only when a manifest has something for it. `index.py` holds what a run must know before that.

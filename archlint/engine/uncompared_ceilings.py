@@ -35,7 +35,7 @@ def uncompared_ceilings(system: System, analyses: Analyses, multiple: float = 1.
 def without_limits(system: System, analyses: Analyses) -> list[str]:
     """Return each component for whose technology or plan the catalogue has no limits, such as `search (Solr)`.
 
-    Stores and providers come before services. MAN015 reports a name that the catalogue does not have.
+    Stores and providers come before services. A check reports a name that the catalogue does not have.
     """
     named = [
         component

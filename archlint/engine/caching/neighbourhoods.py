@@ -7,7 +7,7 @@ A system depends on what leads to its components and on what they lead to, and i
 - A call of a client: on the other callers of its target, whose objectives weigh the client. So does all that it uses.
 - A call that fans out, or has alternatives in another system: on all else that its callers need.
 - A single point of failure, or a region whose loss may exceed an error budget of the system: on all that the system of
-  that loss depends on. What others need there decides which loss is reported, and so whether LAW100 has to say more.
+  that loss depends on. What others need there decides which loss is reported, and so what is left to report.
 - A component in one region that is called from elsewhere: on all that these callers need. They may have data there.
 - A flow that reaches so much that it is followed together with others: on the others that need the same.
 - A cycle of calls: on the others that lead to it. The first of them decides where paths through it are cut.
