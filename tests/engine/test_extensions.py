@@ -152,9 +152,9 @@ def test_a_block_has_a_proper_name(name: str) -> None:
 @pytest.mark.parametrize(
     ("wanted", "message"),
     [
-        ("2.0", "`acme_one` is written for version 2.0 of the plug-in API, this archlint has 1.3"),
-        ("1.7", "`acme_one` is written for version 1.7 of the plug-in API, this archlint has 1.3"),
-        ("new", "`new` is no version of the plug-in API; write such as 1.3"),
+        ("2.0", "`acme_one` is written for version 2.0 of the plug-in API, this archlint has 1.4"),
+        ("1.7", "`acme_one` is written for version 1.7 of the plug-in API, this archlint has 1.4"),
+        ("new", "`new` is no version of the plug-in API; write such as 1.4"),
     ],
 )
 def test_a_plug_in_for_another_api_is_refused(site: Site, wanted: str, message: str) -> None:
