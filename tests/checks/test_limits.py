@@ -177,3 +177,19 @@ def test_where_one_of_several_limits_holds_in_any_case_a_figure_beyond_all_is_to
     found = of(lint(HEAD + text, select=("LIM00",)))
     assert [(f.code, f.severity.label) for f in found] == [("LIM001", "warning")]
     assert "30s" in found[0].message
+
+
+@pytest.mark.parametrize(("shards", "codes"), [("", []), (", shards: 3", []), (", shards: 1", ["LIM001"])])
+def test_the_nodes_of_a_cluster_are_not_taken_for_one_shard(shards: str, codes: list[str]) -> None:
+    """Nine nodes are three shards with two replicas each, or one with eight. ElastiCache allows five."""
+    text = f"caches: {{kv: {{technology: elasticache, mode: cluster, nodes: 9{shards}}}}}\n"
+    report = lint(HEAD + text, select=("LIM00",))
+    assert [finding.code for finding in of(report)] == codes
+    assert any(field.endswith("shards") for field in needs(report, "LIM001")) == (not shards)
+
+
+@pytest.mark.parametrize(("partitions", "codes"), [(32, []), (33, ["LIM001"])])
+def test_a_topic_may_have_all_the_partitions_that_its_plan_allows(partitions: int, codes: list[str]) -> None:
+    hub = f"technology: event-hubs, settings: {{tier: standard}}, topics: {{events: {{partitions: {partitions}}}}}"
+    report = lint(HEAD + f"brokers: {{hub: {{{hub}}}}}\n", select=("LIM00",))
+    assert [finding.code for finding in of(report)] == codes

@@ -24,6 +24,7 @@ FIXED = frozenset(
         "replicas_per_shard", "replication_factor", "server_connections", "topic_name_length", "topic_retention",
         "transaction_duration", "transaction_participants", "transaction_steps", "voters",
         "partition_read_calls", "dedicated_readers", "publish_batch_size", "replicas", "shutdown_time",
+        "partitions_per_topic",
     )
 )  # fmt: skip
 """Measures that are chosen and do not grow, so that being near their limit is no risk."""

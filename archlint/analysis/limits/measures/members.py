@@ -31,7 +31,7 @@ from archlint.analysis.limits.measures.stores import shards_of
 from archlint.analysis.load.callers import calls_to, clients_of, most_instances, of_processes
 from archlint.analysis.load.instances import greatest, is_function
 from archlint.analysis.settings.configuration import flag, named_setting
-from archlint.analysis.technology import does, runs_on_one_of, server_of
+from archlint.analysis.technology import does, mode_of, runs_on_one_of, server_of
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import (
@@ -95,6 +95,9 @@ def members(subject: Subject) -> Found:
 def replicas_per_shard(subject: Subject) -> Found:
     """Yield the number of standbys of one shard, plus the stores that are replicas of this one."""
     store, nodes = subject.component, greatest(subject.component)
+    if isinstance(store, Cache) and mode_of(store) == "cluster" and stated(store.spec, "shards") is None:
+        yield Unknown("shards")  # the nodes of a cluster are seldom one shard
+        return
     copies = sum(1 for edge in store.incoming if edge.kind == "replica_of")
     standbys = max(0, math.ceil(nodes.value / shards_of(subject)) - 1) if isinstance(nodes, Known) else 0
     if isinstance(nodes, Unknown) and not copies:
