@@ -56,6 +56,7 @@ settings.load_profile("no-clock")
 def pytest_configure() -> None:
     """Twenty thousand collected tests make each full collection slow; with the usual threshold there are hundreds."""
     os.environ["ARCHLINT_NO_CACHE"] = "1"  # the tests of the cache have folders of their own
+    os.environ["ARCHLINT_TODAY"] = "2026-12-29"  # waivers and the support of versions end, and prices age
     os.environ["COLUMNS"] = ""  # readline exports 80, at which reports of child processes would wrap
     gc.set_threshold(5_000, 100, 100)
     visiting.NOTHING_TO_COMPUTE = ()  # a division by zero is a fault; test_extremes.py allows it again

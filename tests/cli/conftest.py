@@ -23,7 +23,7 @@ class Result:
 
 @pytest.fixture(autouse=True)
 def plain_environment(monkeypatch: pytest.MonkeyPatch) -> None:
-    for name in ("ARCHLINT_FORMAT", "ARCHLINT_TODAY", "NO_COLOR", "FORCE_COLOR"):
+    for name in ("ARCHLINT_FORMAT", "NO_COLOR", "FORCE_COLOR"):
         monkeypatch.delenv(name, raising=False)
 
 

@@ -104,7 +104,8 @@ def test_a_wrong_environment_is_wrong_usage_and_names_the_variable(
     assert name in result.err
 
 
-def test_today_is_the_clock_where_nothing_is_said(archlint: Run, manifest: Path) -> None:
+def test_today_is_the_clock_where_nothing_is_said(archlint: Run, manifest: Path, monkeypatch) -> None:
+    monkeypatch.delenv("ARCHLINT_TODAY")
     before = datetime.date.today()
     stated = json.loads(archlint("check", "--format", "json").out)["today"]
     assert stated in {before.isoformat(), datetime.date.today().isoformat()}
