@@ -4,6 +4,8 @@ PYTHON ?= python3
 VENV := .venv
 BIN := $(VENV)/bin
 PIP := $(BIN)/python -m pip --quiet --disable-pip-version-check
+PYTEST := $(BIN)/python -m pytest --dist loadfile --no-loadscope-reorder
+QUICK := not slow and not real and not long
 DEMO := fixtures/systems/opentelemetry-demo.archlint.yaml
 
 # Tests start archlint hundreds of times; without bytecode each start compiles it again.
@@ -11,7 +13,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo test test-quick test-long test-ci test-real test-all lint schemas docs release bench lab clean
+.PHONY: help demo test test-quick test-long test-ci test-real test-coverage test-all lint schemas docs release bench lab clean
 
 help: ## show the targets
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  \1\t\2/p' Makefile | expand -t 14
@@ -30,20 +32,27 @@ test: $(VENV)/.dev ## lint, and the tests but the long and the slow ones
 	@$(MAKE) --no-print-directory -j 2 lint test-quick
 
 test-quick: $(VENV)/.dev ## the same without lint
-	$(BIN)/python -m pytest -n 2 --dist loadfile --no-loadscope-reorder -m "not slow and not real and not long"
+	$(PYTEST) -n 2 -m "$(QUICK)"
 
 test-long: $(VENV)/.dev ## the tests that install archlint or start many processes, and the properties at their full size
-	$(BIN)/python -m pytest -n 2 --dist loadfile -m "long and not slow"
+	$(PYTEST) -n 2 -m "long and not slow"
 
 # Three workers for two cores, because some tests wait for pip or for a time limit. In the order of the files, short ones come last.
 test-ci: $(VENV)/.dev ## the quick and the long tests in one run
-	$(BIN)/python -m pytest -n 3 --dist loadfile --no-loadscope-reorder -m "not slow and not real"
+	$(PYTEST) -n 3 -m "not slow and not real"
 
 test-real: $(VENV)/.browser ## the tests that need a database, promtool, Chromium or yaml-language-server; each says if it is skipped
-	$(BIN)/python -m pytest -n 2 --dist loadfile -rsfE tests/real tests/report/test_review_in_browser.py
+	$(PYTEST) -n 2 -rsfE tests/real tests/report/test_review_in_browser.py
 
-test-all: lint ## lint, then every test
-	$(BIN)/python -m pytest -n 2 --dist loadgroup
+# Tracing doubles the time of a test, so the quick tests alone have to hold the floors.
+test-coverage: $(VENV)/.dev ## the quick tests, with a floor for the lines and branches that they cover
+	$(PYTEST) -n 2 -m "$(QUICK)" --cov --cov-report=
+	$(BIN)/coverage report --include "archlint/analysis/*" --fail-under 1
+	$(BIN)/coverage report --include "checks/*" --fail-under 1
+	$(BIN)/coverage report --include "archlint/engine/*" --fail-under 1
+
+test-all: lint test-coverage ## lint, the quick tests with their coverage, then all others
+	$(PYTEST) -n 2 -m "slow or real or long"
 
 lint: $(VENV)/.dev ## style, types and layers
 	$(BIN)/ruff check
@@ -77,7 +86,7 @@ lab: $(VENV)/.run ## compare predictions with real servers on loopback (50 minut
 	$(BIN)/python -m lab.run $(LAB)
 
 clean: ## remove the environment and all caches
-	rm -rf $(VENV) build dist *.egg-info .mypy_cache .ruff_cache .pytest_cache .hypothesis .import_linter_cache
+	rm -rf $(VENV) build dist *.egg-info .mypy_cache .ruff_cache .pytest_cache .hypothesis .import_linter_cache .coverage
 	find . -name __pycache__ -type d -prune -exec rm -rf {} +
 
 # Some distributions ship Python without ensurepip; the pip that the machine has then fills the environment.
