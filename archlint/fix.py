@@ -35,10 +35,17 @@ class FieldEdit:
 
 @dataclass(frozen=True, slots=True)
 class Alternative:
-    """One way to remove a finding. It has no edits if no field can state it, as for most changes of code."""
+    """One way to remove a finding. It has no edits if no field can state it, as for most changes of code.
+
+    `is_manual` means that it has a `manual_step`.
+    """
 
     text: str
     edits: tuple[FieldEdit, ...] = ()
+    is_manual: bool = False
+
+    def with_text(self, text: str) -> Alternative:
+        return Alternative(text, self.edits, self.is_manual)
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,13 +57,14 @@ class Fix:
     def __add__(self, other: Remedy) -> Fix:
         *earlier, last = self.alternatives
         if isinstance(other, str):
-            return Fix((*earlier, Alternative(last.text + other, last.edits)))
+            return Fix((*earlier, last.with_text(last.text + other)))
         first, *later = other.alternatives
-        return Fix((*earlier, Alternative(last.text + first.text, last.edits + first.edits), *later))
+        both = Alternative(last.text + first.text, last.edits + first.edits, last.is_manual or first.is_manual)
+        return Fix((*earlier, both, *later))
 
     def __radd__(self, other: str) -> Fix:
         first, *later = self.alternatives
-        return Fix((Alternative(other + first.text, first.edits), *later))
+        return Fix((first.with_text(other + first.text), *later))
 
     def __bool__(self) -> bool:
         return any(alternative.text for alternative in self.alternatives)
@@ -115,6 +123,14 @@ def implied_edit(field: str, value: str, at: Element | None = None, *, from_top:
     return Fix((Alternative("", (FieldEdit(field, value, at, from_top=from_top),)),))
 
 
+def manual_step(text: str) -> Fix:
+    """Return a part of a sentence whose figure or `field: value` no edit can state.
+
+    That is a goal for several fields together, an example, or a step that needs a name or a date from the team.
+    """
+    return Fix((Alternative(text, is_manual=True),))
+
+
 def either(*instructions: Remedy) -> Fix:
     """Return the Fix with these alternatives, which have no last period. Empty ones are left out."""
     first, *others = [as_fix(instruction) + "." for instruction in instructions if instruction] or [as_fix("")]
@@ -125,13 +141,13 @@ def either(*instructions: Remedy) -> Fix:
 def in_lower_case(remedy: Remedy) -> Fix:
     """Return the remedy with its first letter in lower case, to continue a sentence."""
     first, *others = as_fix(remedy).alternatives
-    return Fix((Alternative(first.text[:1].lower() + first.text[1:], first.edits), *others))
+    return Fix((first.with_text(first.text[:1].lower() + first.text[1:]), *others))
 
 
 def capitalised(remedy: Remedy) -> Fix:
     """Return the remedy with its first letter in upper case, to start a sentence."""
     first, *others = as_fix(remedy).alternatives
-    return Fix((Alternative(first.text[:1].upper() + first.text[1:], first.edits), *others))
+    return Fix((first.with_text(first.text[:1].upper() + first.text[1:]), *others))
 
 
 def joined(separator: str, parts: Iterable[Remedy]) -> Fix:

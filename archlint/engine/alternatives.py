@@ -38,7 +38,7 @@ def alternatives_of(finding: Finding, check: Check) -> Iterator[ReportedAlternat
         values = (value for edit in alternative.edits for value in _values_of(edit, edit.at or finding.at))
         # Of two values for one field, the later counts.
         by_field = {(value.file, value.path): value for value in values}
-        yield ReportedAlternative(alternative.text, tuple(by_field.values()), is_guessed)
+        yield ReportedAlternative(alternative.text, tuple(by_field.values()), is_guessed, alternative.is_manual)
 
 
 def _values_of(edit: FieldEdit, element: Element) -> Iterator[AdvisedValue]:

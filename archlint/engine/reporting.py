@@ -402,7 +402,7 @@ def add_outcomes(report: Report, outcomes: Outcomes, checks: Iterable[Check]) ->
 def _alternatives(raised: Raised) -> Iterator[ReportedAlternative]:
     """Yield the alternatives of a finding, in the words of its reported remedy."""
     for alternative in alternatives_of(raised.finding, raised.check):
-        yield ReportedAlternative(_shown_remedy(alternative.text, raised), alternative.values, alternative.is_guessed)
+        yield replace(alternative, text=_shown_remedy(alternative.text, raised))
 
 
 def _shown_remedy(text: str, raised: Raised) -> str:

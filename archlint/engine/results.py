@@ -62,11 +62,13 @@ class ReportedAlternative:
     """One alternative of a Fix: its part of the remedy, and the values that are set together.
 
     `is_guessed` means that the values were read from the plain text of a plug-in or a rule.
+    `is_manual` is that of its `Alternative`.
     """
 
     text: str
     values: tuple[AdvisedValue, ...] = ()
     is_guessed: bool = False
+    is_manual: bool = False
 
     @property
     def sentence(self) -> str:

@@ -14,6 +14,7 @@ from archlint.analysis.replication.writes import has_one_writer
 from archlint.analysis.requests.slo_scope import window_of
 from archlint.checks.capabilities.breaches import Breach
 from archlint.checks.capabilities.growth import replica_limit_breaches, serial_work_breaches, weak_scaling_breaches
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     Cache,
@@ -304,7 +305,7 @@ def real_time_metrics(requirement: Requirement, journey: Journey, analyses: Anal
                 f"in {show(window_of(flow), 's')}"
             ),
             summary="alerts come after the error budget is spent",
-            remedy=f"Alert on the error rate of users well within {show(budget, 's')} (`detection`).",
+            remedy=manual_step(f"Alert on the error rate of users well within {show(budget, 's')} (`detection`)."),
             exposure=detection_time / budget if budget else None,
             evidence=(Evidence("detection", detection_time, "s"), Evidence("downtime allowed", budget, "s")),
             formula="detection <= (1 - availability) x window",

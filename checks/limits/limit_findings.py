@@ -20,7 +20,7 @@ from archlint.checks.pool_sizes import fewer_connections, smaller_pools
 from archlint.checks.setting_advice import quote_settings, set_settings, setting_field
 from archlint.checks.split_keys import unless_split
 from archlint.checks.summaries import fitting
-from archlint.fix import capitalised, named_edit
+from archlint.fix import capitalised, manual_step, named_edit
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -341,7 +341,7 @@ def advise_less_use(breach: Breach) -> Remedy:
         shards = math.ceil(breach.exposure / breach.aim)
         return "Spread the data and its load over " + edit("shards", shards, breach.measured.at) + " `shards`"
     if instruction := _ADVICE_BY_MEANING.get(breach.measured.means, ""):
-        return instruction
+        return manual_step(instruction)
     change = _change_of_field(breach)
     if change is None:
         return _advise_target_figure(breach)
@@ -353,7 +353,7 @@ def advise_less_use(breach: Breach) -> Remedy:
         return f"{method}, to bring " + named_edit(field, value, breach.measured.at) + " or less"
     verb = "Lower" if is_lowered else "Raise"
     if field in ("nodes", "replicas") and isinstance(stated(breach.measured.at.spec, "zones"), dict):
-        return f"{verb} `{field}` to {value}, and divide them among its `zones`"
+        return manual_step(f"{verb} `{field}` to {value}, and divide them among its `zones`")
     return f"{verb} " + named_edit(field, value, breach.measured.at)
 
 
@@ -375,11 +375,16 @@ def _advise_target_figure(breach: Breach) -> Remedy:
         most = math.floor(breach.bound.usable * breach.aim)
         return "Lower " + named_edit("replicas", max(1, most), breach.measured.at)
     target = f"{figure_of(breach, breach.bound.amount)} or more" if is_minimum else f"{target_of(breach)} or less"
+    return manual_step(f"{_words_before_target(breach)} {target}")
+
+
+def _words_before_target(breach: Breach) -> str:
+    field = breach.measured.field
     if (field or "").partition(".")[0] == "load":  # traffic is no setting
-        return f"{_HOW_TO_LOWER['load']}, so that the figure is {target}"
+        return f"{_HOW_TO_LOWER['load']}, so that the figure is"
     if not _unit_symbol(breach):
-        return f"Change `{field}`, so that it takes {target}" if field else f"Use {target}"
-    return f"Change `{field}`, so that the figure is {target}" if field else f"Bring the figure to {target}"
+        return f"Change `{field}`, so that it takes" if field else "Use"
+    return f"Change `{field}`, so that the figure is" if field else "Bring the figure to"
 
 
 def _is_message_size(breach: Breach) -> bool:

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
+from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -106,7 +107,7 @@ def load_beyond_its_machines(component: Component, analyses: Analyses) -> Iterat
         formula="sum of load / (processors x published rate)",
         remedy=either(
             f"Run a load test, and state `{_FIELDS.get(estimate.kind, 'capacity.throughput')}`",
-            f"Spread the load over more than {needed_vcpu:,.0f} vCPU",
+            manual_step(f"Spread the load over more than {needed_vcpu:,.0f} vCPU"),
         ),
         assumes="an estimate from published tests",
     )

@@ -17,6 +17,7 @@ from archlint.analysis.operations.buffers import (
     queue_of,
 )
 from archlint.analysis.primitives.message_loss import is_disposable
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -210,7 +211,7 @@ def _relay_backlog_findings(publish: Publish, topic: Topic, analyses: Analyses) 
         exposure=outage.seconds / endurance.seconds,
         evidence=_buffer_evidence(endurance, outage, "B", "B/s"),
         formula="space / (messages x size) >= outage" if size_text else "retention >= outage",
-        remedy=f"Raise `{backlog.field}` until {enough.text} of messages or more can wait.",
+        remedy=manual_step(f"Raise `{backlog.field}` until {enough.text} of messages or more can wait."),
         related=(Related(publish, "writes them"),),
         key=f"{publish.publisher.name} {topic.name}",
     )

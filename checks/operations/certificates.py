@@ -6,6 +6,7 @@ import datetime
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -101,7 +102,9 @@ def _expiry_finding(place: Element, end: datetime.date, days_left: int) -> Findi
         message=f"The certificate {place.name} {when}, and is not renewed automatically: then every client refuses it",
         summary=f"certificate {place.name} {'has expired' if days_left < 0 else f'expires on {end}'}",
         evidence=(Evidence("time left", days_left * DAY, "s"),),
-        remedy="Renew it now, and set `expires` to the new date. Then renew it automatically (`renewal: automatic`).",
+        remedy=manual_step(
+            "Renew it now, and set `expires` to the new date. Then renew it automatically (`renewal: automatic`)."
+        ),
         key=place.name,
     )
 

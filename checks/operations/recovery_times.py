@@ -17,6 +17,7 @@ from archlint.analysis.operations.recovery_times import (
 )
 from archlint.analysis.replication.failover import fails_over_within_region
 from archlint.analysis.replication.redundancy import redundancy
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -201,7 +202,7 @@ def _advise_shorter_step(step: str, field: str, time_left: float, *, is_manual: 
         change = "Make the failover `automatic`"
     time = round_down(time_left, "s").text
     if field.startswith("snapshots."):  # that field is a rate
-        return f"{change} (`{field}`), until it takes {time} or less in a test"
+        return manual_step(f"{change} (`{field}`), until it takes {time} or less in a test")
     # The steps that all stores share are no fields of this one.
     target = time + implied_edit(field, time, from_top=True) if field.startswith("operations.") else edit(field, time)
     return f"{change}, until a test brings `{field}` to " + target + " or less"

@@ -6,6 +6,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.settings.configuration import flag
 from archlint.analysis.technology import does, runs
 from archlint.checks.summaries import fitted
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -99,7 +100,7 @@ def two_phase_commit(transaction: Transaction, analyses: Analyses) -> Iterator[F
                 f"participant refuses, what {cannot_prepare[0].label} did stays done"
             ),
             summary=fitted(f"{cannot_prepare[0].label} cannot take part in {transaction.name}"),
-            remedy="Use a saga (`protocol: saga`), and give each step a compensation (`undo`).",
+            remedy=manual_step("Use a saga (`protocol: saga`), and give each step a compensation (`undo`)."),
             related=(Related(cannot_prepare[0], "cannot prepare"),),
         )
     elif len(participants) >= MANY_PARTICIPANTS:

@@ -16,7 +16,7 @@ from archlint.analysis.primitives.unsafe_writes import has_only_safe_effects
 from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.timing.retries import time_of_deliveries
 from archlint.checks.summaries import fitted
-from archlint.fix import joined
+from archlint.fix import joined, manual_step
 from archlint.plugin import (
     WARNING,
     Call,
@@ -212,19 +212,21 @@ def _end_repeats_sooner(
         return f"Put the ID into the message, and let each consumer of {edge.name} skip known IDs (`dedupe` with `by`)."
     if repeats.flow is not None:
         return either(
-            f"End the retries of {repeats.flow.label} within {key_lifetime}",
+            manual_step(f"End the retries of {repeats.flow.label} within {key_lifetime}"),
             "First save the key in a store of your own, for longer than they last",
         )
     if repeats.queue is not None:
         consumer = repeats.queue.consumer.label
         return f"Let {consumer} look up the result of a write that is older than the key, before it sends it again."
     if repeats.default:
-        return f"End the retries of the job within {key_lifetime}, and state them as `max_deliveries`."
+        return manual_step(f"End the retries of the job within {key_lifetime}, and state them as `max_deliveries`.")
     consumes = consumes_causing(edge) if isinstance(edge, Call) else [edge]
     for consume in consumes:
         if least_redelivery(consume, analyses.measures) > window.seconds:
             return _end_deliveries_sooner(consume, window.seconds)
-    return f"End all tries within {key_lifetime}: lower `retries.attempts` of each caller that sends this key."
+    return manual_step(
+        f"End all tries within {key_lifetime}: lower `retries.attempts` of each caller that sends this key."
+    )
 
 
 def _end_deliveries_sooner(consume: Consume, seconds: float) -> Remedy:
@@ -233,9 +235,8 @@ def _end_deliveries_sooner(consume: Consume, seconds: float) -> Remedy:
     steps: list[Remedy] = []
     if not consume.spec.redrive or deliveries_of(consume) == math.inf:
         count = _deliveries_within(consume, seconds)
-        to_count = " to " + edit("max_deliveries", count, consume) if count else ""
-        end = f"End the deliveries of {queue} within {show(seconds, 's')}"
-        steps.append(f"{end}: lower `max_deliveries`" + to_count + ".")
+        end = f"End the deliveries of {queue} within {show(seconds, 's')}: lower `max_deliveries`"
+        steps.append(f"{end} to " + edit("max_deliveries", count, consume) + "." if count else manual_step(f"{end}."))
     if consume.spec.redrive:
         turn_off = f"Turn off `redrive` for {queue}" + implied_edit("redrive", "false", consume)
         steps.append(turn_off + ", and look up the result before you resend a dead letter.")

@@ -8,6 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import dated_fields, holder_of, of_protection, shown_at, verification_of
 from archlint.analysis.memo import once
 from archlint.analysis.operations.derived_data import has_a_source
+from archlint.fix import manual_step
 from archlint.phrases import listed
 from archlint.plugin import (
     ERROR,
@@ -89,7 +90,7 @@ def control_failed_its_last_test(system: System, analyses: Analyses) -> Iterator
             message=f"{_join_names([name])} failed its last test, on {failed}; nothing has shown since that it works",
             summary=f"{name} failed its last test",
             evidence=(Evidence("failed", str(failed)),),
-            remedy=(
+            remedy=manual_step(
                 f"Find out why the test failed, and repair {name}. When a new test passes, "
                 "write its date as `proven: YYYY-MM-DD` in place of `failed`."
             ),

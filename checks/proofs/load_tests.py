@@ -11,6 +11,7 @@ from archlint.analysis.load.mitigations import sheds_load
 from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.requests.slo_scope import flows_of_load_test, own_flow
 from archlint.analysis.technology import runs
+from archlint.fix import manual_step
 from archlint.plugin import (
     NONE,
     WARNING,
@@ -83,7 +84,7 @@ def no_load_test(system: System, analyses: Analyses) -> Iterator[Finding]:
         message=f"{flow.name} must serve {show(rate, '/s')}, and no load test has shown that it can",
         summary=f"{flow.name} was never tested at {show(rate, '/s')}",
         evidence=(Evidence("promised rate", rate, "/s"),),
-        remedy=(
+        remedy=manual_step(
             f"Send {peak} of recorded traffic for 2h. Then state the test: "
             f"`load_test: {{peak: {peak}, profile: recorded-traffic, duration: 2h, proven: YYYY-MM-DD}}`."
         ),

@@ -8,6 +8,7 @@ from typing import Any
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import latest, of_control, of_experiment, of_rehearsals, plays
 from archlint.analysis.operations.survived_zones import spreads_over_unnamed_zones, survived_zones
+from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,
     NONE,
@@ -207,8 +208,10 @@ def no_chaos(system: System, analyses: Analyses) -> Iterator[Finding]:
         message=f"{flow.name} should survive the loss of any of {_all_zones_text(zones)}, and nobody has ever tried it",
         summary=f"nobody has tried {flow.name} without a zone",
         evidence=(Evidence("zones", len(zones)),) if zones else (),
-        remedy=f"Take {_first_zone_text(zones)} out of the balancer for 15 minutes on a quiet day, "
-        "and state it as `chaos: {scenarios: [zone-loss], proven: YYYY-MM-DD}`.",
+        remedy=manual_step(
+            f"Take {_first_zone_text(zones)} out of the balancer for 15 minutes on a quiet day, "
+            "and state it as `chaos: {scenarios: [zone-loss], proven: YYYY-MM-DD}`."
+        ),
         related=(Related(flow, "has an objective"),),
     )
 
@@ -301,8 +304,10 @@ def failure_mode_never_exercised(system: System, analyses: Analyses) -> Iterator
         ),
         summary=f"nobody has tried {flow.name} without a zone",
         evidence=(Evidence("zones", len(zones)),) if zones else (),
-        remedy=f"Take {_first_zone_text(zones)} out of the balancer for 15 minutes on a quiet day, "
-        "and add `zone-loss` to `scenarios`.",
+        remedy=manual_step(
+            f"Take {_first_zone_text(zones)} out of the balancer for 15 minutes on a quiet day, "
+            "and add `zone-loss` to `scenarios`."
+        ),
         related=(Related(flow, "has this objective", "slo"),),
     )
 

@@ -11,7 +11,7 @@ from archlint.analysis.settings.configuration import Setting, flag
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.technology import running, tier_of
 from archlint.analysis.values import Known
-from archlint.fix import Remedy, joined, quoted_edit
+from archlint.fix import Remedy, joined, manual_step, quoted_edit
 from archlint.knowledge.blocks.names import Capability as Capability
 from archlint.knowledge.guarantees import ANY, Reason, Ruling, rule_on
 from archlint.knowledge.guarantees import Use as Use
@@ -266,7 +266,7 @@ def _remedy(lost: list[Reason], technology: str) -> Remedy:
     if values:
         statement = f"settings: {{{pairs}}}"
         # Edits for only some of the steps would not give the capability.
-        quoted = f"`{statement}`" if steps or ANY in values.values() else quoted_edit(statement)
+        quoted = manual_step(f"`{statement}`") if steps or ANY in values.values() else quoted_edit(statement)
         steps.append(f"Change the configuration of {technology}, and state it as " + quoted + ".")
     return joined(" ", steps)
 

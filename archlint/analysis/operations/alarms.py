@@ -7,6 +7,7 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from archlint.analysis.memo import once
+from archlint.fix import Remedy, manual_step
 from archlint.knowledge.parsing import rows_of
 from archlint.records import dataclass
 from archlint.system.elements import Component, Element, System, stated
@@ -31,7 +32,7 @@ class Flaw:
 
     field: str
     reason: str
-    remedy: str
+    remedy: Remedy
     wrong_name: str = ""
     """The dimension whose name has to change, and not its value."""
 
@@ -115,7 +116,7 @@ def unreachable_threshold(alarm: AlarmSpec) -> Flaw | None:
     if alarm.fires.endswith("below"):
         if metric.unit == "Bytes" and 0 < threshold < FEWEST_BYTES:
             reason = f"{short_name} is in bytes, so it waits until only {threshold:,g} bytes are left"
-            return Flaw("threshold", reason, "Write the threshold in bytes: 10 GB is 10000000000.")
+            return Flaw("threshold", reason, manual_step("Write the threshold in bytes: 10 GB is 10000000000."))
         if alarm.fires == "below" and threshold == 0 and metric.name.lower() in _known_metrics():
             return Flaw("threshold", f"{short_name} is never below 0", "Raise the threshold.")
         return None
@@ -130,7 +131,7 @@ def unreachable_threshold(alarm: AlarmSpec) -> Flaw | None:
     reason = f"it waits for {awaited}, but the {alarm.statistic} of {short_name} is at most {largest:,.12g}"
     if largest == 1 and (metric.unit == "Count" or not (is_time or metric.largest)):  # one sample for each event
         return Flaw("statistic", reason, "Use the statistic Sum.")
-    return Flaw("threshold", reason, f"Set the threshold below {largest:,.12g}.")
+    return Flaw("threshold", reason, manual_step(f"Set the threshold below {largest:,.12g}."))
 
 
 def failed_notification(alarm: AlarmSpec) -> Flaw | None:

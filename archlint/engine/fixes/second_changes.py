@@ -44,7 +44,7 @@ def _for_added_risks(
     limit = next((risk for risk in added if Trait.HARD_LIMIT in risk.traits and risk.path in paths), None)
     if limit is not None:
         alternatives.remove(tried)
-        return _as_sentences(alternatives) or (ReportedAlternative(_no_value_fits(limit)),)
+        return _as_sentences(alternatives) or (ReportedAlternative(_no_value_fits(limit), is_manual=True),)
     number = alternatives.index(tried)
     sentence, values = _second_change(added, tried.values)
     alternatives[number] = replace(tried, values=(*tried.values, *values))

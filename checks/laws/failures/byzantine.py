@@ -23,6 +23,7 @@ from archlint.analysis.replication.partitions import STRONG
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known
 from archlint.checks.counts import edit_count
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -280,7 +281,7 @@ def _quorum_clears(copies: int, write: int, read: int) -> Iterator[Clear]:
 def _voters(component: Component, field: str, count: int) -> Remedy:
     """Return a phrase such as `3 voters`, with its edit if the field states just that number."""
     if not isinstance(stated(component.spec, field), int):
-        return show(count, "voters")
+        return manual_step(show(count, "voters"))
     shards = stated(component.spec, "shards") or 1
     if field == "nodes" and shards > 1:
         return f"{count} voters for each shard (" + quoted_edit(f"nodes: {count * shards}") + ")"

@@ -23,7 +23,7 @@ from archlint.checks.alternatives import quoted_on_each
 from archlint.checks.laws.failures.providers import is_run_by_a_provider
 from archlint.checks.laws.failures.single_points.phrases import listed
 from archlint.checks.laws.failures.ways_around import lower_objective, measure_instead_of_sla, work_without
-from archlint.fix import Alternative, FieldEdit
+from archlint.fix import Alternative, FieldEdit, manual_step
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -481,7 +481,7 @@ def call_depth(flow: Flow, analyses: Analyses, options: Depth) -> Iterator[Findi
         formula="availabilities multiply, and latencies add up, over all calls in a row",
         remedy=either(
             f"Let {chain[0].label} make its calls in parallel (equal `stage`)",
-            "Make some `async: true`",
+            manual_step("Make some `async: true`"),
         ),
     )
 

@@ -14,6 +14,7 @@ from archlint.checks.laws.failures.single_points.causes import is_run_here
 from archlint.checks.laws.failures.single_points.place_remedies import MAX_NAMED_IN_REMEDY
 from archlint.checks.laws.failures.single_points.remedies import AUTOMATIC_FAILOVER
 from archlint.checks.laws.failures.single_points.severities import exceeds_budget
+from archlint.fix import manual_step
 from archlint.phrases import listed
 from archlint.plugin import (
     INFO,
@@ -62,11 +63,11 @@ def _lost_with(point: SinglePoint, analyses: Analyses) -> list[Component]:
     return [component for component in needed if failures.losses.is_stopped(component, point.element)]
 
 
-def _run_in_second_region(components: list[Component]) -> str:
+def _run_in_second_region(components: list[Component]) -> Remedy:
     if isinstance(components[0], External):
         return f"Use {components[0].label} in a second region too (`region`)"
     names = listed([component.label for component in components], most=MAX_NAMED_IN_REMEDY)
-    advice = f"Run {names} in a second region too (add its zones to `zones`)"
+    advice = manual_step(f"Run {names} in a second region too (add its zones to `zones`)")
     if any(map(keeps_data, components)):
         advice += ", and let the data fail over to it (`failover.scope: region`)"
     return advice

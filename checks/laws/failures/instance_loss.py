@@ -11,6 +11,7 @@ from archlint.analysis.formulas.thresholds import NEAR, at_least
 from archlint.analysis.load.instances import instances_field
 from archlint.analysis.primitives.lag import allowed_lag
 from archlint.checks.replica_counts import edit_instances
+from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -113,7 +114,7 @@ def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) 
         run_more = (
             f"Run more `{field}` at peak"
             if supply.resource == "consumers"
-            else f"Run {count} {field} of {name} at peak"
+            else manual_step(f"Run {count} {field} of {name} at peak")
         )
     return Finding(
         at=component,

@@ -6,6 +6,7 @@ from archlint.analysis.duplicates.harm import Harm, harm_of_call
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.technology import keeps_objects, runs
 from archlint.checks.alternatives import quoted_on_each
+from archlint.fix import manual_step
 from archlint.plugin import Call, Component, External, Flow, Remedy, edit, stated
 
 _USUAL_OBJECTIVES = (99.999, 99.995, 99.99, 99.95, 99.9, 99.5, 99, 98, 95, 90)
@@ -21,12 +22,12 @@ def work_without(dependency: Component, flow: str) -> Remedy:
     calls = [call for call in dependency.incoming_calls if _is_made_for(call, flow)] or dependency.incoming_calls
     writes = [call for call in calls if call.writes]
     if isinstance(dependency, External) and any(harm_of_call(write) is Harm.HARMFUL for write in writes):
-        return (
+        return manual_step(
             f"If {flow} must work while {name} is down, add a second provider under `externals`, "
             f"and replace `to` on the call by `any_of: [{name}, SECOND]` with `retries: {{on: [connect]}}`"
         )
     if writes and not keeps_objects(dependency):
-        return f"If {flow} can answer before {name} has the write, {_queue_the_write(writes[0])}"
+        return manual_step(f"If {flow} can answer before {name} has the write, {_queue_the_write(writes[0])}")
     if not calls:
         needs = [edge.item for edge in dependency.incoming if edge.kind == "depends_on"]
         if not needs:  # it is behind a cache, or something runs on it
@@ -69,10 +70,10 @@ def _is_volatile(broker: Component) -> bool:
     return runs(broker, "redis", "valkey") or stated(broker.spec, "durability.acknowledged_after") == "memory"
 
 
-def measure_instead_of_sla(service: str) -> str:
+def measure_instead_of_sla(service: str) -> Remedy:
     """Return the advice to state what a managed service delivers, with no final period."""
     # Nobody buys a second S3. Its SLA only says what is refunded.
-    return (
+    return manual_step(
         f"Look up in your monitoring how available {service} really is (usually above its SLA), "
         f"and state your figure on {service}, as in `measured: {{availability: 99.99%}}`"
     )

@@ -13,6 +13,7 @@ from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.load.surge_paths import request_edges
 from archlint.analysis.load.surges import STARTING, Herd, Reached, herds_of, needed_by, reached_by
 from archlint.analysis.timing.retry_policy import thins_out, try_limit
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -175,7 +176,7 @@ def _herd_finding(caller: Component, herds: dict[Call, Herd], worst: Reached) ->
     mean = worst.mean if worst.mean < worst.now else 0.0  # jitter spreads only the herd
     needed_spread = round_up(largest_herd.spread * (worst.rate - mean) / (worst.now - mean), "s")
     field = "reconnect.jitter" if is_client else "jitter"
-    spread = edit(field, needed_spread.text) if is_call else needed_spread.text
+    spread = edit(field, needed_spread.text) if is_call else manual_step(needed_spread.text)
     callers = f"clients of {caller.label}" if is_client else f"instances of {caller.label}"
     served = show(worst.most if exceeds_max_capacity else worst.now, "/s") + (
         "" if exceeds_max_capacity else " until autoscaling adds replicas"

@@ -19,6 +19,7 @@ from archlint.analysis.requests.objectives import LATENCY_GOALS, LatencyLimit, l
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.timing.critical_path import Path
 from archlint.analysis.timing.proxies import sidecars
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -444,7 +445,7 @@ def _mean_over_budget_finding(promiser: Flow | Component, limit: LatencyLimit, p
             Evidence("mean time of all calls", mean, "s"),
         ),
         formula="mean time = sum over stages of share x calls in sequence x mean latency",
-        remedy=either(IN_PARALLEL, "Make a write later, from a queue (`async: true`)"),
+        remedy=either(IN_PARALLEL, manual_step("Make a write later, from a queue (`async: true`)")),
     )
 
 

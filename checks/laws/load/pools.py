@@ -24,6 +24,7 @@ from archlint.analysis.technology import known_technology, server_of
 from archlint.checks.counts import edit_count
 from archlint.checks.pool_sizes import MAX_NAMED, add_pooler, fewer_connections, least_size, takes_a_pooler
 from archlint.checks.purposes import WITHIN_CONNECTION_LIMIT
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -237,7 +238,10 @@ def _connection_remedy(server: Component, pools: list[Pool], limit: ConnectionLi
     options = list(fewer_connections(server, pools, limit.usable, load))
     if any(pool.is_unpooled and pool.usual for pool in pools):
         options.insert(
-            0, f"Give each caller a `pool.size`, so that all pools together hold {show(limit.usable)} or less"
+            0,
+            manual_step(
+                f"Give each caller a `pool.size`, so that all pools together hold {show(limit.usable)} or less"
+            ),
         )
     needed_limit = _limit_that_fits(sum(pool.deploying for pool in pools), limit)
     options.append(

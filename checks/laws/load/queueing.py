@@ -21,6 +21,7 @@ from archlint.checks.laws.load.broker_load import (
     states_capacity,
 )
 from archlint.checks.replica_counts import replica_count_field, run_replicas
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -405,7 +406,7 @@ def _advise_cache_or_shards(component: Component, largest: _LoadOfKind, busy: fl
         return ""
     advice = f"answer {show(share, 'fraction')} of the reads from a cache or from copies"
     if stated(component.spec, largest.load_field) is None:
-        return advice
+        return manual_step(advice)
     return advice + " (" + quoted_edit(f"{largest.load_field}: {at_most(allowed_load, '/s').text}") + ")"
 
 

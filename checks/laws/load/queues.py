@@ -37,6 +37,7 @@ from archlint.analysis.technology import runs
 from archlint.checks.replica_counts import add_consumers, count_that_leaves, run_consumers, scale_to
 from archlint.checks.setting_advice import quote_settings
 from archlint.checks.split_keys import with_shortfalls
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -621,7 +622,7 @@ def _advise_consumers(consume: Consume, busy: float) -> Remedy:
     if limit.field == "partition_key.cardinality":
         finer_key = "Key the messages by a field with many values, such as an ID (`partition_key`)"
         return f"{finer_key}. " + run_consumers(consume, advised)
-    return f"Spread the messages over {advised} or more keys or queues, with a consumer for each"
+    return manual_step(f"Spread the messages over {advised} or more keys or queues, with a consumer for each")
 
 
 def _consumer_clears(

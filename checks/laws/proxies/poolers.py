@@ -9,6 +9,7 @@ from archlint.analysis.load.instances import greatest, serving_nodes
 from archlint.analysis.load.poolers import keeps_sessions, pool_mode, sessions_of_a_node, stated_pool_mode
 from archlint.checks.pool_sizes import lower_pools, smaller_pools
 from archlint.checks.purposes import WITHIN_CONNECTION_LIMIT
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -123,7 +124,7 @@ def sessions_exceed_pooler(pooler: Component, analyses: Analyses) -> Iterator[Fi
         remedy=either(
             "Set `pool_mode` to " + by_transaction + ", if the clients use no session state, such as advisory locks",
             lower_pools(smaller_pools(pools, available, analyses.load))
-            or f"Let the pools of all clients together hold {show(available)} or less",
+            or manual_step(f"Let the pools of all clients together hold {show(available)} or less"),
         ),
         related=tuple(Related(pool.call, f"keeps {show(pool.usual)} open", "pool.size") for pool in pools if pool.size),
         assumes=", and ".join(assumed),

@@ -13,6 +13,7 @@ from archlint.analysis.settings.configuration import size
 from archlint.analysis.technology import runs_on_one_of
 from archlint.analysis.values import Unknown
 from archlint.checks.setting_advice import set_settings
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -106,7 +107,7 @@ def etcd_members(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     field = str(voters.field)
     advice = _recommended_member_limit(store, analyses) if members > MOST else None
     severity = INFO if members == MOST + 2 else WARNING
-    count = edit(field, recommended) if stated(store.spec, field) == members else show(recommended)
+    count = edit(field, recommended) if stated(store.spec, field) == members else manual_step(show(recommended))
     yield Finding(
         at=store,
         field=field,

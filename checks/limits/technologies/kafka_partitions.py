@@ -7,6 +7,7 @@ from archlint.analysis.limits.measures.topics import consumers_in_group, groups_
 from archlint.analysis.limits.partitioned_logs import keeps_partitions
 from archlint.analysis.technology import runs, technology_of
 from archlint.checks.counts import edit_count
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -123,7 +124,7 @@ def _idle_consumers_finding(
     topic: Topic, name: str, members: list[Consume], count: int, partitions: int, replaced: tuple[str, ...]
 ) -> Finding:
     first = members[0]
-    fewer_consumers: Remedy = f"Give the whole group at most {show(partitions, 'consumers')}"
+    fewer_consumers: Remedy = manual_step(f"Give the whole group at most {show(partitions, 'consumers')}")
     if len(members) == 1:
         fewer_consumers = "Run at most " + edit_count("instances", partitions, "consumers")
     unless_broadcast = (

@@ -24,7 +24,7 @@ from archlint.analysis.orchestration import (
 )
 from archlint.analysis.replication.redundancy import redundancy
 from archlint.checks.summaries import fitting
-from archlint.fix import quoted_item
+from archlint.fix import manual_step, quoted_item
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -485,7 +485,7 @@ def _resource_findings(component: Component) -> Iterator[Finding]:
             component, absent, WARNING, f"{resource} request",
             f"no {resource} request, so it lands on full nodes and is evicted first",
             f"Set `scheduling.requests` to the {resource} that one instance was measured to use"
-            + ("." if component.system.drafted else f" (`{_REQUESTS}`)."),
+            + ("." if component.system.drafted else manual_step(f" (`{_REQUESTS}`).")),
         )  # fmt: skip
         yield _as_broken_autoscaler(component, finding) if absent.said and _scales_by_request(component) else finding
     for absent in unlimited(component):

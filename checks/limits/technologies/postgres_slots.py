@@ -10,6 +10,7 @@ from archlint.analysis.limits.measures.members import change_readers
 from archlint.analysis.settings.configuration import size, time
 from archlint.analysis.technology import does, is_postgresql
 from archlint.checks.wal_limits import KEPT, KEPT_SINCE, free_disk_bytes, is_too_old_for_limit, set_wal_limit
+from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -146,7 +147,9 @@ def _slot_finding(store: Datastore, slots: int, readers: list[str], bound: float
 
 def _slot_remedy(store: Datastore, free: float | None, *, is_old_release: bool) -> Remedy:
     if is_old_release:
-        return f"Upgrade to PostgreSQL {KEPT_SINCE} or later, and set `{KEPT}`. Until then, drop lagging slots."
+        return manual_step(
+            f"Upgrade to PostgreSQL {KEPT_SINCE} or later, and set `{KEPT}`. Until then, drop lagging slots."
+        )
     basis = "at most half of the free disk" if free else "less if the disk has less free"
     return (
         "Limit the WAL of a slot: "

@@ -13,6 +13,7 @@ from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.settings.configuration import Setting, named_setting, size
 from archlint.analysis.technology import runs_itself, runs_on_one_of, technology_of
 from archlint.checks.setting_advice import set_settings
+from archlint.fix import manual_step
 from archlint.plugin import (
     NONE,
     WARNING,
@@ -258,7 +259,7 @@ def _eviction_remedy(cache: Cache, *, has_no_limit: bool) -> Remedy:
     advice: Remedy = "Evict the least used entries: " + set_settings(cache, {POLICY: "allkeys-lru"}) + "."
     # Without `maxmemory`, the policy never acts. Providers set it.
     if has_no_limit:
-        advice = str(advice)  # the policy alone evicts nothing, so its edit is not offered
+        advice = manual_step(str(advice))  # the policy alone evicts nothing, so its edit is not offered
     if has_no_limit or (runs_itself(cache) and named_setting(cache, "maxmemory") is None):
         return advice + " Next to it, set `maxmemory` to about three quarters of the memory of a node."
     return advice

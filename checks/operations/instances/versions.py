@@ -9,6 +9,7 @@ from archlint.analysis.operations.support import Support, later_versions, suppor
 from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import known_technology, release_of, running, runs, slug_of, technology_of
 from archlint.checks.summaries import fitting
+from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -182,7 +183,7 @@ def _upgrade_target(component: Versioned, field: str, support: Support, today: d
         return f"`{version}` (supported until {ends[version]}) or later" + upgrade
     # The newest versions often have no end date yet, and so no row in the table.
     last = next(reversed(ends), ".".join(map(str, support.release)))
-    return f"the newest release, which is later than `{last}`" if last else "a supported runtime"
+    return manual_step(f"the newest release, which is later than `{last}`") if last else "a supported runtime"
 
 
 def _has_others_of_its_kind(component: Versioned) -> bool:

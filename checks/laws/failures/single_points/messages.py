@@ -57,6 +57,7 @@ from archlint.checks.laws.failures.single_points.severities import (
 )
 from archlint.checks.laws.failures.ways_around import work_without
 from archlint.checks.summaries import fitting
+from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -382,7 +383,7 @@ def _replace_provider(provider: Component, point: SinglePoint) -> Remedy:
     """Return the advice that lets requests work while the provider is down, with no final period."""
     if isinstance(provider, External):
         return work_without(provider, names_of_hits(replace(point, hits=(point.worst,))))
-    return (
+    return manual_step(
         f"If you must survive its outages, set {provider.label} up at a second provider too, and switch by DNS "
         "(`domains: {provider: [FIRST, SECOND]}`, `failover: {automatic: true}`)"
     )

@@ -25,7 +25,7 @@ from archlint.checks.laws.failures.single_points.remedies import (
     remedy_for_instance,
 )
 from archlint.checks.laws.failures.single_points.zone_lists import names_in_brackets, zones_to_state
-from archlint.fix import joined
+from archlint.fix import joined, manual_step
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -66,7 +66,7 @@ def remedy_for_zone(point: SinglePoint) -> Advice:
     fix = joined(" ", sentences)
     # Where the team has to choose the zones, the other edits alone do not help.
     is_whole = all(sentence.alternatives[0].edits for sentence in sentences)
-    return Advice(_field_for_zone(first), fix if is_whole else str(fix))
+    return Advice(_field_for_zone(first), fix if is_whole else manual_step(str(fix)))
 
 
 def _for_all(template: str, changes: Sequence[tuple[Component, Remedy]]) -> Fix:
@@ -102,7 +102,7 @@ def spread_members(cluster: Component, domain: Domain) -> Remedy:
     """Return the advice that keeps a quorum of the members when one domain of this kind is lost."""
     field = placement_field(cluster, domain)
     three_zones = in_zones(cluster, 3) if domain.kind == "zone" and field == "zones" else ""
-    fields = three_zones or f". State the places in `{field}`"
+    fields = three_zones or manual_step(f". State the places in `{field}`")
     return (
         f"Spread the members of {cluster.label} evenly over 3 or more {domain.kind}s, "
         f"so that no {domain.kind} holds half of them" + fields + "." + fifth_member_note(cluster)
@@ -193,7 +193,10 @@ def remedy_for_domain(point: SinglePoint, severity: Severity) -> Advice:
     # A single instance needs a second one too, and data needs its copies.
     is_whole = not any(has_one_instance(lost) or keeps_data(lost) for lost in point.components)
     return Advice(
-        field, _run_in_second_place(point, f"outside {domain.label}" + (statement if is_whole else str(statement)))
+        field,
+        _run_in_second_place(
+            point, f"outside {domain.label}" + (statement if is_whole else manual_step(str(statement)))
+        ),
     )
 
 
