@@ -1,15 +1,19 @@
 """Every Fix on all fixtures: its edits give a valid manifest, remove the finding, and add none that stops the gate.
 
-A Fix is tried as a run shows it, with the second change that the run adds. `fixtures/sweeps/fix_exceptions.tsv` lists
-the Fixes for which that cannot be shown, each with its reason. The slow run adds the near misses and audits of checks.
+A Fix is tried as a run shows it, with the second change that the run adds. There is one test for each folder, so
+`-k LAW137` tries the fixtures of that check. The slow tests add the near misses and audits of checks.
+`fixtures/sweeps/fix_exceptions.tsv` lists each trial that fails, with its reason.
 """
 
 from __future__ import annotations
 
 import datetime
 import re
+from collections import Counter
 from collections.abc import Iterable, Iterator
-from functools import cached_property, partial
+from functools import cache, cached_property, partial
+from itertools import product
+from operator import attrgetter
 from pathlib import Path
 from typing import NamedTuple
 
@@ -29,80 +33,79 @@ from archlint.engine.fixes.values import UnfitValueError
 from archlint.engine.linting import Trial, check_linked, link_files, load_and_link
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.registration import load_registry
+from archlint.engine.registry import Registry
 from archlint.engine.request import Request
-from archlint.engine.results import Report, ReportedAlternative, ReportedFinding
+from archlint.engine.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding
 from archlint.engine.session import check_side
 from archlint.files.discovery import Source
+from archlint.manifest.loading import Loaded
 from archlint.manifest.routes import RouteError, parse_route, resolve
 from archlint.manifest.text.reader import read
 from archlint.plugin import INFO, WARNING
 from archlint.records import replace
-from archlint.testing import TODAY, _InMemoryDifference, _split_off_files, cases, whole
+from archlint.testing import EXPECTED, TODAY, _InMemoryDifference, _load_case, _split_off_files, whole
 
-FIXTURES = Path(__file__).parents[2] / "fixtures"
-REGISTRY = load_registry()
-CASES = cases(FIXTURES / "checks")
-DEFAULT_CODES = frozenset(check.code for check in REGISTRY.checks if check.default)
+ROOT = Path(__file__).parents[2]
+FIXTURES = ROOT / "fixtures"
+CHECKS = FIXTURES / "checks"
+CHECK_FOLDERS = sorted(folder for folder in CHECKS.iterdir() if folder.is_dir())
+OTHER_FOLDERS = sorted(folder for folder in FIXTURES.iterdir() if folder.is_dir() and folder != CHECKS)
+FOLDERS = [*CHECK_FOLDERS, *OTHER_FOLDERS, ROOT / "examples"]
+
 MANIFEST = re.compile(r"^archlint: 1", re.MULTILINE)
 FIGURE = re.compile(r"(?<![\w./@-])\d+(?:,\d{3})*(?:\.\d+)?[A-Za-z%]*(?:/[a-z]+)?")
 STATEMENT = re.compile(r"`[\w.-]+: [^`]+`")
 PROMISES_LESS = re.compile(r"(?i)(lower|raise) the objective|promise (less|no more)|set an objective|require less")
 
+DATES = {"failover.proven": datetime.timedelta(0), "expires": datetime.timedelta(days=365)}
+"""Fields that a Fix asks for and only the team can fill in, and how long after today a trial dates them."""
+
 
 class Sample(NamedTuple):
-    """The text of a manifest. `code` is the check that it is written for, which may be off by default."""
+    """The text of a manifest. `code` is the check that it is written for, which may be off by default.
+
+    `name` is its file and, in a table, the name of its row.
+    """
 
     name: str
     text: str
     code: str = ""
     today: datetime.date = TODAY
     profile: str = "standard"
-
-
-def samples_of_checks(*, fires: bool) -> Iterator[Sample]:
-    for case in CASES:
-        if case.fires == fires:
-            yield Sample(str(case), case.manifest.read_text("utf-8", "replace"), case.code, case.today, case.profile)
-
-
-def samples_in_files() -> Iterator[Sample]:
-    """Yield each manifest below `fixtures/` and `examples/` that is no case of a check."""
-    of_checks = {case.manifest for case in CASES}
-    for path in sorted((*FIXTURES.rglob("*.yaml"), *(FIXTURES.parent / "examples").rglob("*.yaml"))):
-        name = path.relative_to(FIXTURES.parent).as_posix()
-        text = path.read_text("utf-8", errors="replace")
-        if path not in of_checks and MANIFEST.search(text):
-            yield Sample(name, text)
+    is_slow: bool = False
 
 
 def rows_of(path: Path) -> list[dict]:
     return yaml.load(path.read_bytes(), yaml.CBaseLoader)
 
 
-def samples_in_tables() -> Iterator[Sample]:
-    """Yield the risky manifest of each row in the tables of protections, seeds and building blocks."""
-    for path in sorted((FIXTURES / "protections").glob("*.yaml")):
+def samples_in_file(path: Path) -> Iterator[Sample]:
+    """Yield the manifest of a file, or that of each row in a table."""
+    name = path.relative_to(ROOT).as_posix()
+    text = path.read_text("utf-8", errors="replace")
+    if path.parent.parent == CHECKS:
+        case = _load_case(path, None)
+        yield Sample(name, text, case.code, case.today, case.profile, is_slow=not case.fires)
+    elif MANIFEST.search(text):
+        yield Sample(name, text)
+    if path.match("checks/*/audit/systems.yaml"):
         for row in rows_of(path):
-            yield Sample(f"{path.name}, {row['protection']}", whole(yaml.dump(row["risky"]).replace("'", "")))
-    for row in rows_of(FIXTURES / "sweeps" / "seeds.yaml"):
-        yield Sample(f"seeds.yaml, {row['name']}", whole(row["manifest"]))
-    for row in rows_of(FIXTURES / "blocks" / "pairs.yaml"):
-        yield Sample(f"pairs.yaml, {row['block']}", whole(row["system"].replace("...", row["speaks"])))
-
-
-def samples_in_audits() -> Iterator[Sample]:
-    for path in sorted((FIXTURES / "checks").glob("*/audit/systems.yaml")):
-        code = path.parts[-3]
+            manifest = row.get("reports") or row.get("informs") or row["passes"]
+            yield Sample(f"{name}: {row['system']}", whole(manifest), path.parts[-3], is_slow=True)
+    elif path.parent == FIXTURES / "protections":
         for row in rows_of(path):
-            text = row.get("reports") or row.get("informs") or row["passes"]
-            yield Sample(f"the audit of {code}, {row['system']}", whole(text), code)
+            yield Sample(f"{name}: {row['protection']}", whole(yaml.dump(row["risky"]).replace("'", "")))
+    elif path == FIXTURES / "sweeps" / "seeds.yaml":
+        for row in rows_of(path):
+            yield Sample(f"{name}: {row['name']}", whole(row["manifest"]))
+    elif path == FIXTURES / "blocks" / "pairs.yaml":
+        for row in rows_of(path):
+            yield Sample(f"{name}: {row['block']}", whole(row["system"].replace("...", row["speaks"])))
 
 
-class Excuse(NamedTuple):
-    codes: str
-    fault: str
-    words: str
-    reason: str
+def samples_in_folder(folder: Path, *, slow: bool) -> list[Sample]:
+    files = [path for path in sorted(folder.rglob("*.yaml")) if not path.stem.endswith(EXPECTED)]
+    return [sample for path in files for sample in samples_in_file(path) if sample.is_slow == slow]
 
 
 class Fault(NamedTuple):
@@ -111,41 +114,29 @@ class Fault(NamedTuple):
     detail: str
 
 
-class Tried(NamedTuple):
-    """One alternative of a Fix on one fixture, and what went wrong."""
+class FailedTrial(NamedTuple):
+    """What went wrong with one alternative, counted from 1, of one finding in one sample."""
 
-    fixture: str
+    sample: str
     code: str
-    sentence: str
-    has_edits: bool
-    needs_edits: bool
-    faults: list[Fault]
-
-    def excuse_for(self, fault: Fault) -> Excuse | None:
-        for excuse in EXCUSES if fault.kind != "invalid" else ():
-            is_same_fault = self.code in excuse.codes and re.fullmatch(excuse.fault, fault.kind)
-            if is_same_fault and re.search(excuse.words, self.sentence):
-                return excuse
-        return None
+    path: str
+    alternative: str
+    fault: str
 
 
-class Results(NamedTuple):
-    trials: list[Tried]
-    notes: list[str]
-    """What the runs say of trials that they refused, or had no budget for."""
-    wording: set[str]
-
-    def not_excused(self) -> list[str]:
-        faults = ((tried, fault) for tried in self.trials for fault in tried.faults if not tried.excuse_for(fault))
-        return [f"{tried.code} in {tried.fixture}: {tried.sentence} -> {' '.join(fault)}" for tried, fault in faults]
-
-
-def read_excuses() -> list[Excuse]:
+@cache
+def exceptions() -> dict[FailedTrial, str]:
+    """Return the reason for each trial that may fail."""
     lines = (FIXTURES / "sweeps" / "fix_exceptions.tsv").read_text("utf-8").splitlines()
-    return [Excuse(*line.split("\t")) for line in lines if not line.startswith("#")]
+    rows = [line.split("\t") for line in lines if not line.startswith("#")]
+    reasons = {FailedTrial(*case): reason for *case, reason in rows}
+    assert len(reasons) == len(rows)
+    return reasons
 
 
-EXCUSES = read_excuses()
+@cache
+def all_checks() -> Registry:
+    return load_registry()
 
 
 class Fixture:
@@ -157,17 +148,18 @@ class Fixture:
         self.source = source
         self.has_files = source.content != sample.text.encode()
         self.request = Request(today=sample.today, tree=tree, profile=sample.profile, check_timeout=0, tries_fixes=True)
-        self.codes = DEFAULT_CODES | {sample.code}
-        self.settings = uniform_settings(
-            [check for check in REGISTRY.checks if check.code in self.codes], sample.profile
-        )
-        self.linked = load_and_link([source], self.request, REGISTRY)
+        self.registry = all_checks()
+        checks = [check for check in self.registry.checks if check.default or check.code == sample.code]
+        self.codes = {check.code for check in checks}
+        self.settings = uniform_settings(checks, sample.profile)
+        self._reports: dict[object, Report] = {}
+        self.linked = load_and_link([source], self.request, self.registry)
         report = self.check(self.linked)
-        self.report = with_tried_fixes(report, [source], self.request, registry=REGISTRY, linked=self.linked)
+        self.report = with_tried_fixes(report, [source], self.request, registry=self.registry, linked=self.linked)
         self.notes_of_trials = self.report.notes[len(report.notes) :]
 
     def check(self, linked, trial: Trial | None = None) -> Report:
-        report = check_linked(linked, self.request, self.settings, REGISTRY, admit_all, trial=trial)[0]
+        report = check_linked(linked, self.request, self.settings, self.registry, admit_all, trial=trial)[0]
         assert not report.faults
         return report
 
@@ -181,11 +173,7 @@ class Fixture:
         except UnfitValueError as error:
             yield Fault("invalid", str(error))
             return
-        linked = link_files([changed], self.request, self.linked.analyses.knowledge)
-        # A trial is quicker, and reports no information.
-        is_risk = finding.severity >= WARNING and not self.has_files
-        trial = Trial(self.codes, lambda _: True) if is_risk else None
-        report = self.check(replace(linked, drafts=self.linked.drafts), trial)
+        report = self.report_of(changed, alternative, is_risk=finding.severity >= WARNING and not self.has_files)
         for other in report.findings:
             if other.code in MANIFEST_ERRORS and other.fingerprint not in self.before:
                 yield Fault("invalid", other.message)
@@ -195,8 +183,18 @@ class Fixture:
         if text and read(text.encode(), "").data != changed.document.data:
             yield Fault("text", text)
         for risk in self.stopping_the_gate(finding, report, text):
-            if risk.fingerprint != finding.fingerprint:
+            if risk.fingerprint != finding.fingerprint and not is_named_next_step(risk, alternative):
                 yield Fault(f"adds {risk.code}", risk.message)
+
+    def report_of(self, changed: Loaded, alternative: ReportedAlternative, *, is_risk: bool) -> Report:
+        """Return the report of the changed manifest. Findings that ask for the same edits share it."""
+        key = tuple((value.path, value.value) for value in alternative.edits), is_risk
+        if key not in self._reports:
+            linked = link_files([changed], self.request, self.linked.analyses.knowledge)
+            # A trial is quicker, and reports no information.
+            trial = Trial(self.codes, lambda _: True) if is_risk else None
+            self._reports[key] = self.check(replace(linked, drafts=self.linked.drafts), trial)
+        return self._reports[key]
 
     def text_with(self, finding: ReportedFinding, alternative: ReportedAlternative) -> str:
         """Return the manifest after the quick fix of an editor, or "" if it offers none."""
@@ -220,7 +218,7 @@ class Fixture:
         before = (replace(self.request, allow_empty=True), [self.source])
         after = (self.request, [replace(self.source, content=text.encode())])
         unchanged_files = _InMemoryDifference(self.request.tree, self.request.tree)
-        check = partial(check_side, self.settings, REGISTRY)
+        check = partial(check_side, self.settings, self.registry)
         return compare(unchanged_files, before, after, check, self.settings).new
 
     def is_only_strict(self, risk: ReportedFinding) -> bool:
@@ -234,25 +232,55 @@ class Fixture:
         return is_worse(risk, self.before[risk.fingerprint]) and not is_milder_for_one_instance(risk, fixed)
 
 
-def try_all(fixture: Fixture, finding: ReportedFinding) -> Iterator[Tried]:
+def is_named_next_step(risk: ReportedFinding, alternative: ReportedAlternative) -> bool:
+    """Return whether the Fix asks for the change that removes this risk too, and no edit can make that change."""
+    if not risk.alternatives or risk.alternatives[0].edits:
+        return False
+    step = risk.alternatives[0].text.partition(". ")[0].removesuffix(".")
+    return f"{step[1:]} ({risk.selector})" in alternative.text
+
+
+def with_dates(fixture: Fixture, finding: ReportedFinding, alternative: ReportedAlternative) -> ReportedAlternative:
+    """Return the alternative with the dates that it asks for next to its edits.
+
+    A date that the manifest states is renewed only next to the field of the finding.
+    """
+    dates = {}
+    for (field, ahead), value in product(DATES.items(), alternative.edits):
+        holder = value.path.rpartition(".")[0]
+        path = f"{holder}.{field.rpartition('.')[2]}"
+        is_asked_for = f"`{field}`" in alternative.text and path.endswith(f".{field}")
+        if is_asked_for and (finding.path.startswith(holder) or not is_stated(fixture, path)):
+            dates[path] = AdvisedValue(path, str(fixture.sample.today + ahead), value.file)
+    return replace(alternative, values=(*dates.values(), *alternative.values))
+
+
+def needs_edits(fixture: Fixture, finding: ReportedFinding) -> bool:
     # A Fix for a deployment file has that file's keys, and tests/cli/test_fixes_in_files.py follows it there.
-    needs_edits = finding.harm > 0 and not fixture.has_files
-    for alternative in finding.alternatives:
-        assert not alternative.is_guessed
-        faults = []
-        if alternative.edits:
-            faults += fixture.faults_of(finding, alternative)
-        elif needs_edits and (FIGURE.search(alternative.text) or STATEMENT.search(alternative.text)):
-            faults.append(Fault("untried", "it names a value and has no edit"))
-        yield Tried(
-            fixture.sample.name, finding.code, alternative.sentence, bool(alternative.edits), needs_edits, faults
-        )
+    return finding.harm > 0 and not fixture.has_files
 
 
-def is_at_a_stated_field(fixture: Fixture, finding: ReportedFinding) -> bool:
-    """The screen marks such a field in its line."""
+def faults_of_alternative(fixture: Fixture, finding: ReportedFinding, way: ReportedAlternative) -> Iterator[Fault]:
+    assert not way.is_guessed
+    names_a_value = FIGURE.search(way.text) or STATEMENT.search(way.text)
+    if way.edits:
+        yield from fixture.faults_of(finding, with_dates(fixture, finding, way))
+    elif names_a_value and needs_edits(fixture, finding) and not way.is_manual:
+        yield Fault("untried", "it names a value, and has neither an edit nor a `manual_step`")
+
+
+def failed_trials(fixture: Fixture) -> Iterator[tuple[FailedTrial, str]]:
+    """Try each alternative of each finding. Yield those that fail, each with what happened."""
+    for finding in fixture.report.unsuppressed:
+        for number, alternative in enumerate(finding.alternatives, 1):
+            for fault in faults_of_alternative(fixture, finding, alternative):
+                trial = FailedTrial(fixture.sample.name, finding.code, finding.path, str(number), fault.kind)
+                yield trial, f"{alternative.sentence} -> {fault.detail}"
+
+
+def is_stated(fixture: Fixture, path: str) -> bool:
     try:
-        resolve(parse_route(finding.path), fixture.linked.files[0].document.data)
+        resolve(parse_route(path), fixture.linked.files[0].document.data)
     except RouteError:
         return False
     return True
@@ -271,58 +299,97 @@ def faults_of_wording(fixture: Fixture, finding: ReportedFinding) -> Iterator[st
         yield "starts by promising less"
     if any(int(seconds) % 60 == 0 for seconds in re.findall(r"\b(\d{3,})s\b", remedy)):
         yield "counts whole minutes in seconds"
-    names_a_field = "`" in remedy or finding.advised or fixture.has_files or is_at_a_stated_field(fixture, finding)
+    # The screen marks a stated field in its line.
+    names_a_field = "`" in remedy or finding.advised or fixture.has_files or is_stated(fixture, finding.path)
     if finding.severity > INFO and not names_a_field:
         yield "names no field"
 
 
-def results_of(samples: Iterable[Sample]) -> Results:
-    results = Results([], [], set())
+class Results(NamedTuple):
+    """What the trials of some samples show."""
+
+    excused: list[FailedTrial]
+    """The rows of the exceptions for these samples."""
+    failed: list[tuple[FailedTrial, str]]
+    notes: list[str]
+    """What the runs say of trials that they refused, or had no budget for."""
+    wording: list[str]
+
+
+HAS_EDITS: dict[tuple[Path, bool], dict[tuple[str, str], bool]] = {}
+"""What `fixes_with_a_figure` has returned for each folder and speed. It saves checking those samples again."""
+
+
+def fixes_with_a_figure(fixture: Fixture) -> Iterator[tuple[tuple[str, str], bool]]:
+    """Yield the check and the sentence of each alternative that has a figure, and whether it has edits."""
+    for finding in fixture.report.unsuppressed:
+        for alternative in finding.alternatives:
+            if needs_edits(fixture, finding) and FIGURE.search(alternative.sentence):
+                yield (finding.code, alternative.sentence), bool(alternative.edits)
+
+
+def results_of(folder: Path, *, slow: bool) -> Results:
+    samples = samples_in_folder(folder, slow=slow)
+    names = {sample.name for sample in samples}
+    results = Results([trial for trial in exceptions() if trial.sample in names], [], [], [])
+    has_edits = {}
     for fixture in map(Fixture, samples):
+        results.failed.extend(failed_trials(fixture))
         results.notes.extend(f"{fixture.sample.name}: {note}" for note in fixture.notes_of_trials)
+        has_edits.update(fixes_with_a_figure(fixture))
         for finding in fixture.report.unsuppressed:
-            results.trials.extend(try_all(fixture, finding))
             if finding.alternatives and finding.harm and not finding.code.startswith("MAN"):
                 faults = faults_of_wording(fixture, finding)
-                results.wording.update(f"{finding.code} {fault}: {finding.remedy}" for fault in faults)
+                results.wording.extend(f"{finding.code} {fault}: {finding.remedy}" for fault in faults)
+    HAS_EDITS[folder, slow] = has_edits
     return results
 
 
-def share_without_edits(trials: Iterable[Tried]) -> float:
+def assert_only_the_exceptions_fail(results: Results) -> None:
+    assert [(trial, detail) for trial, detail in results.failed if trial not in results.excused] == []
+    # Each row excuses exactly one fault.
+    assert Counter(trial for trial, _ in results.failed) == Counter(results.excused)
+    assert results.notes == []
+
+
+def share_without_edits(groups: Iterable[tuple[Path, bool]]) -> float:
     """Return the share of the different Fixes with a figure that have no edits, and so are not tried."""
-    with_figure = (tried for tried in trials if tried.needs_edits and FIGURE.search(tried.sentence))
-    has_edits = {(tried.code, tried.sentence): tried.has_edits for tried in with_figure}
+    has_edits = {}
+    for folder, slow in groups:
+        if (folder, slow) not in HAS_EDITS:
+            fixtures = map(Fixture, samples_in_folder(folder, slow=slow))
+            HAS_EDITS[folder, slow] = dict(fix for fixture in fixtures for fix in fixes_with_a_figure(fixture))
+        has_edits |= HAS_EDITS[folder, slow]
     assert len(has_edits) > 1000
     return list(has_edits.values()).count(False) / len(has_edits)
 
 
-@pytest.fixture(scope="module")
-def results() -> Results:
-    return results_of((*samples_of_checks(fires=True), *samples_in_files(), *samples_in_tables()))
-
-
-def test_the_edits_of_each_fix_remove_its_finding_and_add_none(results) -> None:
-    assert results.not_excused() == []
-
-
-def test_a_run_refuses_no_trial_and_has_the_budget_for_all(results) -> None:
-    assert results.notes == []
-
-
-def test_at_most_one_in_twenty_fixes_with_a_figure_is_not_tried(results) -> None:
-    assert share_without_edits(results.trials) <= 1 / 20
-
-
-def test_each_fix_is_short_and_in_order(results) -> None:
-    assert sorted(results.wording) == []
+@pytest.mark.parametrize("folder", FOLDERS, ids=attrgetter("name"))
+def test_each_fix_is_short_removes_its_finding_and_adds_none(folder) -> None:
+    results = results_of(folder, slow=False)
+    assert_only_the_exceptions_fail(results)
+    assert results.wording == []
 
 
 @pytest.mark.slow
-def test_the_same_holds_for_near_misses_and_audits_and_each_exception_is_needed(results) -> None:
-    others = results_of((*samples_of_checks(fires=False), *samples_in_audits()))
-    assert others.not_excused() == []
-    assert others.notes == []
-    trials = [*results.trials, *others.trials]
-    assert share_without_edits(trials) <= 1 / 20
-    used = {tried.excuse_for(fault) for tried in trials for fault in tried.faults}
-    assert [excuse for excuse in EXCUSES if excuse not in used] == []
+@pytest.mark.parametrize("folder", CHECK_FOLDERS, ids=attrgetter("name"))
+def test_each_fix_of_near_misses_and_audits_removes_its_finding_and_adds_none(folder) -> None:
+    assert_only_the_exceptions_fail(results_of(folder, slow=True))
+
+
+def test_at_most_one_in_twenty_fixes_with_a_figure_is_not_tried() -> None:
+    assert share_without_edits(product(FOLDERS, [False])) <= 1 / 20
+
+
+@pytest.mark.slow
+def test_that_share_holds_with_near_misses_and_audits() -> None:
+    assert share_without_edits(product(FOLDERS, [False, True])) <= 1 / 20
+
+
+def test_each_exception_has_a_sample_and_a_reason_and_leaves_a_valid_manifest() -> None:
+    for trial, reason in exceptions().items():
+        file = ROOT / trial.sample.partition(": ")[0]
+        assert [sample.name for sample in samples_in_file(file)].count(trial.sample) == 1, trial
+        assert any(map(file.is_relative_to, FOLDERS))
+        assert reason
+        assert trial.fault != "invalid"
