@@ -36,7 +36,7 @@ from archlint.fix import as_fix
 from archlint.manifest.loading import Loaded
 from archlint.manifest.routes import Ordinals, format_route
 from archlint.manifest.text.problems import Place, Problem
-from archlint.plugin import Call, Check, Element, Finding, Related, Severity, System
+from archlint.plugin import Call, Check, Component, Consume, Element, Finding, Publish, Related, Severity, System
 from archlint.records import dataclass, replace
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import Workspace
@@ -249,7 +249,7 @@ def _to_reported_finding(raised: Raised) -> ReportedFinding:
     located = locate(finding.at, finding.field)
     component = finding.at.component
     harm = check.harm if finding.harm is None else finding.harm
-    return ReportedFinding(
+    reported = ReportedFinding(
         code=check.code,
         name=check.name,
         severity=check.severity if finding.severity is None else finding.severity,
@@ -295,6 +295,20 @@ def _to_reported_finding(raised: Raised) -> ReportedFinding:
         limit=finding.limit,
         former_key=finding.former_key,
     )
+    for configured in _configured_components(finding.at):
+        from archlint.engine.replaced_settings import without_replaced_settings
+
+        reported = without_replaced_settings(reported, configured)
+    return reported
+
+
+def _configured_components(element: Element) -> list[Component]:
+    """Return the component or topic that a finding at the element is about, and its host, if they state `settings`."""
+    # Only their findings need their edits at once. Those of all others are built when they are shown.
+    subject = element.topic if isinstance(element, Consume | Publish) else element
+    if not isinstance(subject, Component):
+        return []
+    return [owner for owner in dict.fromkeys((subject, subject.host)) if getattr(owner.spec, "settings", None)]
 
 
 def report_file_finding(raised: Raised) -> ReportedFinding:

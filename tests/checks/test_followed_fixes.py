@@ -1,0 +1,48 @@
+"""Fixes that need more than one change name each of them. Written into the manifest, they leave no risk behind."""
+
+from __future__ import annotations
+
+from archlint.editing.advice import quick_fixes
+from archlint.editing.edits import edited
+from archlint.manifest.text.reader import read
+from archlint.plugin import WARNING
+from archlint.records import replace
+from archlint.testing import lint, whole
+
+NAME = "shop.archlint.yaml"
+
+
+def follow(code: str, text: str, alternative: int = 1, *, others: tuple[str, ...] = ()) -> str:
+    """Apply an alternative of the check's first finding as an editor does, and return its sentence.
+
+    Afterwards the manifest is valid, and neither that check nor the `others` report a risk.
+    """
+    text = whole(text)
+    finding = next(finding for finding in lint(text, select=(code,), name=NAME).findings if finding.code == code)
+    assert finding.alternatives[alternative - 1].text in finding.remedy
+    chosen = replace(finding, alternatives=(finding.alternatives[alternative - 1],))
+    (fix,) = quick_fixes(chosen, read(text.encode(), NAME))
+    findings = lint(edited(text, fix.edits), select=(code, *others), name=NAME).findings
+    assert [finding.message for finding in findings if finding.severity >= WARNING] == []
+    return fix.title
+
+
+def test_a_field_takes_the_place_of_the_only_setting() -> None:
+    text = """
+services: {web: {publishes: [{to: bus/clicks, rate: 5000/s, size: 200B}]}}
+brokers: {bus: {technology: kinesis, topics: {clicks: {settings: {shard_count: 2}}}}}
+"""
+    sentence = follow("LIM170", text, others=("MAN019",))
+    assert sentence == "Raise `partitions` to 7. In the manifest, that replaces `shard_count` under `settings`."
+
+
+def test_a_field_replaces_only_its_own_setting() -> None:
+    text = """
+services: {web: {publishes: [{to: bus/clicks, size: 2kB}]}}
+brokers:
+  bus:
+    technology: msk
+    settings: {number_of_broker_nodes: 3, volume_size: 100}
+    topics: {clicks: {retention: 3d, replication_factor: 3, load: {peak: 900/s, mean: 500/s}}}
+"""
+    assert follow("LIM107", text, others=("MAN019",)).endswith("that replaces `volume_size` under `settings`.")
