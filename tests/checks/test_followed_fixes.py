@@ -46,3 +46,26 @@ brokers:
     topics: {clicks: {retention: 3d, replication_factor: 3, load: {peak: 900/s, mean: 500/s}}}
 """
     assert follow("LIM107", text, others=("MAN019",)).endswith("that replaces `volume_size` under `settings`.")
+
+
+def test_a_spare_instance_is_counted_by_the_scarcest_resource() -> None:
+    text = """
+services:
+  uploads:
+    tier: critical
+    replicas: 4
+    load: {peak: 100/s}
+    capacity: {concurrency: 100, service_time: 4s}
+    memory: {working_set: 300MB, per_request: 50MB, limit: 4GB}
+"""
+    assert follow("LAW028", text).startswith("Run 8 replicas of uploads,")
+
+
+def test_a_spare_instance_gets_its_consumer() -> None:
+    text = """
+services:
+  web: {publishes: [{to: bus/mail, rate: 230/s}]}
+  mailer: {tier: critical, replicas: 3, consumes: [{from: bus/mail, instances: 3, per_instance: 80/s}]}
+brokers: {bus: {topics: {mail: {}}}}
+"""
+    assert follow("LAW028", text).startswith("Run 5 replicas of mailer, each with a consumer (`instances: 5`),")

@@ -10,6 +10,7 @@ from archlint.analysis.cascades.supplies import Supply
 from archlint.analysis.formulas.thresholds import NEAR, at_least
 from archlint.analysis.load.instances import instances_field
 from archlint.analysis.primitives.lag import allowed_lag
+from archlint.checks.alternatives import quoted_on_each
 from archlint.checks.replica_counts import edit_instances
 from archlint.fix import manual_step
 from archlint.plugin import (
@@ -89,16 +90,15 @@ def no_capacity_after_instance_loss(component: Component, analyses: Analyses) ->
     if not supplies:
         raise NotApplicable  # LAW130 asks for the same figures
     if shortages := [supply for supply in supplies if supply.is_short_without_a_zone]:
-        yield _shortage_finding(
-            component, max(shortages, key=lambda supply: severity_of_shortage(component, supply, analyses)), analyses
-        )
+        worst = max(shortages, key=lambda supply: severity_of_shortage(component, supply, analyses))
+        yield _shortage_finding(component, worst, supplies, analyses)
 
 
-def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) -> Finding:
+def _shortage_finding(component: Component, supply: Supply, supplies: list[Supply], analyses: Analyses) -> Finding:
+    """Return the finding about one of the `supplies`. Its Fix leaves none of them one instance short."""
     name, utilisation, capacity_left = component.label, supply.used(without_a_zone=True), supply.left * supply.each
     field = instances_field(component)
-    busy_instances = supply.demand / supply.each / (1 - supply.taken)
-    needed = at_least(busy_instances + 1)
+    needed = at_least(_busy_instances(supply) + 1)
     is_fixed = stated(component.spec, field) == supply.count
     amounts = f"{show(capacity_left, supply.unit)} of {show(supply.demand, supply.unit)}"
     capacity_text = (
@@ -107,15 +107,6 @@ def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) 
     loss_text, capacity_text = f"1 of {show(supply.count, 'instances')}", f"{capacity_text} at peak"
     if supply.resource == "consumers":
         loss_text, capacity_text = "one instance", f"handle {amounts} from {supply.element.name}: the backlog grows"
-    count = at_least(busy_instances / NEAR + 1).text
-    run_more: Remedy = "Run " + edit_instances(component, field, int(count)) + f" {field} of {name}"
-    if not is_fixed:
-        # An instance may run several consumers, so their number does not give that of the instances.
-        run_more = (
-            f"Run more `{field}` at peak"
-            if supply.resource == "consumers"
-            else manual_step(f"Run {count} {field} of {name} at peak")
-        )
     return Finding(
         at=component,
         field=field,
@@ -130,8 +121,43 @@ def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) 
         ),
         formula="capacity left = (instances at peak - 1) x capacity of one",
         clears=(Clear(field, needed.value, needed.text, INFO),) if is_fixed and supply.resource == "rate" else (),
-        remedy=run_more + ", so that the others serve the peak with some room left when one fails.",
+        remedy=_run_more(component, supply, supplies, is_fixed=is_fixed)
+        + ", so that the others serve the peak with some room left when one fails.",
     )
+
+
+def _busy_instances(supply: Supply) -> float:
+    """Return how many instances the peak keeps at 100%."""
+    return supply.demand / supply.each / (1 - supply.taken)
+
+
+def _count_with_spare(worst: Supply, supplies: list[Supply]) -> int:
+    """Return a number of instances at which the loss of one leaves room in `worst`, and makes no supply too small."""
+    count = at_least(_busy_instances(worst) / NEAR + 1).value
+    for busy in sorted(map(_busy_instances, supplies)):
+        # What is too small even with all of these instances has a finding of its own.
+        if count - 1 < busy <= count:
+            count = at_least(busy / NEAR + 1).value
+    return int(count)
+
+
+def _run_more(component: Component, worst: Supply, supplies: list[Supply], *, is_fixed: bool) -> Remedy:
+    """Return the instruction to run enough instances, without a period."""
+    field = instances_field(component)
+    # An instance may run several consumers, so their number does not give that of the instances.
+    if not is_fixed and worst.resource == "consumers":
+        return f"Run more `{field}` at peak"
+    of_instances = [supply for supply in supplies if supply.count == worst.count and supply.each and supply.taken < 1]
+    count = _count_with_spare(worst, of_instances)
+    if not is_fixed:
+        return manual_step(f"Run {count} {field} of {component.label} at peak")
+    advice = "Run " + edit_instances(component, field, count) + f" {field} of {component.label}"
+    short = (supply.element for supply in of_instances if supply.is_short_without_a_zone)
+    consumes = [element for element in short if isinstance(element, Consume)]
+    counted = [consume for consume in consumes if consume.spec.instances == worst.count]
+    if counted:  # more replicas alone start no consumer
+        advice += ", each with a consumer (" + quoted_on_each(f"instances: {count}", counted) + ")"
+    return advice
 
 
 def severity_of_shortage(component: Component, supply: Supply, analyses: Analyses) -> Severity:
