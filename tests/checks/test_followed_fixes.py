@@ -69,3 +69,32 @@ services:
 brokers: {bus: {topics: {mail: {}}}}
 """
     assert follow("LAW028", text).startswith("Run 5 replicas of mailer, each with a consumer (`instances: 5`),")
+
+
+def test_an_objective_gets_as_many_fallbacks_as_it_takes() -> None:
+    text = """
+services: {web: {replicas: 3, calls: [fraud, tax, {to: rates, access: read}, cards]}}
+externals:
+  fraud: {measured: 99.92%}
+  tax: {measured: 99.93%}
+  rates: {measured: 99.94%}
+  cards: {measured: 99.95%}
+flows: {buy: {entry: web, slo: 99.9%}}
+"""
+    assert follow("LAW100", text).endswith(
+        "That alone is not enough: also set `fallback: degrade` on each call to tax, "
+        "and `fallback: {use: cached}` on each call to rates."
+    )
+
+
+def test_promises_in_series_get_as_many_fallbacks_as_it_takes() -> None:
+    text = """
+services:
+  web: {replicas: 3, calls: [cart, prices, stock, tax]}
+  cart: {replicas: 3, slo: 99.96%}
+  prices: {replicas: 3, slo: 99.96%}
+  stock: {replicas: 3, slo: 99.96%}
+  tax: {replicas: 3, slo: 99.96%}
+flows: {buy: {entry: web, slo: 99.9%}}
+"""
+    assert follow("LAW100", text).endswith("also set `fallback: degrade` on each call to prices.")

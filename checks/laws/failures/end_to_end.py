@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Sequence
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.budget_owners import DependencyLimit, kept_in_likely_states, over, spent
@@ -22,7 +23,7 @@ from archlint.analysis.formulas.blocks import Interval
 from archlint.checks.alternatives import quoted_on_each
 from archlint.checks.laws.failures.providers import is_run_by_a_provider
 from archlint.checks.laws.failures.single_points.phrases import listed
-from archlint.checks.laws.failures.ways_around import lower_objective, measure_instead_of_sla, work_without
+from archlint.checks.laws.failures.ways_around import lower_objective, measure_instead_of_sla, work_without_enough
 from archlint.fix import Alternative, FieldEdit, manual_step
 from archlint.plugin import (
     ERROR,
@@ -54,6 +55,9 @@ from archlint.time_units import YEAR
 
 NAMED = 3
 """How many parts the evidence shows with their downtime."""
+
+MAX_FALLBACKS = 5
+"""How many dependencies a Fix gives a fallback at most."""
 
 
 _SAFE_RELEASE = "{steps: [1%, 10%, 100%], bake: 1h, rollback: automatic}"
@@ -222,7 +226,7 @@ def _below_slo_finding(
             "that a request needs; of alternatives, 1 - the product of their failures"
         ),
         clears=clears,
-        remedy=_availability_remedy(flow, largest_causes, usual.low),
+        remedy=_availability_remedy(availability, budget, largest_causes),
         related=tuple(_related_components(largest_causes)),
         lost=tuple(map(_label_of_loss, largest_causes[:1])),
         caused_by=_root_cause(flow, largest_causes[0]) if largest_causes else None,
@@ -303,7 +307,7 @@ def _above_promises_finding(flow: Flow, budget: Budget, limits: list[DependencyL
             Evidence("objective", budget.availability, "fraction"),
         ),
         formula="promised together = the product of the objectives of all that each request needs",
-        remedy=either(work_without(limits[0].dependency, flow.name), lower_objective(flow, combined_promise)),
+        remedy=either(_without_weakest_promises(flow, budget, limits), lower_objective(flow, combined_promise)),
         related=tuple(
             Related(limit.dependency, f"promises {show(limit.ceiling, 'fraction')}", "slo.availability")
             for limit in limits[:NAMED]
@@ -356,9 +360,10 @@ def _clears_of_objective(flow: Flow, availability: float) -> tuple[Clear, ...]:
     return (Clear("slo.availability", percent / 100, f"{percent:.{digits}f}%", WARNING),)
 
 
-def _availability_remedy(flow: Flow, largest_causes: list[Contribution], availability: float) -> Remedy:
+def _availability_remedy(availability: FlowAvailability, budget: Budget, largest_causes: list[Contribution]) -> Remedy:
     """Return the advice to remove the largest cause of downtime, or to lower the objective."""
-    promise_less = lower_objective(flow, availability)
+    flow = availability.flow
+    promise_less = lower_objective(flow, availability.at("usual").low)
     if not largest_causes:
         return either(promise_less)
     part, label = largest_causes[0].part, largest_causes[0].label
@@ -376,12 +381,32 @@ def _availability_remedy(flow: Flow, largest_causes: list[Contribution], availab
     if component is not None and _has_only_provider_sla(component):
         return _remedy_of_managed_service(component, flow, promise_less)
     if isinstance(component, External | Service) and component.incoming_calls:
-        return either(work_without(component, flow.name), promise_less)
+        return either(_without_costliest_dependencies(availability, budget), promise_less)
     if isinstance(component, Service):
         return either(
             f"Remove the causes of the outages of {label}, and state its new `measured.availability`", promise_less
         )
     return either(f"Make {label} redundant: run it in several `zones`, with an automatic `failover`", promise_less)
+
+
+def _without_costliest_dependencies(availability: FlowAvailability, budget: Budget) -> Remedy:
+    """Return the advice to work without so many of the dependencies that the flow meets its objective."""
+
+    def is_enough(dependencies: Sequence[Component]) -> bool:
+        return not over(availability.at("usual", frozenset(map(Own, dependencies))).high, budget)
+
+    parts = (contribution.part for contribution in availability.contributions(MAX_FALLBACKS))
+    costliest = [part.of for part in parts if isinstance(part, Own) and isinstance(part.of, External | Service)]
+    return work_without_enough(costliest, availability.flow.name, is_enough)
+
+
+def _without_weakest_promises(flow: Flow, budget: Budget, limits: list[DependencyLimit]) -> Remedy:
+    """Return the advice to work without so many of the dependencies that the others promise enough."""
+
+    def is_enough(dependencies: Sequence[Component]) -> bool:
+        return not over(math.prod(limit.ceiling for limit in limits if limit.dependency not in dependencies), budget)
+
+    return work_without_enough([limit.dependency for limit in limits[:MAX_FALLBACKS]], flow.name, is_enough)
 
 
 def _remedy_of_managed_service(service: Component, flow: Flow, promise_less: Remedy) -> Remedy:

@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
+
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.technology import keeps_objects, runs
-from archlint.checks.alternatives import quoted_on_each
-from archlint.fix import manual_step
+from archlint.checks.alternatives import listed_changes, quoted_on_each
+from archlint.fix import joined, manual_step
 from archlint.plugin import Call, Component, External, Flow, Remedy, edit, stated
+
+_CACHED = "fallback: {use: cached}"
+_DEGRADE = "fallback: degrade"
 
 _USUAL_OBJECTIVES = (99.999, 99.995, 99.99, 99.95, 99.9, 99.5, 99, 98, 95, 90)
 """The percentages that people promise, the highest first."""
@@ -19,7 +24,7 @@ def work_without(dependency: Component, flow: str) -> Remedy:
     Only the team knows whether an old or a late answer will do, so the advice starts with that condition.
     """
     name = dependency.short_label
-    calls = [call for call in dependency.incoming_calls if _is_made_for(call, flow)] or dependency.incoming_calls
+    calls = _calls_for(dependency, flow)
     writes = [call for call in calls if call.writes]
     if isinstance(dependency, External) and any(harm_of_call(write) is Harm.HARMFUL for write in writes):
         return manual_step(
@@ -41,14 +46,57 @@ def work_without(dependency: Component, flow: str) -> Remedy:
     if all(call.reads for call in calls):
         return (
             f"If an old answer of {name} is safe for {flow}, use the last one while {name} is down ("
-            + quoted_on_each("fallback: {use: cached}", calls)
+            + quoted_on_each(_CACHED, calls)
             + " on the call)"
         )
     return (
         f"If {flow} can answer without {name}, leave that part out while it is down ("
-        + quoted_on_each("fallback: degrade", calls)
+        + quoted_on_each(_DEGRADE, calls)
         + " on the call)"
     )
+
+
+def work_without_enough(
+    dependencies: Sequence[Component], flow: str, is_enough: Callable[[Sequence[Component]], bool]
+) -> Remedy:
+    """Return the advice to work without the first dependency, and without as many of the next as it takes.
+
+    `is_enough` tells whether the flow meets its objective without some of them.
+    """
+    first, *others = dependencies
+    advice = work_without(first, flow)
+    if not _takes_a_fallback(first, flow) or is_enough([first]):
+        return advice
+    candidates = [other for other in others if _takes_a_fallback(other, flow)]
+    for count in range(1, len(candidates) + 1):
+        if is_enough([first, *candidates[:count]]):
+            return advice + ". That alone is not enough: also set " + _fallbacks(candidates[:count], flow)
+    return advice
+
+
+def _takes_a_fallback(dependency: Component, flow: str) -> bool:
+    """Return whether the flow calls the dependency and writes nothing there, so that an answer can be made up."""
+    calls = _calls_for(dependency, flow)
+    return bool(calls) and not any(call.writes for call in calls)
+
+
+def _fallbacks(dependencies: Sequence[Component], flow: str) -> Remedy:
+    """Return a phrase such as "`fallback: degrade` on each call to tax and fraud", with its edits."""
+    by_statement: dict[str, list[Component]] = {}
+    for dependency in dependencies:
+        only_reads = all(call.reads for call in _calls_for(dependency, flow))
+        by_statement.setdefault(_CACHED if only_reads else _DEGRADE, []).append(dependency)
+    phrases = []
+    for statement, targets in by_statement.items():
+        calls = [call for target in targets for call in _calls_for(target, flow)]
+        names = listed_changes([target.short_label for target in targets])
+        phrases.append(quoted_on_each(statement, calls) + " on each call to " + names)
+    return joined(", and ", phrases)
+
+
+def _calls_for(dependency: Component, flow: str) -> Sequence[Call]:
+    """Return the calls to the dependency that the flow needs, or else all calls to it."""
+    return [call for call in dependency.incoming_calls if _is_made_for(call, flow)] or dependency.incoming_calls
 
 
 def _is_made_for(call: Call, flow: str) -> bool:
