@@ -98,3 +98,13 @@ services:
 flows: {buy: {entry: web, slo: 99.9%}}
 """
     assert follow("LAW100", text).endswith("also set `fallback: degrade` on each call to prices.")
+
+
+def test_a_failover_is_automated_with_the_rollback() -> None:
+    text = """
+services: {web: {slo: 99.99%, replicas: 3, calls: [db]}}
+datastores: {db: {nodes: 2, failover: {automatic: false}}}
+operations: {response: {acknowledge: 15m, mitigate: 30m}}
+"""
+    assert follow("LAW105", text).endswith("automatically (`changes.code.rollback: automatic`).")
+    assert "roll back" not in follow("LAW105", text + "changes: {code: {rollback: automatic}}")

@@ -13,6 +13,7 @@ from archlint.analysis.availability.parts import Leader, Own
 from archlint.analysis.formulas.thresholds import at_most, exceeds
 from archlint.analysis.replication.failover import fails_over_itself, has_two_failovers
 from archlint.checks.laws.failures.end_to_end import promises_something, safe_release
+from archlint.fix import joined
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -384,17 +385,20 @@ def _stores_with_required_leader(flow: FlowAvailability) -> Iterator[Datastore]:
 
 def _known_failures_recover_in_time(flow: FlowAvailability) -> bool:
     """Return whether the manifest shows that bad changes and lost leaders recover within the error budget."""
-    tolerable_changes = {change.name for change in flow.felt_changes if _bad_change_fits_budget(change, flow)}
-    rollbacks = {
-        name: spec.rollback for name, spec in classes_of(flow.flow.system).items() if spec.rollback is not None
-    }
-    rollbacks_in_time = bool(rollbacks) and all(
-        rollback == "automatic" or name in tolerable_changes for name, rollback in rollbacks.items()
-    )
     stores = _stores_with_required_leader(flow)
-    return rollbacks_in_time and all(
+    return not _changes_without_fast_rollback(flow) and all(
         _fails_over_automatically(store) or _failover_fits_budget(store, flow) for store in stores
     )
+
+
+def _changes_without_fast_rollback(flow: FlowAvailability) -> list[str]:
+    """Return the classes of change whose rollback is too slow for the flow. If none states one, that is the first."""
+    classes = classes_of(flow.flow.system)
+    rollbacks = {name: spec.rollback for name, spec in classes.items() if spec.rollback is not None}
+    if not rollbacks:
+        return [next(iter(classes), "code")]
+    tolerable = {change.name for change in flow.felt_changes if _bad_change_fits_budget(change, flow)}
+    return [name for name, rollback in rollbacks.items() if rollback != "automatic" and name not in tolerable]
 
 
 def _fails_over_automatically(store: Datastore) -> bool:
@@ -444,7 +448,7 @@ def _slow_repair_finding(
         ),
         formula="manual recovery = detection + acknowledge + mitigate; error budget = (1 - objective) x window",
         clears=tuple(_clears_of_repair(repair, window, element, severity)),
-        remedy=_automation_remedy(element, field),
+        remedy=_automation_remedy(element, field, worst),
         related=tuple(Related(flow.flow, "has this budget", "slo.availability") for flow in flows[:NAMED]),
     )
 
@@ -457,7 +461,7 @@ def _clears_of_repair(repair: Repair, window_budget: float, element: Element, se
         yield Clear("mitigate", mitigate.value, mitigate.text, WARNING, at=_response_element(element.system))
 
 
-def _automation_remedy(element: Element, field: str) -> Remedy:
+def _automation_remedy(element: Element, field: str, flow: FlowAvailability) -> Remedy:
     if field == "rollback":
         return (
             f"Roll back {element.name} changes automatically when a watched step fails ("
@@ -466,7 +470,11 @@ def _automation_remedy(element: Element, field: str) -> Remedy:
         )
     if field.startswith("failover"):
         failover = quoted_edit("failover: {automatic: true}")
-        return either(f"Let {element.name} fail over automatically (" + failover + ")", _PROMISE_LESS)
+        advice = f"Let {element.name} fail over automatically (" + failover + ")"
+        if changes := _changes_without_fast_rollback(flow):  # else a bad change still needs the manual recovery
+            rollbacks = [quoted_edit(f"changes.{name}.rollback: automatic", from_top=True) for name in changes]
+            advice += ", and roll back bad changes automatically (" + joined(", ", rollbacks) + ")"
+        return either(advice, _PROMISE_LESS)
     return either(f"Automate the recovery, and state its new time as `{field}`", _PROMISE_LESS)
 
 
