@@ -108,3 +108,13 @@ operations: {response: {acknowledge: 15m, mitigate: 30m}}
 """
     assert follow("LAW105", text).endswith("automatically (`changes.code.rollback: automatic`).")
     assert "roll back" not in follow("LAW105", text + "changes: {code: {rollback: automatic}}")
+
+
+def test_each_cycle_of_a_group_is_broken() -> None:
+    text = """
+services:
+  checkout: {tier: critical, calls: [{to: prices}]}
+  prices: {calls: [{to: rebates}]}
+  rebates: {calls: [{to: checkout}, {to: prices}]}
+"""
+    assert follow("LAW126", text).endswith("also set `async: true` on rebates -> checkout.")

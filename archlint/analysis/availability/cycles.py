@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from math import prod
 
 from archlint.analysis.availability.bootstrap import Need, unmet
@@ -92,6 +92,21 @@ def cycle_through(cycle: Cycle, wanted: Callable[[Call], bool]) -> Cycle:
                 paths[edge.targets[0]] = (*paths[component], edge)
                 reached.append(edge.targets[0])
     return cycle
+
+
+def further_cycles(cycle: Cycle) -> Iterator[Cycle]:
+    """Yield the cycles of the same group that are left, each after the closing edges of the earlier ones are gone."""
+    group = sorted((*cycle.members, *cycle.others), key=lambda member: member.label)
+    rank = {member: position for position, member in enumerate(group)}
+    inevitable = _edges_without_way_out(_outgoing_edges_where(group, _is_blocking))
+    edges = _outgoing_edges_where(group, inevitable.__contains__)
+    while True:
+        edges = [edge for edge in edges if edge.item is not cycle.closing]
+        members = next(iter(cyclic_components(_graph_of_work(edges))), None)
+        if members is None:
+            return
+        cycle = _build_cycle(members, edges, rank, synchronous=True)
+        yield cycle
 
 
 def _outgoing_edges_where(components: Iterable[Component], keep: Callable[[Dependency], bool]) -> list[Dependency]:

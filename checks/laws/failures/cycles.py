@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from itertools import islice
+
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.availability.cycles import Cycle
+from archlint.analysis.availability.cycles import Cycle, further_cycles
+from archlint.checks.alternatives import listed_changes, quoted_on_each
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -16,7 +19,6 @@ from archlint.plugin import (
     System,
     check,
     either,
-    quoted_edit,
     show,
 )
 from archlint.system.elements import Dependency
@@ -76,10 +78,22 @@ def dependency_cycle(system: System, analyses: Analyses) -> Iterator[Finding]:
 def _advise_break(cycle: Cycle) -> Remedy:
     if not isinstance(cycle.closing, Call):
         return f"Break the cycle: let {cycle.members[-1].label} work without {cycle.members[0].label}"
-    no_wait = quoted_edit("async: true")
-    if cycle.closing.spec.deadline == "propagated":  # the end of the request would end the call
-        no_wait += ", " + quoted_edit("deadline: own")
-    return "Break the cycle: do not wait for the answer of this call (" + no_wait + ")"
+    advice = "Break the cycle: do not wait for the answer of this call (" + _without_waiting([cycle.closing]) + ")"
+    closings = (other.closing for other in islice(further_cycles(cycle), NAMED))
+    calls = [call for call in closings if isinstance(call, Call) and call.system is cycle.closing.system]
+    if not calls:
+        return advice
+    names = listed_changes([call.label for call in calls])
+    return advice + ". To break the other cycles of this group, also set " + _without_waiting(calls) + " on " + names
+
+
+def _without_waiting(calls: list[Call]) -> Remedy:
+    """Return the fields with which the callers do not wait for these calls, with their edits."""
+    fields = quoted_on_each("async: true", calls)
+    # The end of the request would end such a call.
+    if with_deadline := [call for call in calls if call.spec.deadline == "propagated"]:
+        fields += ", " + quoted_on_each("deadline: own", with_deadline)
+    return fields
 
 
 def _cycle_finding(cycle: Cycle, analyses: Analyses) -> Finding:
