@@ -17,6 +17,12 @@ def with_alternative(remedy: Remedy, instruction: Remedy) -> Fix:
     return Fix((*as_fix(remedy).alternatives, *in_lower_case(instruction + ".").alternatives))
 
 
+def with_step_in_each(remedy: Remedy, step: Remedy) -> Fix:
+    """Return a finished remedy with a further sentence, which starts with a space, in each of its alternatives."""
+    longer = (Fix((alternative,)) + step for alternative in as_fix(remedy).alternatives)
+    return Fix(tuple(fix.alternatives[0] for fix in longer))
+
+
 def accept_risk(code: str) -> str:
     """Return the instruction to accept a finding of this check, with no period."""
     return f"Accept the risk with a comment on this line (`# archlint: ignore[{code}] REASON`)"

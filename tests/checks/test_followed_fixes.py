@@ -118,3 +118,29 @@ services:
   rebates: {calls: [{to: checkout}, {to: prices}]}
 """
     assert follow("LAW126", text).endswith("also set `async: true` on rebates -> checkout.")
+
+
+def test_a_faster_catch_up_comes_with_a_repair_within_the_lag() -> None:
+    text = """
+services:
+  web: {publishes: [{to: bus/jobs, rate: 590/s, mean: 560/s}]}
+  worker:
+    replicas: 12
+    own: {failures: 4/year, repair: 2h}
+    consumes: [{from: bus/jobs, processing: {mean: 10ms}, max_lag: 15m}]
+brokers: {bus: {technology: kafka, topics: {jobs: {partitions: 6}}}}
+"""
+    for alternative in (1, 2):
+        assert follow("LAW134", text, alternative).endswith("restart worker automatically within 15m (`own.repair`).")
+
+
+def test_a_later_completion_comes_with_enough_consumers() -> None:
+    text = """
+services:
+  web: {publishes: [{to: bus/mail, rate: 230/s}]}
+  mailer: {replicas: 3, consumes: [{from: bus/mail, instances: 3, per_instance: 80/s}]}
+brokers: {bus: {topics: {mail: {partitions: 6}}}}
+flows: {sign-up: {entry: web, slo: {completion: 10m}}}
+operations: {monitoring: {detection: 5m}, response: {acknowledge: 5m, mitigate: 20m}}
+"""
+    assert follow("LAW134", text, 2).endswith("To catch up sooner, also run 4 consumers (`instances`).")

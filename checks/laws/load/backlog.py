@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.catching_up import Brake, brake_of
-from archlint.analysis.formulas.thresholds import at_least, exceeds, round_up
+from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_up
 from archlint.analysis.load.consumers import CatchUp, Group, group_of
 from archlint.analysis.operations.buffers import length_of
 from archlint.analysis.primitives.messages import expiry_of
@@ -23,7 +23,9 @@ from archlint.analysis.requests.objectives import Promise
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.technology import reached_by, served_at
 from archlint.analysis.values import Derived
+from archlint.checks.alternatives import with_step_in_each
 from archlint.checks.replica_counts import add_consumers
+from archlint.fix import in_lower_case
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -137,7 +139,21 @@ def drain_time_after_outage(consume: Consume, analyses: Analyses) -> Iterator[Fi
         findings = list(_backlog_findings(consume, analyses))
     except (NotApplicable, Unknown):
         findings = []
-    yield from findings or [lag_finding]
+    if not findings:
+        yield lag_finding
+    for finding in findings:
+        yield _with_shorter_repair(finding, consume)
+
+
+def _with_shorter_repair(finding: Finding, consume: Consume) -> Finding:
+    """Return the finding of a backlog with the step that the consumer's `max_lag` needs too, in each alternative."""
+    consumer, lag = consume.consumer, consume.spec.max_lag
+    repair = repair_of(consumer)
+    if repair is None or not lag or not exceeds(repair, lag):
+        return finding
+    time = edit("own.repair", at_most(lag, "s").text, consumer)
+    step = f" For its `max_lag`, also restart {consumer.label} automatically within " + time + " (`own.repair`)."
+    return replace(finding, remedy=with_step_in_each(finding.remedy, step))
 
 
 def _max_lag_finding(consume: Consume) -> Finding | None:
@@ -256,17 +272,15 @@ def _backlog_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding]
     catch_up = CatchUp(arriving, (brake or group).rate, outage_seconds)
     outage = _Outage(consume, topic, catch_up, outage_text, brake)
     tolerated = 0.0 if promise is None else _tolerated_downtime(SloScope.objective(promise.flow))
+    is_slow = exceeds(catch_up.time, MAX_CATCH_UP_MULTIPLE * catch_up.outage)
+    is_slow = is_slow and catch_up.outage + catch_up.time > tolerated
     if retention is not None and catch_up.outage >= retention:
         yield _expired_messages_finding(consume, topic, outage_seconds, outage_text, retention, outage.figures)
     elif (max_length := length_of(topic)) is not None and has_mean_rate and exceeds(catch_up.backlog, max_length):
         yield _full_topic_finding(outage, max_length)
     elif promise is not None and exceeds(catch_up.later_than(promise.value), tolerated):
-        yield _late_completion_finding(outage, promise)
-    elif (
-        (promise or has_mean_rate)
-        and exceeds(catch_up.time, MAX_CATCH_UP_MULTIPLE * catch_up.outage)
-        and catch_up.outage + catch_up.time > tolerated
-    ):
+        yield _late_completion_finding(outage, promise, group if is_slow and brake is None else None)
+    elif (promise or has_mean_rate) and is_slow:
         finding = _slow_catch_up_finding(outage, group, None if promise is None else promise.flow)
         yield finding if brake is None else _with_brake(finding, outage, brake)
     elif missing:
@@ -365,8 +379,13 @@ def _with_brake(finding: Finding, outage: _Outage, brake: Brake) -> Finding:
     )
 
 
-def _late_completion_finding(outage: _Outage, promise: Promise) -> Finding:
+def _late_completion_finding(outage: _Outage, promise: Promise, slow_group: Group | None) -> Finding:
+    """Return the finding of a broken promise. `slow_group` are the consumers if they also catch up too slowly."""
     catch_up, consume = outage.found, outage.consume
+    promise_less = "Raise `slo.completion` to " + edit("slo.completion", at_least(catch_up.outage, "s").text)
+    if slow_group is not None:
+        needed = at_least(catch_up.rate_for(MAX_CATCH_UP_MULTIPLE * catch_up.outage) / slow_group.rate_of_one)
+        promise_less += ". To catch up sooner, also " + in_lower_case(add_consumers(consume, int(needed.value)))
     return Finding(
         at=promise.flow,
         field="slo.completion",
@@ -378,10 +397,7 @@ def _late_completion_finding(outage: _Outage, promise: Promise) -> Finding:
         exposure=catch_up.outage / promise.value if promise.value else None,
         evidence=(*outage.figures, Evidence("promised completion", promise.value, "s")),
         formula=f"{FORMULA}; longest wait of a message = outage",
-        remedy=either(
-            f"Restart {consume.consumer.label} automatically, and alert on its lag",
-            "Raise `slo.completion` to " + edit("slo.completion", at_least(catch_up.outage, "s").text),
-        ),
+        remedy=either(f"Restart {consume.consumer.label} automatically, and alert on its lag", promise_less),
         related=(Related(consume, "handles its messages"),),
         key=consume.name,
     )
