@@ -144,3 +144,15 @@ flows: {sign-up: {entry: web, slo: {completion: 10m}}}
 operations: {monitoring: {detection: 5m}, response: {acknowledge: 5m, mitigate: 20m}}
 """
     assert follow("LAW134", text, 2).endswith("To catch up sooner, also run 4 consumers (`instances`).")
+
+
+def test_a_default_answer_removes_the_fallback_that_nothing_else_uses() -> None:
+    text = """
+services:
+  web: {load: {peak: 100/s}, calls: [{to: search, fallback: {use: alternate, to: catalog}}]}
+  search: {replicas: 2}
+datastores: {catalog: {capacity: {reads: 80/s, writes: 20/s}}}
+"""
+    assert follow("LAW137", text, 2, others=("MAN010",)).endswith("Then remove catalog, which nothing else uses.")
+    with_other_user = text + "jobs: {import: {every: 1d, calls: [catalog]}}"
+    assert "remove" not in follow("LAW137", with_other_user, 2, others=("MAN010",))

@@ -13,6 +13,7 @@ from archlint.analysis.load.instances import estimated_rate, greatest, instances
 from archlint.analysis.operations.deploys import ROLLING
 from archlint.analysis.orchestration import is_scheduled
 from archlint.checks.alternatives import quoted_on_each
+from archlint.checks.laws.load.unused_fallbacks import is_only_fallback_of, removal_of
 from archlint.checks.replica_counts import scale_to
 from archlint.checks.timeouts import with_margin
 from archlint.fix import joined
@@ -143,7 +144,7 @@ def _overload_finding(component: Component, takeover: TakenOver, summary: str) -
     severity = WARNING if takeover.refuses or is_estimated(component) else ERROR
     if not takeover.before:  # it only replaces the other one, so its overload is no worse than that one alone
         severity = INFO if isinstance(takeover.lost, External) else WARNING
-    alternative = _advise_default_answer(takeover.lost)
+    alternative = _advise_default_answer(component, takeover.lost)
     if _is_harmless(component, takeover):
         severity, effect, alternative = INFO, f"{effect}, and its callers answer without it", "Accept these answers"
     return Finding(
@@ -182,13 +183,17 @@ def _advise_more_capacity(component: Component, load: float, capacity: float) ->
     return advice + rate.text + (" (" + joined(", ", values) + ")" if values else "")
 
 
-def _advise_default_answer(lost: Component) -> Remedy:
-    """Return the instruction to replace the fallbacks that move the load of `lost`, or "" if no fallback does."""
+def _advise_default_answer(component: Component, lost: Component) -> Remedy:
+    """Return the instruction to replace the fallbacks that move the load to the component, or "" if none does."""
     calls = [call for call in lost.incoming_calls if any(call.fallbacks)]
     if not calls:
         return ""
     degrade = quoted_on_each("fallback: {use: degrade}", calls, replaces=True)
-    return "Let the callers answer with a default (" + degrade + f" on the call to {lost.label})"
+    advice = "Let the callers answer with a default (" + degrade + f" on the call to {lost.label})"
+    # A load of its own shows that it has users which the manifest does not name.
+    if stated(component.spec, "load") is not None or not is_only_fallback_of(component, calls):
+        return advice
+    return advice + ". Then remove " + removal_of(component, calls) + ", which nothing else uses"
 
 
 def _capacity_field(component: Component) -> str:
