@@ -156,3 +156,12 @@ datastores: {catalog: {capacity: {reads: 80/s, writes: 20/s}}}
     assert follow("LAW137", text, 2, others=("MAN010",)).endswith("Then remove catalog, which nothing else uses.")
     with_other_user = text + "jobs: {import: {every: 1d, calls: [catalog]}}"
     assert "remove" not in follow("LAW137", with_other_user, 2, others=("MAN010",))
+
+
+def test_a_queue_that_takes_over_gets_the_rate_on_its_broker() -> None:
+    text = """
+services: {web: {load: {peak: 900/s}, calls: [{to: orders, access: write, fallback: {use: queue, to: bus/later}}]}}
+datastores: {orders: {nodes: 1}}
+brokers: {bus: {capacity: {rate: 300/s}, topics: {later: {partitions: 3}}}}
+"""
+    assert follow("LAW137", text).endswith("until it serves 900/s (`capacity.rate: 900/s` on bus).")

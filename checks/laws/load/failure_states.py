@@ -16,7 +16,7 @@ from archlint.checks.alternatives import quoted_on_each
 from archlint.checks.laws.load.unused_fallbacks import is_only_fallback_of, removal_of
 from archlint.checks.replica_counts import scale_to
 from archlint.checks.timeouts import with_margin
-from archlint.fix import joined
+from archlint.fix import joined, manual_step
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -31,6 +31,7 @@ from archlint.plugin import (
     Related,
     Remedy,
     Service,
+    Topic,
     Trait,
     check,
     edit,
@@ -177,10 +178,15 @@ def _advise_more_capacity(component: Component, load: float, capacity: float) ->
     count = greatest(component) if isinstance(component, Service) else None
     if multiple and isinstance(count, Known):
         return scale_to(component, math.ceil(count.value * multiple)) + f", so that it serves {rate.text}"
+    owner = component.host if isinstance(component, Topic) else component
     # Reads and writes share a store, so both capacities grow alike.
-    today = {name: stated(component.spec, name) for name in ("capacity.reads", "capacity.writes") if multiple}
-    values = [quoted_edit(f"{name}: {round_up(old * multiple, '/s').text}") for name, old in today.items() if old]
-    return advice + rate.text + (" (" + joined(", ", values) + ")" if values else "")
+    fields = ("capacity.rate",) if isinstance(component, Topic) else ("capacity.reads", "capacity.writes")
+    needed = {name: multiple * (stated(owner.spec, name) or 0.0) for name in fields}
+    values = [quoted_edit(f"{name}: {round_up(new, '/s').text}", owner) for name, new in needed.items() if new]
+    if not values:
+        return advice + manual_step(rate.text)
+    place = "" if owner is component else f" on {owner.label}"
+    return advice + f"{rate.text} (" + joined(", ", values) + f"{place})"
 
 
 def _advise_default_answer(component: Component, lost: Component) -> Remedy:
