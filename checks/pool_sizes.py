@@ -12,7 +12,7 @@ from archlint.analysis.load.callers import connections_in_use, is_pooler, of_pro
 from archlint.analysis.load.instances import rate_of_one, surge
 from archlint.analysis.load.mitigations import limit_in_flight
 from archlint.analysis.load.offered_load import Load
-from archlint.analysis.technology import known_technology, runs
+from archlint.analysis.technology import does, known_technology, runs
 from archlint.analysis.values import Known
 from archlint.checks.alternatives import with_edits_of
 from archlint.fix import joined, named_edit, quoted_item
@@ -84,7 +84,7 @@ def fewer_connections(server: Component, pools: Sequence[Pool], room: int, load:
         if room_for_largest >= largest.processes > 0:
             yield _limit_pooler(largest.holder, room_for_largest // largest.processes)
         return
-    if takes_a_pooler(server):
+    if takes_a_pooler(server) and not does(largest.holder, "pools-connections"):
         yield add_pooler(server, room)
     if replicas := _fewer_replicas(largest, room_for_largest, load):
         yield (

@@ -165,3 +165,13 @@ datastores: {orders: {nodes: 1}}
 brokers: {bus: {capacity: {rate: 300/s}, topics: {later: {partitions: 3}}}}
 """
     assert follow("LAW137", text).endswith("until it serves 900/s (`capacity.rate: 900/s` on bus).")
+
+
+def test_a_pooler_that_is_a_service_gets_no_pooler() -> None:
+    text = """
+services:
+  api: {replicas: 4, load: {peak: 3000/s}, calls: [{to: bouncer, pool: {size: 20}}]}
+  bouncer: {technology: pgbouncer, replicas: 2, calls: [{to: db, pool: {size: 50}}]}
+datastores: {db: {technology: postgresql, latency: {mean: 25ms}}}
+"""
+    assert follow("LIM002", text, others=("LAW021",)).startswith("Raise `max_connections` of db")
