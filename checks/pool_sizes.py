@@ -8,14 +8,15 @@ from collections.abc import Iterator, Sequence
 from archlint.analysis.formulas.thresholds import NEAR, at_least, fewest, round_down
 from archlint.analysis.formulas.utilisation import HEADROOM
 from archlint.analysis.limits.connections import Pool
-from archlint.analysis.load.callers import connections_in_use, is_pooler, of_processes, sharing_pool
+from archlint.analysis.load.callers import connections_in_use, is_pooler, of_processes, opened_by, sharing_pool
 from archlint.analysis.load.instances import rate_of_one, surge
 from archlint.analysis.load.mitigations import limit_in_flight
 from archlint.analysis.load.offered_load import Load
+from archlint.analysis.settings.meanings import settings_for
 from archlint.analysis.technology import does, known_technology, runs
 from archlint.analysis.values import Known
 from archlint.checks.alternatives import with_edits_of
-from archlint.fix import joined, named_edit, quoted_item
+from archlint.fix import joined, manual_step, named_edit, quoted_item
 from archlint.plugin import WARNING, Call, Clear, Component, Datastore, Remedy, Service, edit, quoted_edit, stated
 from archlint.system.elements import NONE, present
 
@@ -96,10 +97,18 @@ def fewer_connections(server: Component, pools: Sequence[Pool], room: int, load:
 
 def _limit_pooler(pooler: Component, connections: int) -> Remedy:
     """Return the instruction to let each node of a pooler open only so many connections, without a period."""
-    # Otherwise a setting holds the size, and its key depends on the pooler.
-    is_field = stated(pooler.spec, "connections.max") is not None
-    most = edit("connections.max", connections, pooler) if is_field else str(connections)
-    return f"Let each node of {pooler.label} open at most " + most + " connections"
+    return f"Let each node of {pooler.label} open at most " + edit_pooler_size(pooler, connections) + " connections"
+
+
+def edit_pooler_size(pooler: Component, connections: int) -> Remedy:
+    """Return the number as a part of a sentence, with the edit of what states the connections of one node."""
+    size = str(opened_by(pooler))
+    setting = next((found for found in settings_for("pooled-connections", pooler) if str(found.value) == size), None)
+    if setting is None:
+        return edit("connections.max", connections, pooler)
+    if stated(pooler.spec, "settings")[setting.key] != setting.value:  # it is one of several options in a command line
+        return manual_step(str(connections))
+    return edit(setting.field, connections, pooler)
 
 
 def takes_a_pooler(server: Component) -> bool:

@@ -175,3 +175,13 @@ services:
 datastores: {db: {technology: postgresql, latency: {mean: 25ms}}}
 """
     assert follow("LIM002", text, others=("LAW021",)).startswith("Raise `max_connections` of db")
+
+
+def test_the_size_of_a_pooler_is_edited_in_its_setting() -> None:
+    text = """
+services: {api: {replicas: 9, load: {peak: 3000/s}, calls: [{to: db, through: [bouncer]}]}}
+networks: {bouncer: {technology: pgbouncer, nodes: 1, settings: {default_pool_size: SIZE}}}
+datastores: {db: {technology: postgresql, latency: {mean: 15ms}}}
+"""
+    assert "of bouncer to 60," in follow("LAW021", text.replace("SIZE", "20"), 2)
+    assert follow("LIM002", text.replace("SIZE", "200")).startswith("Let each node of bouncer open at most")

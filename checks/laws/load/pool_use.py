@@ -18,6 +18,7 @@ from archlint.analysis.load.instances import serving_nodes
 from archlint.analysis.load.poolers import server_pools
 from archlint.analysis.values import lower_bound_sum
 from archlint.checks.harms import overload_harm
+from archlint.checks.pool_sizes import edit_pooler_size
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -169,7 +170,7 @@ def _pooler_findings(call: Call, pooler: Network, analyses: Analyses) -> Iterato
     is_over = exceeds(in_use.value, available)
     needed_size = at_least(size * in_use.value / (HEADROOM * available))
     is_stated_as_field = size == stated(pooler.spec, "connections.max")
-    size_text = edit("connections.max", needed_size.text) if is_stated_as_field else needed_size.text
+    size_text = edit_pooler_size(pooler, int(needed_size.value))
     setting = "`connections.max`" if is_stated_as_field else "the pool size in the `settings`"
     yield Finding(
         at=pooler,
