@@ -9,7 +9,7 @@ from archlint.analysis.formulas.thresholds import NEAR, at_least, fewest, round_
 from archlint.analysis.formulas.utilisation import HEADROOM
 from archlint.analysis.limits.connections import Pool
 from archlint.analysis.load.callers import connections_in_use, is_pooler, of_processes, opened_by, sharing_pool
-from archlint.analysis.load.instances import rate_of_one, surge
+from archlint.analysis.load.instances import rate_of_one, serving_nodes, surge
 from archlint.analysis.load.mitigations import limit_in_flight
 from archlint.analysis.load.offered_load import Load
 from archlint.analysis.settings.meanings import settings_for
@@ -98,6 +98,15 @@ def fewer_connections(server: Component, pools: Sequence[Pool], room: int, load:
 def _limit_pooler(pooler: Component, connections: int) -> Remedy:
     """Return the instruction to let each node of a pooler open only so many connections, without a period."""
     return f"Let each node of {pooler.label} open at most " + edit_pooler_size(pooler, connections) + " connections"
+
+
+def divide_connections(pooler: Component, nodes: int) -> Remedy:
+    """Return the clause that lets this number of nodes open no more connections than today; "" for no pooler."""
+    size = opened_by(pooler) if is_pooler(pooler) else None
+    if size is None:
+        return ""
+    each = edit_pooler_size(pooler, max(1, size * serving_nodes(pooler) // nodes))
+    return ", and divide the connections to the store among them: " + each + " for each"
 
 
 def edit_pooler_size(pooler: Component, connections: int) -> Remedy:

@@ -16,7 +16,7 @@ from archlint.analysis.values import Unknown
 from archlint.checks.alternatives import quoted_on_each
 from archlint.checks.limits.sentences import sentence
 from archlint.checks.limits.unit_repairs import repair_of_unit
-from archlint.checks.pool_sizes import fewer_connections, smaller_pools
+from archlint.checks.pool_sizes import divide_connections, fewer_connections, smaller_pools
 from archlint.checks.setting_advice import quote_settings, set_settings, setting_field
 from archlint.checks.split_keys import unless_split
 from archlint.checks.summaries import fitting
@@ -354,7 +354,10 @@ def advise_less_use(breach: Breach) -> Remedy:
     verb = "Lower" if is_lowered else "Raise"
     if field in ("nodes", "replicas") and isinstance(stated(breach.measured.at.spec, "zones"), dict):
         return manual_step(f"{verb} `{field}` to {value}, and divide them among its `zones`")
-    return f"{verb} " + named_edit(field, value, breach.measured.at)
+    advice = f"{verb} " + named_edit(field, value, breach.measured.at)
+    if field == "nodes" and not is_lowered and isinstance(breach.measured.at, Network):
+        advice += divide_connections(breach.measured.at, int(quantity(value.replace(",", ""))))
+    return advice
 
 
 def _how_to_shrink(breach: Breach) -> str:

@@ -185,3 +185,13 @@ datastores: {db: {technology: postgresql, latency: {mean: 15ms}}}
 """
     assert "of bouncer to 60," in follow("LAW021", text.replace("SIZE", "20"), 2)
     assert follow("LIM002", text.replace("SIZE", "200")).startswith("Let each node of bouncer open at most")
+
+
+def test_more_nodes_of_a_pooler_open_no_more_connections() -> None:
+    text = """
+services: {api: {replicas: 20, load: {peak: 2000/s}, calls: [{to: db, through: [bouncer], pool: {size: 20}}]}}
+networks: {bouncer: {technology: pgbouncer, nodes: 2, connections: {max: 20}}}
+datastores: {db: {technology: postgresql}}
+"""
+    sentence = follow("LIM002", text, 2, others=("LAW022",))
+    assert sentence == "Raise `nodes` to 5, and divide the connections to the store among them: 8 for each."
