@@ -195,3 +195,13 @@ datastores: {db: {technology: postgresql}}
 """
     sentence = follow("LIM002", text, 2, others=("LAW022",))
     assert sentence == "Raise `nodes` to 5, and divide the connections to the store among them: 8 for each."
+
+
+def test_a_rebuild_in_another_region_takes_as_long_as_its_restore() -> None:
+    text = """
+topology: {regions: {eu: {zones: [a, b, c]}}}
+services: {web: {replicas: 3, zones: [a, b, c], calls: [db]}}
+datastores: {db: {nodes: 3, zones: [a, b, c], backup: {every: 1h, location: other-region, restore_time: 6h}}}
+flows: {buy: {entry: web, slo: 99.9%}}
+"""
+    assert follow("LAW122", text, others=("OPS060",)).endswith("as in `rto: {region: 6h}`.")

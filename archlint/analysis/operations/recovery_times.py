@@ -78,6 +78,11 @@ def recoveries(store: Component, geography: Geography) -> Iterator[Recovery]:
             yield Recovery("zone", route, promised, "restore", tuple(_restore_steps(store, "zone", geography)))
 
 
+def rebuild_time(store: Component, geography: Geography) -> float:
+    """Return the seconds of the stated steps that restore the store in another region."""
+    return sum(step.seconds or 0.0 for step in _restore_steps(store, "region", geography))
+
+
 def _needs_restore(store: Component, kind: str, promised: float, geography: Geography) -> bool:
     """Return whether the store must be restored from a backup after this class of failure."""
     if kind == "corruption":

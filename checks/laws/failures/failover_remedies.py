@@ -5,6 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cuts import SinglePoint
 from archlint.analysis.availability.domains import Domain
+from archlint.analysis.formulas.thresholds import round_up
 from archlint.analysis.operations.platforms import is_managed
 from archlint.analysis.replication.counts import keeps_data
 from archlint.analysis.replication.failover import provider_fails_over
@@ -29,6 +30,7 @@ from archlint.plugin import (
     quoted_edit,
     stated,
 )
+from archlint.time_units import HOUR
 
 
 def remedy_for_region(point: SinglePoint, severity: Severity, analyses: Analyses) -> Remedy:
@@ -49,9 +51,16 @@ def remedy_for_region(point: SinglePoint, severity: Severity, analyses: Analyses
         "Rehearse a rebuild in another region, from backups that are kept there"
         + moved
         + f", and state its time on {stores[0].label}, as in "
-        + quoted_edit("rto: {region: 4h}", stores[0])
+        + quoted_edit(f"rto: {{region: {_example_of_rto(stores[0], analyses)}}}", stores[0])
     )
     return either(plan, run_twice)
+
+
+def _example_of_rto(store: Datastore, analyses: Analyses) -> str:
+    """Return the usual time of a rebuild in another region, or the time of its stated steps if that is longer."""
+    from archlint.analysis.operations.recovery_times import rebuild_time
+
+    return round_up(max(4 * HOUR, rebuild_time(store, analyses.geography)), "s").text
 
 
 def _lost_with(point: SinglePoint, analyses: Analyses) -> list[Component]:
