@@ -205,3 +205,8 @@ datastores: {db: {nodes: 3, zones: [a, b, c], backup: {every: 1h, location: othe
 flows: {buy: {entry: web, slo: 99.9%}}
 """
     assert follow("LAW122", text, others=("OPS060",)).endswith("as in `rto: {region: 6h}`.")
+
+
+def test_shards_are_counted_for_the_stated_growth() -> None:
+    text = "datastores: {db: {technology: elasticsearch, nodes: 3, shards: 6, size: 400GB, growth: 100GB/month}}"
+    assert follow("LIM140", text, others=("LIM005",)).endswith("`shards` to 40, enough for a year of growth.")

@@ -7,6 +7,7 @@ from functools import partial
 
 from archlint.analysis.formulas.thresholds import Threshold, at_least, round_down, round_up
 from archlint.analysis.limits.comparison import Breach
+from archlint.analysis.limits.growth import Growth, growth_of
 from archlint.analysis.load.busiest_units import Busiest
 from archlint.analysis.load.hot_keys import partitions_of
 from archlint.analysis.load.key_data import largest_values, most_under_one_key
@@ -185,8 +186,11 @@ def for_large_shards(overload: LargePartitions) -> Remedy:
     if overload.shard is not None:
         relief = overload.shard.relief(NEAR * overload.takes / overload.total)
         return either(spread_routing(overload.component, relief), "Give the largest tenant an index of its own")
-    shards = round_up(overload.total / (NEAR * overload.takes)).text
-    return "Split the large indexes, and roll them over by size: raise `shards` to " + edit("shards", shards) + "."
+    growth = growth_of(overload.component, "database_size")
+    factor = growth.factor_after(12) if isinstance(growth, Growth) else 1.0
+    shards = round_up(max(1.0, factor) * overload.total / (NEAR * overload.takes)).text
+    ending = ", enough for a year of growth." if factor > 1 else "."
+    return "Split the large indexes, and roll them over by size: raise `shards` to " + edit("shards", shards) + ending
 
 
 def for_too_many_shards(overload: Overload) -> Remedy:
