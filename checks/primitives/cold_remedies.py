@@ -6,16 +6,17 @@ import math
 from collections.abc import Sequence
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.formulas.thresholds import round_up
+from archlint.analysis.formulas.thresholds import at_least, round_up
 from archlint.analysis.load.breakers import FEW
 from archlint.analysis.load.callers import calls_to
 from archlint.analysis.primitives.cold_caches import calls_of_misses, left_for_reads
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.checks.alternatives import quoted_on_each, with_edits_of
 from archlint.checks.bulkhead_sizes import places_for_bursts
-from archlint.fix import quoted_item
+from archlint.checks.replica_counts import edit_instances
+from archlint.fix import manual_step, quoted_item
 from archlint.phrases import listed
-from archlint.plugin import Cache, Component, Known, Remedy, Service, edit, either, show, stated
+from archlint.plugin import Cache, Component, External, Known, Remedy, Service, edit, either, show, stated
 
 _USUAL_READ_TIME = 0.01
 """The seconds that a read is assumed to take, if the store states no latency."""
@@ -24,13 +25,8 @@ _MAX_NAMED = 3
 
 def cold_cache_remedy(cache: Cache, store: Component, capacity: float, cold_reads: float, analyses: Analyses) -> Remedy:
     """Return the advice to limit the misses, or to give the store the capacity for an empty cache."""
-    enough = round_up(cold_reads / left_for_reads(store, analyses.load), "/s").text
-    capacity_text = (
-        edit("capacity.reads", enough, store) + " (`capacity.reads`)"
-        if stated(store.spec, "capacity.reads")
-        else enough
-    )
-    more_capacity = f"Raise the capacity of {store.label} to " + capacity_text + ", enough for an empty cache"
+    enough = _edit_capacity(store, capacity, cold_reads / left_for_reads(store, analyses.load))
+    more_capacity = f"Raise the capacity of {store.label} to " + enough + ", enough for an empty cache"
     limit = (
         f"Let each instance send only a few reads at once to {store.label}, and reject the rest, "
         f"so that {store.label} stays up until {cache.label} is full again"
@@ -48,6 +44,20 @@ def cold_cache_remedy(cache: Cache, store: Component, capacity: float, cold_read
     names = listed([reader.label for reader in readers], most=_MAX_NAMED)
     addition = with_edits_of(f"`{call}`", (quoted_item("calls", call, reader) for reader in readers))
     return either(f"{limit}: add " + addition + f" to the calls of {names}", more_capacity)
+
+
+def _edit_capacity(store: Component, capacity: float, needed: float) -> Remedy:
+    """Return the needed rate as a part of a sentence, with the edit of the field that gives today's `capacity`."""
+    rate = round_up(needed, "/s")
+    if stated(store.spec, "capacity.reads"):
+        return edit("capacity.reads", rate.text, store) + " (`capacity.reads`)"
+    if isinstance(store, External) and isinstance(stated(store.spec, "rate_limit"), float):
+        return edit("rate_limit", rate.text, store) + " (`rate_limit`)"
+    replicas = stated(store.spec, "replicas")
+    if isinstance(store, Service) and isinstance(replicas, int) and capacity:
+        count = int(at_least(replicas * rate.value / capacity).value)
+        return f"{rate.text} (" + edit_instances(store, "replicas", count, "replicas") + ")"
+    return manual_step(rate.text)
 
 
 def _bulkhead(readers: Sequence[Component], store: Component, capacity: float, analyses: Analyses) -> str:

@@ -210,3 +210,11 @@ flows: {buy: {entry: web, slo: 99.9%}}
 def test_shards_are_counted_for_the_stated_growth() -> None:
     text = "datastores: {db: {technology: elasticsearch, nodes: 3, shards: 6, size: 400GB, growth: 100GB/month}}"
     assert follow("LIM140", text, others=("LIM005",)).endswith("`shards` to 40, enough for a year of growth.")
+
+
+def test_a_service_behind_a_cache_gets_the_replicas_for_all_reads() -> None:
+    text = """
+caches: {prices: {backed_by: pricing, nodes: 2, replication: none, hit_ratio: 90%, load: {reads: 1000/s}}}
+services: {pricing: {replicas: 4, load: {peak: 100/s}, capacity: {per_replica: 100/s}}}
+"""
+    assert follow("PRM112", text) == "Raise the capacity of pricing to 1k/s (10 replicas), enough for an empty cache."
