@@ -297,7 +297,7 @@ def _stop_resending(call: Call, resend: Resend) -> Remedy:
         case Hedge():
             return "send each write only once (" + quoted_edit("hedge: none") + ")"
         case Retry(off=off) if off:
-            return f"turn off the retries of the SDK (`{off}`), and state `retries: none`"
+            return f"turn off the retries of the SDK (`{off}`), and state " + quoted_edit("retries: none")
         case Restart(off=off) if off:
             return "let no failed run start again (" + quoted_edit(f"settings: {{{off}}}") + ")"
         case Restart() if is_scheduled_function(call.caller):
