@@ -218,3 +218,9 @@ caches: {prices: {backed_by: pricing, nodes: 2, replication: none, hit_ratio: 90
 services: {pricing: {replicas: 4, load: {peak: 100/s}, capacity: {per_replica: 100/s}}}
 """
     assert follow("PRM112", text) == "Raise the capacity of pricing to 1k/s (10 replicas), enough for an empty cache."
+
+
+def test_the_nodes_of_a_store_share_no_volume() -> None:
+    text = whole("datastores: {orders: {nodes: 2, scheduling: {claims: [data]}}}")
+    (finding,) = lint(text, select=("OPS097",)).findings
+    assert finding.alternatives[0].sentence == "Give each replica its own volume."

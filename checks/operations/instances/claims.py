@@ -5,6 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import greatest, instances_field
 from archlint.analysis.operations.deploys import keeps_all_old, overlaps
+from archlint.analysis.replication.counts import keeps_data
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     INFO,
@@ -142,6 +143,9 @@ def _replicas_volume_finding(component: Component, volume: str, analyses: Analys
         else "those that land on another node never start"
     )  # fmt: skip
     name, count = component.label, show(max_replicas.value, instances_field(component))
+    ways = ["Move the files to object storage or a ReadWriteMany volume", "Give each replica its own volume"]
+    if keeps_data(component):  # two servers that open the same data files destroy them
+        ways.reverse()
     return Finding(
         at=component,
         field="scheduling.claims",
@@ -149,7 +153,7 @@ def _replicas_volume_finding(component: Component, volume: str, analyses: Analys
         message=f"Up to {count} of {name} mount {volume}, {ONE_NODE}: {effect}",
         summary=fitting(f"a volume holds all of {name} on one node", f"{name} can run on only one node"),
         mistake=not is_together,
-        remedy=either("Move the files to object storage or a ReadWriteMany volume", "Give each replica its own volume"),
+        remedy=either(*ways),
         key="replicas",
     )
 
