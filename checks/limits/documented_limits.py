@@ -263,6 +263,10 @@ def _limit_findings(component: Component, analyses: Analyses, level: Level) -> I
 
             finding = finding_of(breach, analyses.today)
             limit = breach.bound.limit
+            if limit.measure == "replication_factor" and limit.direction == "min":
+                from archlint.checks.limits.limit_findings import with_nodes_for_copies
+
+                finding = with_nodes_for_copies(finding, breach, comparison.compared)
             trade_off_multiple = (
                 _TRADE_OFF_MULTIPLES.get(limit.measure or "", 0.0)
                 if level == "beyond" and limit.direction == "max"

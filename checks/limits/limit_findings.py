@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import datetime
 import math
+from collections.abc import Sequence
 
-from archlint.analysis.formulas.thresholds import at_least, at_most, round_down, round_up
+from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_down, round_up
 from archlint.analysis.limits.comparison import Breach
 from archlint.analysis.limits.connections import pools_at, shards_sharing
 from archlint.analysis.limits.growth import after, figures_date, growth_of, month_name
@@ -13,7 +14,7 @@ from archlint.analysis.limits.stated_limits import Bound, setting_owners, settin
 from archlint.analysis.load.callers import connects_each_time
 from archlint.analysis.technology import is_search_index, known_tier_in
 from archlint.analysis.values import Unknown
-from archlint.checks.alternatives import quoted_on_each
+from archlint.checks.alternatives import quoted_on_each, with_step_in_each
 from archlint.checks.limits.sentences import sentence
 from archlint.checks.limits.unit_repairs import repair_of_unit
 from archlint.checks.pool_sizes import divide_connections, fewer_connections, smaller_pools
@@ -46,6 +47,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.records import replace
 
 _UNITS = {"bytes": "B", "seconds": "s", "per_second": "/s", "bytes_per_second": "B/s", "fraction": "fraction"}
 
@@ -102,6 +104,21 @@ def plain_finding_of(breach: Breach, today: datetime.date) -> Finding:
         key=breach.bound.limit.name,
         assumes=breach.measured.assumes or assumed_default(breach),
     )
+
+
+def with_nodes_for_copies(finding: Finding, breach: Breach, compared: Sequence[Breach]) -> Finding:
+    """Return the finding about too few copies, with more nodes in its Fix if the new copies overfill a node."""
+    store = breach.subject.component
+    nodes = stated(store.spec, "nodes")
+    if not isinstance(nodes, int) or not breach.measured.value or isinstance(stated(store.spec, "zones"), dict):
+        return finding
+    growth = breach.bound.amount / breach.measured.value
+    shares = [other.exposure for other in compared if other.bound.limit.measure == "stored_per_node"]
+    if not exceeds(growth * max(shares, default=0.0), 1.0):
+        return finding
+    more_nodes = named_edit("nodes", at_least(nodes * growth).text, store)
+    step = " So that no node holds more data than today, also raise " + more_nodes + "."
+    return replace(finding, remedy=with_step_in_each(finding.remedy, step))
 
 
 def assumed_default(breach: Breach) -> str:

@@ -224,3 +224,9 @@ def test_the_nodes_of_a_store_share_no_volume() -> None:
     text = whole("datastores: {orders: {nodes: 2, scheduling: {claims: [data]}}}")
     (finding,) = lint(text, select=("OPS097",)).findings
     assert finding.alternatives[0].sentence == "Give each replica its own volume."
+
+
+def test_a_further_copy_comes_with_the_nodes_for_it() -> None:
+    text = "datastores: {db: {technology: cockroachdb, nodes: 6, size: SIZE, replication: {mode: quorum, factor: 2}}}"
+    assert follow("LIM004", text.replace("SIZE", "27TiB")).endswith("also raise `nodes` to 9.")
+    assert follow("LIM004", text.replace("SIZE", "1TiB")) == "Raise `replication.factor` to 3."
