@@ -11,6 +11,7 @@ from archlint.analysis.operations.backups import backup_of, is_saved_otherwise
 from archlint.checks.counts import edit_count
 from archlint.checks.patterns.parts import find_component
 from archlint.checks.summaries import fitted
+from archlint.fix import manual_step
 from archlint.plugin import (
     WARNING,
     Cache,
@@ -24,6 +25,7 @@ from archlint.plugin import (
     Known,
     NotApplicable,
     Related,
+    Remedy,
     System,
     Topic,
     Unknown,
@@ -405,12 +407,20 @@ def projection_not_rebuildable(system: System, analyses: Analyses) -> Iterator[F
                     "any data loss is permanent"
                 ),
                 summary=fitted(f"{target.label} cannot be recovered"),
-                remedy=either(
-                    "Make a rebuild possible, and test it (" + quoted_edit("rebuildable: true") + ")",
-                    "Take a `backup` of what cannot be rebuilt",
-                ),
+                remedy=_recovery_remedy(system.topics.get(str(projection.spec.source))),
                 related=(Related(target, reason, "" if isinstance(target, Cache) else "backup"),),
             )
+
+
+def _recovery_remedy(source: Topic | None) -> Remedy:
+    """Return the ways to recover a read model. A source that forgets its messages allows no rebuild."""
+    from archlint.analysis.primitives.messages import forgets_consumed_messages
+
+    backup = "Take a `backup` of what cannot be rebuilt"
+    if source is None or not forgets_consumed_messages(source):
+        return either("Make a rebuild possible, and test it (" + quoted_edit("rebuildable: true") + ")", backup)
+    new_source = f"Replace {source.short_label} by a log that keeps all events, and test a rebuild from it"
+    return either(backup, manual_step(f"{new_source} (`rebuildable: true`)"))
 
 
 def _has_no_backup(target: Component) -> bool:

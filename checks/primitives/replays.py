@@ -8,9 +8,7 @@ from archlint.analysis.limits.kept_data import grows_by
 from archlint.analysis.limits.partitioned_logs import SettingValue
 from archlint.analysis.limits.retention import retention_of
 from archlint.analysis.load.instances import greatest
-from archlint.analysis.primitives.messages import expiry_of, keeps_expired
-from archlint.analysis.settings.configuration import named_setting
-from archlint.analysis.technology import behaves, mode_of, runs
+from archlint.analysis.primitives.messages import expiry_of, forgets_consumed_messages, keeps_expired
 from archlint.checks.summaries import fitted
 from archlint.plugin import (
     ERROR,
@@ -138,18 +136,9 @@ def log_not_replayable(system: System, analyses: Analyses) -> Iterator[Finding]:
 
 def _history_of(topic: Topic, analyses: Analyses) -> SettingValue | None:
     """Return the seconds of past messages that can be read again: 0 for a queue, None if no expiry is known."""
-    if topic.spec.retention == "none" or _is_a_queue(topic):
+    if forgets_consumed_messages(topic):
         return SettingValue(0.0, topic, "retention")
     return expiry_of(topic, analyses.measures)
-
-
-def _is_a_queue(topic: Topic) -> bool:
-    """Return whether the topic deletes the messages that were consumed."""
-    if not runs(topic, "rabbitmq"):
-        return behaves(topic, "deletes-handled-messages")
-    # RabbitMQ also has streams, and a stated retention may mean one.
-    kind = named_setting(topic, "x-queue-type")
-    return topic.spec.retention is None and "stream" not in str(kind.value if kind else mode_of(topic))
 
 
 def _is_saved(system: System, targets: set[str], within: float) -> bool:

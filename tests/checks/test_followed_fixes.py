@@ -230,3 +230,14 @@ def test_a_further_copy_comes_with_the_nodes_for_it() -> None:
     text = "datastores: {db: {technology: cockroachdb, nodes: 6, size: SIZE, replication: {mode: quorum, factor: 2}}}"
     assert follow("LIM004", text.replace("SIZE", "27TiB")).endswith("also raise `nodes` to 9.")
     assert follow("LIM004", text.replace("SIZE", "1TiB")) == "Raise `replication.factor` to 3."
+
+
+def test_a_read_model_of_a_queue_gets_a_backup_first() -> None:
+    text = whole("""
+datastores: {view: {backup: none}}
+brokers: {bus: {technology: sqs, topics: {jobs: {}}}}
+projections: {orders: {from: bus/jobs, to: view, rebuildable: false}}
+""")
+    (finding,) = lint(text, select=("PAT042",)).findings
+    assert finding.remedy.startswith("Take a `backup` of what cannot be rebuilt. Or replace bus/jobs by a log")
+    assert finding.advised == ()

@@ -7,9 +7,20 @@ import math
 from archlint.analysis.limits.figures import Others
 from archlint.analysis.limits.partitioned_logs import SettingValue, is_compacted, setting
 from archlint.analysis.limits.retention import retention_of
-from archlint.analysis.settings.configuration import flag
-from archlint.analysis.technology import behaves, runs
+from archlint.analysis.settings.configuration import flag, named_setting
+from archlint.analysis.technology import behaves, mode_of, runs
 from archlint.system.elements import NONE, Consume, Topic
+
+
+def forgets_consumed_messages(topic: Topic) -> bool:
+    """Return whether the topic deletes the messages that were consumed."""
+    if topic.spec.retention == "none":
+        return True
+    if not runs(topic, "rabbitmq"):
+        return behaves(topic, "deletes-handled-messages")
+    # RabbitMQ also has streams, and a stated retention may mean one.
+    kind = named_setting(topic, "x-queue-type")
+    return topic.spec.retention is None and "stream" not in str(kind.value if kind else mode_of(topic))
 
 
 def expiry_of(topic: Topic, measures: Others) -> SettingValue | None:
