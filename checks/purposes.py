@@ -2,3 +2,4 @@
 
 WITHIN_CONNECTION_LIMIT = "To stay within the connection limit"
 WITHIN_LIMIT = "To stay within a limit ({summary})"
+NOT_ALL_AT_ONCE = "So that a bad change does not stop all instances"

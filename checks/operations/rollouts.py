@@ -12,6 +12,7 @@ from archlint.analysis.load.instances import greatest
 from archlint.analysis.operations.rollout_targets import around_entry, behind_entries, crashed_by, flows_failing_with
 from archlint.analysis.requests.graph import shared_graph
 from archlint.checks.operations.rollout_advice import release_in_steps
+from archlint.checks.purposes import NOT_ALL_AT_ONCE
 from archlint.phrases import listed
 from archlint.plugin import (
     ERROR,
@@ -64,6 +65,7 @@ class _Hit:
     harm=3,
     when=3,
     rises=(Rise(2, INFO, ERROR),),
+    purpose=NOT_ALL_AT_ONCE,
 )
 def change_class_not_staged(system: System, analyses: Analyses) -> Iterator[Finding]:
     """A bad change reaches all users at once.
@@ -133,6 +135,7 @@ def change_class_not_staged(system: System, analyses: Analyses) -> Iterator[Find
     mentions=("same_window_everywhere",),
     harm=3,
     when=3,
+    purpose=NOT_ALL_AT_ONCE,
 )
 def same_window_everywhere(system: System, analyses: Analyses) -> Iterator[Finding]:
     """All instances take an update in the same window, so a bad one stops them together.

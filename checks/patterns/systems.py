@@ -66,6 +66,7 @@ def _peak(service: Service, limit: float, analyses: Analyses) -> Known[float] | 
     mentions=("cells",),
     harm=3,
     when=4,
+    purpose="So that no cell gets more than it was tested with",
 )
 def beyond_its_scale_limit(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """The peak load is above the tested capacity of all cells together.

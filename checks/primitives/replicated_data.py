@@ -213,7 +213,15 @@ def lag_above_staleness(call: Call, analyses: Analyses) -> Iterator[Finding]:
         )
 
 
-@check("PRM160", "no-anti-entropy", severity=WARNING, states=("anti_entropy",), harm=5, when=2)
+@check(
+    "PRM160",
+    "no-anti-entropy",
+    severity=WARNING,
+    states=("anti_entropy",),
+    harm=5,
+    when=2,
+    purpose="So that a copy that missed a write catches up",
+)
 def no_anti_entropy(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """Copies that missed a write keep the old value forever.
 

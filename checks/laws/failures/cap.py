@@ -177,7 +177,14 @@ def _partition_remedy(store: Component) -> Remedy:
     return either(reject, merge)
 
 
-@check("LAW011", "cap-contradiction", severity=ERROR, harm=5, when=1)
+@check(
+    "LAW011",
+    "cap-contradiction",
+    severity=ERROR,
+    harm=5,
+    when=1,
+    purpose="So that its promises hold on several nodes",
+)
 def cap_contradiction(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """A store promises strong consistency but serves on both sides of a partition.
 

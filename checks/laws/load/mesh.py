@@ -87,6 +87,7 @@ def _lowest_peer_ceiling(service: Service) -> Any:
     subsumes=("LIM007",),
     harm=3,
     when=3,
+    purpose="So that each instance has room for its peers",
 )
 def mesh_over_ceiling(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """In a full mesh, each instance runs out of threads or connections for peers.

@@ -73,6 +73,7 @@ def _coefficient_evidence(model: Model) -> tuple[Evidence, ...]:
     mentions=("usl", "capacity.measured"),
     harm=2,
     when=4,
+    purpose="So that the further replicas add throughput",
 )
 def past_scalability_peak(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """A service has so many replicas that each new one lowers its throughput.
