@@ -325,6 +325,7 @@ class Finding:
     `rule` is one of the `rules` of its check. `traits` are added to those of its check.
     `limit` is what the exposure divides by. State it if some findings have the trait `DEMAND_IS_MAXIMUM`.
     `former_key` is the `key` that an earlier release gave this finding. Baselines of that time still accept it.
+    `quoted` is as for a `FileFinding`.
     """
 
     at: Element
@@ -362,6 +363,7 @@ class Finding:
     traits: tuple[Trait, ...] = ()
     limit: float | None = None
     former_key: str = ""
+    quoted: tuple[str, ...] = ()
 
     def __post_init__(self) -> None:
         if not isinstance(self.at, Element):

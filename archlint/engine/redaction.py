@@ -94,6 +94,7 @@ def redact_finding(
             for missing in finding.missing_fields
         ),
         remarks=tuple(map(without, finding.remarks)),
+        quoted=tuple(text for text in finding.quoted if without(text) == text),
         path=without(finding.path),
         component=without(finding.component),
         cause=without(finding.cause),

@@ -287,6 +287,7 @@ def _to_reported_finding(raised: Raised) -> ReportedFinding:
         covers=finding.covers,
         loses_store=finding.loses_store,
         lost=finding.lost,
+        quoted=finding.quoted,
         dependants=raised.dependants,
         priority=priority(harm, check.when if finding.when is None else finding.when, raised.reach),
         traits=check.traits + finding.traits,
@@ -355,18 +356,24 @@ def report_file_finding(raised: Raised) -> ReportedFinding:
     )
     ordinal = 1
     if isinstance(subject, FilePlace):
-        reported = _with_file_details(reported, subject.finding)
+        reported = _with_file_details(reported, subject.finding, check)
         ordinal = subject.ordinal
     # The Fix of a built-in check quotes only figures, and the names of what the finding is about.
     hide = hiding_secrets_of([finding.message, str(subject.address)]) if has_built_in_fixes(check) else None
     return redact_finding(_with_file_identity(reported, subject, ordinal), hide)
 
 
-def _with_file_details(reported: ReportedFinding, finding: FileFinding) -> ReportedFinding:
-    """Return the reported finding with the related places of the file finding, and whether its subject is removed."""
+def _with_file_details(reported: ReportedFinding, finding: FileFinding, check: Check) -> ReportedFinding:
+    """Return the reported finding with the related places and the quotes of a file finding, and `is_removed`."""
+    quoted = finding.quoted
+    if not quoted and not has_built_in_fixes(check):
+        from archlint.compat.plain_messages import quoted_in
+
+        quoted = quoted_in(finding.message)
     return replace(
         reported,
         related=tuple(RelatedPlace(other.file.name, other.place, text) for other, text in finding.related),
+        quoted=quoted,
         is_removed=finding.is_removed,
         excerpt="" if finding.is_removed else reported.excerpt,
     )

@@ -249,6 +249,8 @@ class ReportedFinding:
     rises: tuple[Rise, ...] = ()
     limit: float | None = None
     former_key: str = ""
+    quoted: tuple[str, ...] = ()
+    """The names and values of deployment files that the message prints."""
 
     @property
     def advised(self) -> tuple[AdvisedValue, ...]:

@@ -40,6 +40,11 @@ class FileFinding:
     """A run with an earlier `--today` does not report it."""
     traits: tuple[Trait, ...] = ()
     """They are added to those of its check."""
+    quoted: tuple[str, ...] = ()
+    """The names and values of the files that `message` prints, apart from the address of the thing.
+
+    The gate looks for the changed lines that have them, and may show them there.
+    """
 
 
 _FILE_SEPARATOR = " in "

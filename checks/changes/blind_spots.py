@@ -65,6 +65,7 @@ def no_longer_read(part: LostPart) -> Iterator[FileFinding]:
         severity=ERROR if part.is_refused else WARNING,
         summary=f"a part of production {problem}",
         message=f"{part.path} {problem}: {part.reason}{unjudged_note}",
+        quoted=tuple(part.vanished[:3]),
         remedy=f"{advice[:1].upper()}{advice[1:]}.",
     )
 

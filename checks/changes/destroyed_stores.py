@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 from archlint.checks.changes import volumes
-from archlint.checks.changes.differences import edit_of
+from archlint.checks.changes.differences import edit_of, quoted_values
 from archlint.checks.changes.leftovers import severity_of_loss
 from archlint.checks.changes.losses import DELETION, REPLACEMENT, consequences, loses_data, policy_of, stopped
 from archlint.checks.changes.replacements import compared, replacing_edits, undecided_attributes
@@ -138,6 +138,7 @@ def _deleted_store_findings(
         summary=f"the {store.noun} {old.physical or old.label} is deleted",
         message=f"The {store.noun} {old.address} {event}{consequences(old, store, policy, revisions.before)}"
         f"{stopped(old.address, revisions)}",
+        quoted=(new.address.scope, new.address.name) if new else (),
         remedy=remedy,
     )
 
@@ -186,6 +187,7 @@ def _replaced_store_findings(old: Resource, new: Resource, store: Store, revisio
             message=f"The deploy replaces the {store.noun} {new.address} by an empty one, because "
             f"{edit_of(name, before.part, after.part)}{refusal}{consequences(old, store, policy, revisions.before)}"
             f"{stopped(old.address, revisions)}",
+            quoted=(name, *quoted_values(name, before.part, after.part)),
             remedy=either(f"Keep the old `{name}`", f"Add a second {store.noun}, and copy the data"),
             related=tuple((part.origin, f"`{other}` replaces it too") for other, _, part in edits[1:]),
         )
@@ -205,6 +207,7 @@ def _relocated_store_findings(
                 summary=f"the {store.noun} {old.physical or old.label} starts empty",
                 message=f"The {store.noun} {new.address} moves from the {name} `{before}` to `{after}`, where it "
                 f"starts empty{stopped(old.address, revisions)}",
+                quoted=(before, after),
                 remedy=either(f"Keep the {name}", f"Add a second {store.noun}, and copy the data"),
             )
 
@@ -235,5 +238,6 @@ def _shrunk_store_findings(old: Resource, new: Resource, store: Store) -> Iterat
                 summary=f"the {store.noun} {old.physical or old.label} cannot shrink",
                 message=f"The {store.noun} {new.address} cannot shrink, but {edit_of(name, before, after)}: the deploy "
                 "fails, or replaces it by an empty one",
+                quoted=(name, *quoted_values(name, before, after)),
                 remedy=either(f"Keep {before.text()}", f"Copy the data to a smaller {store.noun}"),
             )

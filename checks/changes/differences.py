@@ -90,6 +90,13 @@ def edit_of(name: str, old: Part, new: Part) -> str:
     return f"`{name}` changes from {before} to {after}" if before and after else f"`{name}` changes"
 
 
+def quoted_values(name: str, old: Part, new: Part) -> tuple[str, ...]:
+    """Return the values that `edit_of` prints."""
+    if not (_quote_value(name, old) and _quote_value(name, new)):
+        return ()
+    return tuple(str(value) for value in (plain(old), plain(new)) if value is not None)
+
+
 def _quote_value(name: str, part: Part) -> str:
     """Return the value in backticks, "nothing" if it is absent, or "" if it is not plain or may be secret."""
     text = plain(part)

@@ -109,6 +109,7 @@ def _unread_value_findings(revisions: Revisions) -> Iterator[FileFinding]:
             severity=INFO if is_leftover else WARNING,
             summary=f"no template reads {'.'.join(value.path)}",
             message=f"No template reads {names}{' any more' if lost_reader else ''}: {effect}",
+            quoted=tuple(value.leaves),
             remedy=remedy,
         )
 
@@ -121,6 +122,7 @@ def _renamed_variable_finding(renamed: RenamedVariable) -> FileFinding:
         summary=f"no variable takes {name}",
         message=f"The module has no variable `{name}`, so this value does nothing. "
         f"`{renamed.declared}` gets no value, and falls back to its default if it has one",
+        quoted=(renamed.declared,),
         remedy=f"Rename `{name}` to `{renamed.declared}` here.",
     )
 
@@ -184,5 +186,6 @@ def _unevaluated_expression_finding(address: Address, text: str, part: Part) -> 
         key=text,
         summary=f"nothing evaluates {text}",
         message=f"`{{{{ {text} }}}}` reaches {address} as it is written: its template prints this value without `tpl`",
+        quoted=(text,),
         remedy=either("Write the text itself", "Pass the value through `tpl` in the template"),
     )

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.checks.changes.differences import bytes_of, differs, edit_of, is_undecided
+from archlint.checks.changes.differences import bytes_of, differs, edit_of, is_undecided, quoted_values
 from archlint.plugin import WARNING, Unknown, check, either
 from archlint.production.certainty import is_certain
 from archlint.production.changes import Change, Revisions
@@ -97,11 +97,13 @@ def immutable_field_changed(change: Change[Object], revisions: Revisions) -> Ite
         name = field.removeprefix("spec.")
         if _has_changed(name, before, after):
             edit = edit_of(name, before, after) if name not in _DATA else f"`{name}` changes"
+            values = quoted_values(name, before, after) if name not in _DATA else ()
             yield FileFinding(
                 at=after.origin if after else new.origin,
                 key=name,
                 summary=f"`{name}` of {new.name} cannot change",
                 message=f"Kubernetes refuses the update of {new}: its {edit}, and that field is immutable",
+                quoted=(name, *values),
                 remedy=either(f"Keep the old `{name}`", "Replace the object in a step of its own"),
             )
         elif is_undecided(before, after):

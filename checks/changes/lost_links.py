@@ -144,6 +144,7 @@ def _unread_queue_finding(queue: QueueLink, writers: Sequence[str], consumers: S
         summary=f"{queue.name} loses its last consumer",
         message=f"`{queue.name}` is still written by {listed(writers)}, and is no longer consumed by {names} or "
         "anything else: its messages are never handled",
+        quoted=(queue.name,),
         remedy=either(f"Keep {names} consuming it", "Stop its writers first"),
     )
 
@@ -158,6 +159,7 @@ def _no_worker_finding(links: Sequence[QueueLink], workers: Sequence[Consumer]) 
         rule="consumer",
         summary="background jobs lose their last worker",
         message=f"No worker is left for the background jobs of {writers}: without `{names}`, they wait in their queue",
+        quoted=(names,),
         remedy=either(f"Keep {names} running", "Stop enqueuing jobs first"),
     )
 
@@ -171,6 +173,7 @@ def _lost_mount_finding(old: MountLink, new: MountLink) -> FileFinding:
         summary=f"{new.user.name} loses the mount of its data",
         message=f"{new.user} no longer mounts a volume at `{old.folders[0]}`: it starts empty, and each restart loses "
         "its data",
+        quoted=(old.folders[0],),
         remedy=f"Mount the volume at {old.folders[0]} again.",
     )
 
@@ -241,9 +244,11 @@ def _lost_address_finding(links: Sequence[AddressLink]) -> FileFinding:
     address = f"{link.host}:{port}" if port else link.host
     if link.target is None:
         problem = f"`{address}`, which the files do not define"
+        quoted = [address, link.host]
     else:
         offered = listed([f"`{number}`" for number in sorted(link.offered.numbers)])
         problem = f"port `{port}` of {link.host}, which listens on {offered}"
+        quoted = [str(number) for number in (port, *sorted(link.offered.numbers))]
     return FileFinding(
         at=link.origin,
         about=link.user,
@@ -251,5 +256,6 @@ def _lost_address_finding(links: Sequence[AddressLink]) -> FileFinding:
         rule="address",
         summary=f"{link.user.name} no longer reaches {link.host}",
         message=f"`{link.name}` of {users} names {problem}: these connections worked before, and now fail",
+        quoted=(link.name, *quoted),
         remedy="Use the same host and port at both ends.",
     )

@@ -88,6 +88,7 @@ def _broken_port_finding(use: PortUse) -> FileFinding:
         summary=f"{use.target.name} declares no port {number}",
         message=f"{sender} sends requests to port {number}, but {use.target} declares only {declared}. "
         "The two matched before this change; these requests fail if nothing listens there",
+        quoted=(str(number),),
         remedy="Use the same port at both ends.",
     )
 

@@ -65,6 +65,7 @@ def plan_destroys_store(production: Production) -> Iterator[FileFinding]:
             summary=f"the plan {'replaces' if deletion.is_replaced else 'deletes'} {resource.label}",
             message=f"The plan {action}{consequences(resource, store, 'Delete', production)}"
             f"{needed_by(impact_of(resource.address, production))}",
+            quoted=tuple(deletion.attributes),
             remedy=f"Keep the old {names}." if names else "Do not apply it. Add a `moved` or a `removed` block.",
         )
     if production.is_plan_partial:

@@ -62,6 +62,7 @@ def safeguard_removed(change: Change[Resource], revisions: Revisions) -> Iterato
             at=next(iter(removed.values())),
             summary=f"{new.physical or new.label} loses its protection",
             message=f"The {store.noun} {new.address} loses its protection by {names}: a deploy can now delete it",
+            quoted=tuple(removed),
             remedy=f"Keep {names}.",
         )
     if unknown := list(_now_unknown_safeguards(old, new, store)):

@@ -135,6 +135,7 @@ def _half_rename_finding(rename: HalfRename) -> FileFinding:
         summary=f"only {setting.component} renames `{rename.old}`",
         message=f"{setting.component} now names `{rename.new}` in place of `{rename.old}`, which is still named by "
         f"{others}. That is safe only if no message has to pass between them",
+        quoted=(rename.old, rename.new),
         remedy=either(f"Rename it for {others} too", "Use both names until the old queue is empty"),
     )
 
@@ -152,6 +153,7 @@ def _abandoned_queue_finding(queue: AbandonedQueue) -> FileFinding:
         message=f"{former.component} no longer uses `{queue.name}`, and {remaining_text}. "
         f"That is safe only if no message has to "
         "pass through it",
+        quoted=(queue.name,),
         remedy=either("Check that", "Keep it as it was"),
     )
 
@@ -166,7 +168,8 @@ def _cut_finding(cut: Cut) -> FileFinding:
         key=".".join(value.keys),
         rule="lower-limit" if lowers_limit else "lost-support",
         traits=(Trait.LOWERED_LIMIT,) if lowers_limit else (),
-        summary=f"`{value.keys[-1]}` {edit}",
-        message=f"`{key_in_words(value)}` of {cut.address} {edit}. That is safe only if {CONDITIONS[cut.name]}",
+        summary=f"`{value.keys[-1]}` {edit.text}",
+        message=f"`{key_in_words(value)}` of {cut.address} {edit.text}. That is safe only if {CONDITIONS[cut.name]}",
+        quoted=(key_in_words(value), *edit.quoted),
         remedy=either("Check that", "Keep it as it was"),
     )

@@ -9,10 +9,19 @@ from archlint.production.defaults import default_of
 from archlint.production.identity import Address
 from archlint.production.parts import Part
 from archlint.production.safeguards import NONE, OFF, ON, SET, level_of
+from archlint.records import dataclass
 
 _KEYS_SHOWN = 3
 _SECRET_PATTERN = re.compile(r"(?i)secret|sensitive|ssm(_|::)parameter")
 _QUOTABLE = re.compile(r"[\w./:% -]{1,60}")
+
+
+@dataclass(frozen=True, slots=True)
+class EditInWords:
+    """A phrase about a changed value, and the values that it prints."""
+
+    text: str
+    quoted: tuple[str, ...] = ()
 
 
 def key_in_words(value: ValuePair) -> str:
@@ -22,26 +31,26 @@ def key_in_words(value: ValuePair) -> str:
     return ".".join([key for key in value.keys if key not in ("spec", "template")][-_KEYS_SHOWN:])
 
 
-def edit_in_words(address: Address, value: ValuePair) -> str:
+def edit_in_words(address: Address, value: ValuePair) -> EditInWords:
     """Return the edit in words, such as "goes from 3 to 1 (the default)".
 
     Use it only for values that a table of the knowledge names.
     """
     if _may_be_secret(address, value):
-        return "changes"
+        return EditInWords("changes")
     default = default_of(address.type, ".".join(value.keys))
     absent = f"{default.text} (the default)" if default and default.text != NONE else NONE
     before = _value_in_words(value.before) if value.before else absent
     after = _value_in_words(value.after) if value.after else absent
     if after == NONE:
-        return "is removed"
+        return EditInWords("is removed")
     if after == OFF and value.after.value == OFF and level_of(value.before) != ON:
-        return "is switched off"
+        return EditInWords("is switched off")
     if after is None:
-        return "changes"
-    if before in (None, NONE):
-        return f"is now {after}"
-    return f"goes from {before} to {after}"
+        return EditInWords("changes")
+    if before is None or before == NONE:
+        return EditInWords(f"is now {after}", (after,))
+    return EditInWords(f"goes from {before} to {after}", (before, after))
 
 
 def _may_be_secret(address: Address, value: ValuePair) -> bool:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.checks.changes.differences import bytes_of, differs, edit_of, is_undecided
+from archlint.checks.changes.differences import bytes_of, differs, edit_of, is_undecided, quoted_values
 from archlint.checks.changes.losses import stopped
 from archlint.checks.changes.value_pairs import changed_values
 from archlint.plugin import Trait, Unknown, either
@@ -39,6 +39,7 @@ def object_findings(old: Object, new: Object | None, is_renamed: bool, revisions
             summary=f"the {store.noun} {old.name} is deleted",
             message=f"The {store.noun} {old.name} {moves or 'leaves the files'}: the deploy deletes the old one, "
             f"and its data unless the volume is retained{stopped(_mounting_workload(old, revisions), revisions)}",
+            quoted=(old.namespace, new.namespace) if new else (),
             remedy=either("Keep its name and namespace", "Copy the data first"),
         )
 
@@ -66,6 +67,7 @@ def _stateful_set_findings(old: Object, new: Object | None, revisions: Revisions
             summary=f"{new.name} starts with empty claims",
             message=f"{old} {event}, so its pods get new, empty claims; the old ones "
             f"{'are deleted' if deletes_claims else 'stay behind'}{impact_note}",
+            quoted=(old.name, new.name) if new.name != old.name else (old.namespace, new.namespace),
             remedy=either("Keep its name and namespace", "Copy the data first"),
         )
     elif deletes_claims and not revisions.is_out_of_sight(old):
@@ -94,6 +96,7 @@ def _shrunk_volume_findings(old: Object, new: Object) -> Iterator[FileFinding]:
                 summary=f"the {store.noun} {new.name} cannot shrink",
                 message=f"The {store.noun} {new.name} cannot shrink, but {edit_of(value.keys[-1], before, after)}: "
                 f"{effect}",
+                quoted=quoted_values(value.keys[-1], before, after),
                 remedy=either(f"Keep {before.text()}", f"Copy the data to a new {store.noun}"),
             )
     if unknown := [value for value in sizes if is_undecided(value.before, value.after)]:
@@ -123,5 +126,6 @@ def compose_findings(old: Resource, new: Resource, revisions: Revisions) -> Iter
             summary=f"{new.label} starts with an empty volume",
             message=f"{new.label} gets a new, empty volume at {new.address.key}: {edit}. "
             f"The data stays behind in the old one{stopped(service, revisions)}",
+            quoted=quoted_values("name", before, after) if after else (),
             remedy=either("Give the volume its old name with `name:`", "Copy the data first"),
         )

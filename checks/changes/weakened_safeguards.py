@@ -114,7 +114,8 @@ def _weakening_finding(weakening: Weakening) -> FileFinding:
     address = weakening.address
     name = key_in_words(value)
     thing = str(address) or address.scope
-    message = f"`{name}` of {thing} {edit_in_words(address, value)}: {HARMS[weakening.safeguard]}"
+    edit = edit_in_words(address, value)
+    message = f"`{name}` of {thing} {edit.text}: {HARMS[weakening.safeguard]}"
     if weakening.is_by_name:
         unread = "module or provider" if address.format == TERRAFORM else "chart"
         message += f". Its {unread} is not read, so this is judged by the name of the key"
@@ -127,6 +128,7 @@ def _weakening_finding(weakening: Weakening) -> FileFinding:
         traits=(Trait.LOST_VOLUME,) if is_of_volume else (),
         summary=f"a safeguard of {address.name or thing} gets weaker",
         message=message,
+        quoted=(name, *edit.quoted),
         remedy=f"Keep `{name}` as it was.",
     )
 

@@ -65,6 +65,7 @@ def invalid_quantity(item: Object, production: Production) -> Iterator[FileFindi
             key=key,
             summary=f"Kubernetes refuses `{key}: {text}`",
             message=f"Kubernetes refuses {item}: `{key}: {text}` is no valid quantity",
+            quoted=(key, text),
             remedy=f"Write {_valid_form(key, text)}.",
             related=tuple((other.origin, "the same value") for other in others),
         )

@@ -94,6 +94,7 @@ def node_port_taken(service: Object, production: Production) -> Iterator[FileFin
             key=str(number),
             summary=f"node port {number} is taken twice",
             message=message,
+            quoted=(str(number),),
             remedy="Give one of them another `nodePort`, or leave it out.",
             related=((first_origin, f"the port of {first}"),),
         )

@@ -103,6 +103,7 @@ def _probe_findings(workload: Workload, container: Part) -> Iterator[FileFinding
                 summary=f"a probe of {workload.item.name} names no port",
                 message=f"The {probe} of {workload.item} names the port `{port.text()}`, but "
                 f"{_describe_port_names([container])}: {effect}",
+                quoted=(str(port.text()), *_names_of_ports([container])),
                 remedy="Write the name of a port of this container, or its number.",
             )
 
@@ -124,6 +125,7 @@ def _service_findings(service: Object, selected: Sequence[Workload]) -> Iterator
             else _describe_protocol_mismatch(port, containers)
         )
         if fault and not any(word in str(target.text()) for word in (*_MESHES, "envoy")):
+            offered = _names_of_ports(containers) if _is_missing(target, containers) else []
             yield FileFinding(
                 at=port.made_at("targetPort"),
                 about=service.address,
@@ -132,6 +134,7 @@ def _service_findings(service: Object, selected: Sequence[Workload]) -> Iterator
                 summary=f"{service} leads to no port",
                 message=f"{service} leads to the port `{target.text()}` of {workload.item}, but "
                 f"{fault}: connections to this port are refused",
+                quoted=(str(target.text()), *offered),
                 remedy="Set `targetPort` to the name of a port of the pods, or to its number.",
                 related=((workload.main["ports"].origin, "the ports of the pods"),),
             )
@@ -175,6 +178,10 @@ def _describe_protocol_mismatch(port: Part, containers: list[Part]) -> str:
 
 def _describe_port_names(containers: list[Part]) -> str:
     """Return the clause that lists the names of the containers' ports, or says that none has a name."""
-    names = dict.fromkeys(port["name"].text() for container in containers for port in container["ports"].each())
-    listed = ", ".join(f"`{name}`" for name in names if name)
+    listed = ", ".join(f"`{name}`" for name in _names_of_ports(containers))
     return f"there is only {listed}" if listed else "no port has a name"
+
+
+def _names_of_ports(containers: list[Part]) -> list[str]:
+    names = dict.fromkeys(port["name"].text() for container in containers for port in container["ports"].each())
+    return [name for name in names if name]

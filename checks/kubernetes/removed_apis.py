@@ -60,6 +60,7 @@ def removed_api_version(item: Object, production: Production) -> Iterator[FileFi
         at=item.part.made_at("apiVersion"),
         summary=f"Kubernetes refuses {version.text()}",
         message=f"{item} has the API version {version.text()}, which Kubernetes {release} and later refuse",
+        quoted=(str(version.text()),),
         remedy=f"Write `apiVersion: {successor}`, with its fields." if successor else "Remove it: this kind is gone.",
         valid_from=kubernetes_release_date(release),
     )

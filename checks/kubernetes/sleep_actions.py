@@ -65,6 +65,7 @@ def sleep_longer_than_grace_period(workload: Workload, production: Production) -
                     summary=f"Kubernetes refuses the sleep of {workload.item.name}",
                     message=f"Kubernetes refuses {workload.item}: its {hook} sleep of {seconds}s is longer than the "
                     f"{'' if stated else 'default '}grace period of {grace}s",
+                    quoted=(str(seconds), str(grace)),
                     remedy=either("Shorten the sleep", f"Set `terminationGracePeriodSeconds` to {seconds + GRACE}"),
                     assumes="" if stated else "the default of Kubernetes for terminationGracePeriodSeconds",
                     related=((stated.origin, "the grace period"),) if stated else (),

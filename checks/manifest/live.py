@@ -130,6 +130,7 @@ def not_deployed(system: System, analyses: Analyses) -> Iterator[Finding]:
             field="deployed",
             message=f"No file that was read deploys `{orphan.name}`{similar_text}{unread}",
             summary=f"no file deploys {orphan.name}",
+            quoted=(orphan.name, *orphan.near),
             remedy=remedy,
         )
 

@@ -5,6 +5,8 @@ In the files of a case, `<old|new>` is the edit.
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from archlint.checks.changes.unproven_cuts import CONDITIONS
@@ -101,6 +103,12 @@ def test_a_cut_is_not_judged(archlint, words):
     result = archlint(*GATE, "--select", "CHG008")
     assert words in " ".join(result.out.split())
     assert (result.code, "1 file not judged" in result.out, "Passed" in result.out) == (0, True, False)
+
+
+def test_the_edit_shows_an_old_value_that_the_finding_quotes(archlint):
+    change(CUTS["restart all pods"])
+    (finding,) = json.loads(archlint(*GATE, "--select", "CHG008", "--format", "json").out)["findings"]
+    assert [(edit["name"], edit["before"]) for edit in finding["edits"]] == [("path", "/ping")]
 
 
 @pytest.mark.parametrize("case", HARMLESS)

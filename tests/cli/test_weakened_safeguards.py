@@ -236,7 +236,10 @@ def test_one_ignore_accepts_the_edit(gate):
 def test_two_edits_get_two_warnings(gate):
     lines = ("multi_az_enabled = <true|false>", "port = 1", "<snapshot_retention_limit = 5|>")
     change(terraform(resource("aws_elasticache_replication_group", *lines)))
-    assert len(gate(*FILES, "--select", "CHG007")) == 2
+    findings = gate(*FILES, "--select", "CHG007")
+    edits = sorted((edit["name"], edit["before"]) for finding in findings for edit in finding["edits"])
+    assert len(findings) == 2
+    assert edits == [("multi_az_enabled", "true"), ("snapshot_retention_limit", "5")]
 
 
 @pytest.mark.parametrize(

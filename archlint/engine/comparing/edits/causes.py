@@ -24,9 +24,6 @@ if TYPE_CHECKING:
 _MAX_SHOWN = 3
 _MAX_TRIED = 50
 _MAX_CANDIDATES = 500
-_WORD = re.compile(r"[\w-]+(?:\.[\w-]+)*")
-_NAME = re.compile(r"`([^`]+)`|(?<![\w-])([\w-]+(?:\.[\w-]+)+)")
-"""Finds quoted texts and addresses in a message."""
 
 
 class Edits:
@@ -124,7 +121,7 @@ class Edits:
             )
         place = (finding.file, finding.place.line)
         if is_of_change:
-            edits = list(self._edits_on_lines([place], _WORD.findall(finding.message)))[:1]
+            edits = list(self._edits_on_lines([place], _printed_by(finding)))[:1]
         else:
             edits = self._one_per_line(self._causes(finding))[:_MAX_SHOWN]
         places = [(edit.file, edit.line) for edit in edits] or [place]
@@ -245,7 +242,7 @@ class Edits:
         had_name = ((file, value) for file, value in values if value.old in names)
         has_name = ((file, value) for file, value in values if value.new in names)
         in_block = ((file, value) for file, value in values if file == finding.file and value.line in block)
-        public = _WORD.findall(finding.message)
+        public = _printed_by(finding)
         for candidates, limit in ((with_figure, 1), (had_name, _MAX_SHOWN), (has_name, 1), (in_block, 1), (values, 1)):
             edits = self._one_per_line(
                 self._edit_for_value(file, value, public) for file, value in islice(candidates, _MAX_CANDIDATES)
@@ -283,7 +280,7 @@ class Edits:
     def _describe_change(self, file: str, value: ChangedValue, public: Container[str] = ()) -> Edit:
         """Return the edit for a changed value, without anything that may be a secret.
 
-        `public` are the words that the finding prints anyway.
+        `public` are the names and values that the finding prints anyway.
         """
         name = value.key or value.new or value.old or ""
         if value.is_secret and name not in public:
@@ -350,8 +347,13 @@ def _values_without_moves(names: Iterable[str], file: Callable[[str], ChangedFil
 
 
 def _names_in(finding: ReportedFinding) -> set[str]:
-    """Return the names in the finding's address and the texts that its message quotes, whole and in their parts."""
+    """Return the names in the finding's address and the texts that it quotes, whole and in their parts."""
     address = finding.address
-    names = [quoted or dotted for quoted, dotted in _NAME.findall(finding.message)]
+    names = list(finding.quoted)
     names += (address.scope, address.name, str(address.key)) if address else ()
     return {part for name in names for part in (name, *re.split(r"[./]", name)) if part}
+
+
+def _printed_by(finding: ReportedFinding) -> set[str]:
+    """Return the names and values that the finding prints anyway, so that they are no secret."""
+    return {finding.component, *_names_in(finding)}
