@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.fixes.plan import alternative_to_try
 from archlint.engine.fixes.second_changes import TryValues, complete_fix
-from archlint.engine.fixes.trials import FixTrials, may_cause
+from archlint.engine.fixes.trials import FixTrials
 from archlint.engine.fixes.values import UnfitValueError
 from archlint.engine.linting import Linked, load_and_link, settings_finder
 from archlint.engine.priority import by_urgency
@@ -87,7 +87,7 @@ def _try_fixes_of_system(findings: Sequence[ReportedFinding], trials: FixTrials)
             together = trials.run(system, _ascending_values(sharing))
     for finding, alternative in tried:
         is_alone = together is None or _adds_shards_or_proxies(alternative)
-        if not is_alone and not may_cause(system, alternative.values, together or ()):
+        if not is_alone and not trials.may_cause(system, alternative.values, together or ()):
             continue
         try:
             if fix := _try_alone(finding, alternative, partial(trials.run, system)):

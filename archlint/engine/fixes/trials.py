@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 from archlint.engine.acceptance.admission import admit_all
 from archlint.engine.causes import distinct_findings
 from archlint.engine.fixes.reach import find_affected
-from archlint.engine.fixes.values import UnfitValueError, fields_of, with_fields
+from archlint.engine.fixes.values import ReadValues, UnfitValueError, fields_of, with_fields
 from archlint.engine.linting import Linked, Trial, check_linked, link_files
 from archlint.engine.priority import by_urgency
 from archlint.engine.results import AdvisedValue, Report, ReportedFinding
@@ -53,6 +53,7 @@ class FixTrials:
         self._registry = registry
         self._codes = {check.code for check in registry.checks if check.purpose}
         self._budget = budget
+        self._read: ReadValues = {}
         self.systems = linked.workspace.systems
         self._size = sum(len(system.components) for system in self.systems.values())
 
@@ -63,10 +64,24 @@ class FixTrials:
         """
         if not self._budget.spend(self._size):
             return None
-        files = [with_values(file, values) for file in self._linked.files]
-        report = self._check(files, _find_affected_by(system, values))
+        files = [with_values(file, values, self._read) for file in self._linked.files]
+        report = self._check(files, self._find_affected_by(system, values))
         risks = [finding for finding in report.unsuppressed if finding.severity >= WARNING and finding.harm]
         return sorted(distinct_findings(filter(self._is_added, risks)), key=by_urgency)
+
+    def may_cause(self, system: System, values: Sequence[AdvisedValue], risks: Sequence[ReportedFinding]) -> bool:
+        """Return whether setting these values can affect the component of one of the risks."""
+        if not risks:
+            return False
+        is_affected = self._find_affected_by(system, values)
+        components = [system.components.get(risk.component) if risk.system == system.name else None for risk in risks]
+        return any(component is None or is_affected(component) for component in components)
+
+    def _find_affected_by(self, system: System, values: Sequence[AdvisedValue]) -> Callable[[Element], bool]:
+        """Return a predicate: whether an element may get other findings with these values."""
+        if any(value.file != system.document.name for value in values):
+            return lambda _: True
+        return find_affected(system, fields_of(values, system.document.data, self._read))
 
     def _is_added(self, finding: ReportedFinding) -> bool:
         """Return whether the finding is new or worse than before the values were set."""
@@ -90,26 +105,10 @@ class FixTrials:
         return check_linked(linked, self._request, self._settings_of, self._registry, admit_all, trial=trial)[0]
 
 
-def may_cause(system: System, values: Sequence[AdvisedValue], risks: Sequence[ReportedFinding]) -> bool:
-    """Return whether setting these values can affect the component of one of the risks."""
-    if not risks:
-        return False
-    is_affected = _find_affected_by(system, values)
-    components = [system.components.get(risk.component) if risk.system == system.name else None for risk in risks]
-    return any(component is None or is_affected(component) for component in components)
-
-
-def _find_affected_by(system: System, values: Sequence[AdvisedValue]) -> Callable[[Element], bool]:
-    """Return a predicate: whether an element may get other findings with these values."""
-    if any(value.file != system.document.name for value in values):
-        return lambda _: True
-    return find_affected(system, fields_of(values, system.document.data))
-
-
-def with_values(file: Loaded, values: Sequence[AdvisedValue]) -> Loaded:
+def with_values(file: Loaded, values: Sequence[AdvisedValue], read: ReadValues | None = None) -> Loaded:
     """Return a manifest with those of the values set that belong in it. Raises UnfitValueError."""
     document = file.document
-    fields = fields_of((value for value in values if value.file == document.name), document.data)
+    fields = fields_of((value for value in values if value.file == document.name), document.data, read)
     if not fields:
         return file
     changed = _with_fields(document, fields)

@@ -17,16 +17,27 @@ class UnfitValueError(Exception):
     """The values of a Fix cannot be stated in a manifest. The message says why."""
 
 
-def fields_of(values: Iterable[AdvisedValue], data: object) -> dict[Path, object]:
+ReadValues = dict[AdvisedValue, tuple[Path, object]]
+"""The path and the data of the values that have been read. The Fixes of a service's callers repeat the same ones."""
+
+
+def fields_of(values: Iterable[AdvisedValue], data: object, read: ReadValues | None = None) -> dict[Path, object]:
     """Return the values as data, or REMOVE, by their paths in a manifest's tree. Raises UnfitValueError."""
+    read = {} if read is None else read
     fields = {}
     for advised in values:
-        try:
-            path = _path_of(advised.path, data)
-            fields[path] = parse_value(path[-1], advised.value)
-        except (OverrideError, RouteError) as error:
-            raise UnfitValueError(f"{advised.path}: {error.message}") from None
+        if (field := read.get(advised)) is None:
+            field = read[advised] = _field_of(advised, data)
+        fields[field[0]] = field[1]
     return fields
+
+
+def _field_of(advised: AdvisedValue, data: object) -> tuple[Path, object]:
+    try:
+        path = _path_of(advised.path, data)
+        return path, parse_value(path[-1], advised.value)
+    except (OverrideError, RouteError) as error:
+        raise UnfitValueError(f"{advised.path}: {error.message}") from None
 
 
 def _path_of(route: str, data: object) -> Path:
