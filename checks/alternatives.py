@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from archlint.analysis.memo import once
-from archlint.fix import Alternative, Fix, Remedy, as_fix, in_lower_case, joined, quoted_edit
+from archlint.fix import Alternative, FieldEdit, Fix, Remedy, as_fix, in_lower_case, joined, quoted_edit
 from archlint.plugin import Element
 
 SHED_LOAD = "Reject the least important requests first (" + quoted_edit("load_shedding: {policy: priority}") + ")"
@@ -48,5 +48,7 @@ def passed_deadline(calls: tuple[Element, ...]) -> Remedy:
 
 def with_edits_of(text: str, changes: Iterable[Remedy]) -> Fix:
     """Return a text that sums up several changes, with the edits of all."""
-    edits = tuple(edit for change in changes for edit in as_fix(change).alternatives[0].edits)
-    return Fix((Alternative(text, edits),))
+    edits: list[FieldEdit] = []
+    for change in changes:
+        edits += as_fix(change).alternatives[0].edits
+    return Fix((Alternative(text, tuple(edits)),))

@@ -8,7 +8,7 @@ from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_durations, round_up
 from archlint.analysis.memo import once
-from archlint.analysis.requests.kinds import in_sequence, may_cause
+from archlint.analysis.requests.kinds import first_of_its_kind, in_sequence, may_cause
 from archlint.analysis.technology import MODEL_TIMEOUT, asks_a_model
 from archlint.analysis.timing.retry_policy import first_to_give_up, longest_try, request_limit, total_wait, try_limit
 from archlint.analysis.timing.slow_targets import rounds, tries_of_slow
@@ -44,14 +44,32 @@ _MOST_LAYERS = 6
 
 
 @dataclass(frozen=True, slots=True)
+class _Changes:
+    """Distinct changes for one sentence: the `first`, which it may name, and the `later` ones joined as one Fix.
+
+    All findings of a service share them, so none of them has to walk through the changes of all its calls.
+    """
+
+    first: tuple[Fix, ...]
+    later: Fix
+    count: int
+
+    @classmethod
+    def of(cls, changes: Iterable[Fix]) -> _Changes:
+        distinct = tuple(dict.fromkeys(changes))
+        first = distinct[: _MOST_NAMED + 1]
+        return cls(first, with_edits_of("", distinct[len(first) :]), len(distinct))
+
+
+@dataclass(frozen=True, slots=True)
 class _Plan:
     """The timeout of each call of a request in seconds, and the most tries that a call keeps."""
 
     timeouts: Mapping[Call, float]
     most_tries: int
 
-    def changes(self) -> list[Fix]:
-        return [*_shorter_timeouts(self.timeouts), *_fewer_tries(self.timeouts, self.most_tries)]
+    def changes(self) -> _Changes:
+        return _Changes.of([*_shorter_timeouts(self.timeouts), *_fewer_tries(self.timeouts, self.most_tries)])
 
 
 class TimeoutAdvice:
@@ -119,10 +137,10 @@ class TimeoutAdvice:
     def lengthen(self, outer_calls: Sequence[Call], calls: tuple[Call, ...]) -> Remedy:
         """Return the changes with which the outer calls wait for the calls, which get only the time that they need."""
         needed, inner_changes = self._tightest(calls)
-        longer = _longer_waits(outer_calls, calls[0].caller, needed)
-        if not longer:
+        longer = _longer_waits(tuple(outer_calls), calls[0].caller, needed)
+        if not longer.count:
             return ""
-        return _set_sentence([*longer, *inner_changes])
+        return _set_sentence(longer, inner_changes)
 
     @once
     def slowest(self, calls: tuple[Call, ...]) -> Call:
@@ -132,12 +150,16 @@ class TimeoutAdvice:
         """Return the changes that let callers wait for the call with this timeout, or "" if they already do."""
         if not call.follows_request:
             return ""
-        total = _total_time({call: timeout}, _FEWEST_TRIES)
+        return self._wait_for(first_of_its_kind(call), _total_time({call: timeout}, _FEWEST_TRIES))
+
+    @once  # all calls of one service ask the same
+    def _wait_for(self, call: Call, total: float) -> Remedy:
+        """Return the changes that let callers wait so long for the call, or "" if they already do."""
         outer_calls = [outer for outer in calls_that_wait_for(call) if exceeds(total, _timeout_of(outer))]
         if not outer_calls and not exceeds(total, request_limit(call.caller)):
             return ""
         needed = max([round_up(total / _SHARE_FOR_CALLS, "s").value, *map(self.shortest, outer_calls)])
-        return _set_sentence(_longer_waits(outer_calls, call.caller, needed))
+        return _set_sentence(_longer_waits(tuple(outer_calls), call.caller, needed))
 
     @once
     def _plan_within(self, calls: tuple[Call, ...], limit: float) -> _Plan | None:
@@ -161,7 +183,7 @@ class TimeoutAdvice:
         return _Plan(timeouts, _FEWEST_TRIES)
 
     @once
-    def _tightest(self, calls: tuple[Call, ...]) -> tuple[float, Sequence[Fix]]:
+    def _tightest(self, calls: tuple[Call, ...]) -> tuple[float, _Changes]:
         """Return the least time that a caller must wait for the calls, and the changes of them that this takes."""
         plan = self._tightest_plan(calls)
         return round_up(_total_time(plan.timeouts, plan.most_tries) / _SHARE_FOR_CALLS, "s").value, plan.changes()
@@ -234,6 +256,11 @@ def with_margin(latency: float) -> float:
 
 
 def calls_that_wait_for(call: Call) -> list[Call]:
+    return _calls_that_wait_for(first_of_its_kind(call))
+
+
+@once
+def _calls_that_wait_for(call: Call) -> list[Call]:
     return [outer for outer in call.caller.incoming_calls if outer.is_awaited and may_cause(outer, call)]
 
 
@@ -269,7 +296,8 @@ def _pauses(call: Call, tries: int) -> float:
     return total_wait(call.spec.retries, tries) or sum(advised)
 
 
-def _longer_waits(outer_calls: Sequence[Call], callee: Caller, seconds: float) -> list[Fix]:
+@once
+def _longer_waits(outer_calls: tuple[Call, ...], callee: Caller, seconds: float) -> _Changes:
     """Return a change for each caller or network that gives up on the callee sooner, and for its own `timeout`."""
     text = at_least(seconds, "s").text
     changes = []
@@ -284,7 +312,7 @@ def _longer_waits(outer_calls: Sequence[Call], callee: Caller, seconds: float) -
             changes.append(f"`timeout` of {waiter.label} to " + edit("timeout", text, waiter))
     if exceeds(seconds, request_limit(callee)):
         changes.append(f"`timeout` of {callee.label} to " + edit("timeout", text, callee))
-    return changes
+    return _Changes.of(changes)
 
 
 def _shorter_timeouts(timeouts: Mapping[Call, float]) -> Iterator[Fix]:
@@ -304,10 +332,11 @@ def _fewer_tries(calls: Iterable[Call], most_tries: int) -> list[Fix]:
     ]
 
 
-def _set_sentence(changes: Sequence[Fix]) -> Remedy:
-    distinct = list(dict.fromkeys(changes))
-    if len(distinct) <= _MOST_NAMED + 1:
-        return "Set " + listed_changes(distinct) if distinct else ""
-    unnamed = distinct[_MOST_NAMED:]
-    more = with_edits_of(f"{len(unnamed):,} more", unnamed)
-    return "Set " + joined(", ", distinct[:_MOST_NAMED]) + ", and change " + more + " likewise"
+def _set_sentence(*groups: _Changes) -> Remedy:
+    """Return the instruction to make the changes of the groups, no two of which have the same change."""
+    count = sum(group.count for group in groups)
+    if count <= _MOST_NAMED + 1:
+        return "Set " + listed_changes([change for group in groups for change in group.first]) if count else ""
+    changes = [change for group in groups for change in (*group.first, group.later) if change.alternatives[0].edits]
+    more = with_edits_of(f"{count - _MOST_NAMED:,} more", changes[_MOST_NAMED:])
+    return "Set " + joined(", ", changes[:_MOST_NAMED]) + ", and change " + more + " likewise"

@@ -77,7 +77,12 @@ def may_have_limits(component: Component) -> bool:
         return True
     if platforms_of(component):
         return True
-    return isinstance(component, Caller) and any(call.spec.protocol for call in component.calls)
+    return isinstance(component, Caller) and _names_a_protocol(component)
+
+
+@once
+def _names_a_protocol(caller: Caller) -> bool:
+    return any(call.spec.protocol for call in caller.calls)
 
 
 def platforms_of(component: Component) -> list[Component]:

@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping
 from functools import cached_property
 
+from archlint.analysis.memo import once
 from archlint.system.elements import (
     Broker,
     Caller,
@@ -38,7 +39,7 @@ class Uses:
             return True
         if any(flow.system is component.system for flow in component.entered_by):
             return True
-        if any(component in flow.through for flow in component.system.flows.values()):
+        if component in _passed_by_flows(component.system):
             return True
         if isinstance(component, Service | External) and _applies_changes(component):
             return True
@@ -73,6 +74,11 @@ class Uses:
             if not _only_describes(mention)
             and (component := _referenced_component(system, mention.reference)) is not None
         )
+
+
+@once
+def _passed_by_flows(system: System) -> set[Component]:
+    return {network for flow in system.flows.values() for network in flow.through}
 
 
 def _only_describes(mention: Mention) -> bool:

@@ -11,7 +11,8 @@ from archlint.analysis.load.callers import calls_to
 from archlint.analysis.load.consumers import consumers
 from archlint.analysis.load.instances import scale
 from archlint.analysis.load.mitigations import confines_retries, is_shed
-from archlint.analysis.requests.kinds import may_cause
+from archlint.analysis.memo import once
+from archlint.analysis.requests.kinds import first_of_its_kind, may_cause
 from archlint.analysis.technology import does
 from archlint.analysis.timing.proxies import longest_wait
 from archlint.analysis.timing.retry_policy import (
@@ -467,7 +468,7 @@ def _remedy_for_unlimited(call: Call, analyses: Analyses) -> Remedy:
 
 def _outlasting_retry_findings(call: Call, tries: float, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if all tries of the call together take longer than its callers wait."""
-    if not call.follows_request or _is_cancelled(call):
+    if not call.follows_request or _is_cancelled(first_of_its_kind(call)):
         raise NotApplicable
     limit = need(call, _deadline(call, analyses))
     if limit == math.inf:
@@ -517,7 +518,7 @@ def _remedy_for_outlasting(
     propagate = "Stop at the deadline of the caller (" + quoted_edit("deadline: propagated") + ")"
     reason = f"so that all tries fit into {show(limit, 's')}"
     outer_calls = calls_that_wait_for(call)
-    keeps_a_retry = fewer_attempts.text != "1" or any(map(is_retried, outer_calls))
+    keeps_a_retry = fewer_attempts.text != "1" or _is_retried_above(first_of_its_kind(call))
     if one_try <= limit and keeps_a_retry:
         return either(
             "Set `retries.attempts` to " + edit("retries.attempts", fewer_attempts.text) + f", {reason}", propagate
@@ -531,6 +532,11 @@ def _remedy_for_outlasting(
     if is_limit_of_callers and (longer := advice.lengthen(outer_calls, (call,))):
         return either(longer + ", so that callers wait for a second try", propagate)
     return either(propagate)
+
+
+@once
+def _is_retried_above(call: Call) -> bool:
+    return any(map(is_retried, calls_that_wait_for(call)))
 
 
 def _attempts_that_fit(call: Call, tries: float, one_try: float, limit: float) -> Clear:
@@ -547,6 +553,7 @@ def _fails_slowly(call: Call) -> bool:
     return not TAKES_A_WHOLE_TRY.isdisjoint(retried_on(call))
 
 
+@once
 def _is_cancelled(call: Call) -> bool:
     """Return whether the work stops when callers give up, because every call that leads to it cancels it."""
     incoming = [outer for outer in call.caller.incoming_calls if may_cause(outer, call)]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
+from archlint.analysis.memo import once
 from archlint.analysis.primitives.effects import ends_before
 from archlint.analysis.primitives.idempotency import shortfall_of_idempotency
 from archlint.analysis.protections.model import assumed_by
@@ -16,6 +17,7 @@ from archlint.plugin import (
     WARNING,
     Cache,
     Call,
+    Caller,
     Datastore,
     External,
     Finding,
@@ -105,9 +107,7 @@ def side_effect_before_durable_write(call: Call, analyses: Analyses) -> Iterator
         datastores: {balances: {}}
         externals: {cards: {}}
     """
-    record = next(
-        (write for calls in made_together(call.caller.calls) if (write := _record_written_after(call, calls))), None
-    )
+    record = _record_written_after(call)
     if record is None or _is_a_recorded_step(call):
         raise NotApplicable
     if call.spec.idempotency is None and _goes_to_external(call):
@@ -162,12 +162,19 @@ def _is_a_recorded_step(call: Call) -> bool:
     )
 
 
-def _record_written_after(call: Call, calls: list[Call]) -> Call | None:
+def _record_written_after(call: Call) -> Call | None:
     """Return the first write of a store after the call in one request; None if there is none or one comes before."""
-    if call not in calls:
-        return None
-    writes = [other for other in calls if _keeps_a_record(other)]
-    return None if not all(ends_before(call, other) for other in writes) else next(iter(writes), None)
+    for calls, writes in _requests_with_records(call.caller):
+        if call in calls and all(ends_before(call, write) for write in writes):
+            return writes[0]
+    return None
+
+
+@once
+def _requests_with_records(caller: Caller) -> list[tuple[set[Call], list[Call]]]:
+    """Return the calls of each kind of request that writes a store, and those writes."""
+    requests = ((set(calls), list(filter(_keeps_a_record, calls))) for calls in made_together(caller.calls))
+    return [(calls, writes) for calls, writes in requests if writes]
 
 
 def _keeps_a_record(call: Call) -> bool:
@@ -176,7 +183,12 @@ def _keeps_a_record(call: Call) -> bool:
     if not call.writes:
         return False
     if isinstance(target, Service):
-        return any(isinstance(next_call.target, Datastore) and next_call.writes for next_call in target.calls)
+        return _writes_a_store(target)
     if isinstance(target, Cache):
         return target.backed_by is None or target.spec.strategy in ("write-through", "write-back")
     return isinstance(target, Datastore)
+
+
+@once
+def _writes_a_store(service: Service) -> bool:
+    return any(isinstance(call.target, Datastore) and call.writes for call in service.calls)

@@ -11,7 +11,8 @@ from archlint.analysis.cascades.held_slots import holds_a_slot, is_held_apart
 from archlint.analysis.limits.run_limits import run_limit
 from archlint.analysis.load.breakers import FEW
 from archlint.analysis.load.callers import calls_to
-from archlint.analysis.requests.kinds import may_cause
+from archlint.analysis.memo import once
+from archlint.analysis.requests.kinds import first_of_its_kind, may_cause
 from archlint.analysis.technology import stays_open, technology_of
 from archlint.analysis.timing.library_defaults import client_retries
 from archlint.analysis.timing.proxies import longest_wait
@@ -207,9 +208,14 @@ def _wait_limit_phrases(caller: Component, analyses: Analyses, *, in_request: bo
 
 def _hang_spreads(call: Call, analyses: Analyses) -> bool:
     """Return whether callers retry while the first try still waits, or the wait takes the slots of other requests."""
+    return _can_starve_others(call, analyses) or _is_retried_while_it_waits(first_of_its_kind(call))
+
+
+@once
+def _is_retried_while_it_waits(call: Call) -> bool:
     waiting = (outer for outer in calls_to(call.caller) if may_cause(outer, call))
     impatient = (outer for outer in waiting if outer.has_timeout and not outer.spec.cancellation)
-    return _can_starve_others(call, analyses) or any(map(retries_timeouts, impatient))
+    return any(map(retries_timeouts, impatient))
 
 
 def _can_starve_others(call: Call, analyses: Analyses) -> bool:

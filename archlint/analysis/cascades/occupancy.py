@@ -36,7 +36,7 @@ class Demand:
 
     `rates` has the first tries of each call. `answered` has the tries that are answered in the usual time. `waits` has
     the mean seconds that a request which makes the call waits beyond that time. `strained` means that each instance
-    gets more requests than usual.
+    gets more requests than usual. `only` limits it to some of the service's calls, if the others change nothing.
     """
 
     service: Service
@@ -46,6 +46,11 @@ class Demand:
     answered: Mapping[Route, float]
     waits: Mapping[Call, float] = field(default_factory=dict)
     strained: bool = False
+    only: tuple[Call, ...] | None = None
+
+    @property
+    def calls(self) -> tuple[Call, ...]:
+        return tuple(self.service.calls) if self.only is None else self.only
 
     @classmethod
     @once
@@ -54,11 +59,6 @@ class Demand:
         call_rates = ((call, load.of_call_at_least(call)) for call in service.calls if call.spec.phase == "runtime")
         rates = {call: rate.value for call, rate in call_rates if isinstance(rate, Known)}
         return cls(service, count, load.at_least(service), rates, _rates_by_route(rates))
-
-    def hanging(self, waits: Mapping[Call, float]) -> Demand:
-        """Return this demand if the calls in `waits` get no answer, and wait for so many seconds."""
-        answered = {route: rate for route, rate in self.answered.items() if route[0] not in waits}
-        return replace(self, answered=answered, waits=waits)
 
     def adding(self, route: Route, rate: float) -> Demand:
         """Return this demand with `rate` more calls a second on the route."""
@@ -123,7 +123,7 @@ def occupancy(demand: Demand) -> Occupancy:
     waiting = {call: _waiting_requests(call, seconds, demand) for call, seconds in demand.waits.items()}
     slower = [
         call
-        for call in dict.fromkeys((*demand.service.calls, *waiting))
+        for call in dict.fromkeys((*demand.calls, *waiting))
         if waiting.get(call) or exceeds(busy.get(call, 0.0), usual.get(call, 0.0))
     ]
     held_slots = {call: waiting.get(call, 0.0) + busy.get(call, 0.0) / max(1, call.spec.parallel) for call in slower}
@@ -143,6 +143,43 @@ def occupancy(demand: Demand) -> Occupancy:
     )
 
 
+def occupancy_if_hanging(healthy: Demand, waits: Mapping[Call, float]) -> Occupancy:
+    """Return the occupancy if the calls in `waits` get no answer, and all other calls are as in a healthy demand.
+
+    Only the calls that these can hold up are solved, so a service with many calls can ask this for each of them.
+    """
+    calls = _pools_of(healthy.service).held_up_by(waits)
+    rates = {call: healthy.rates[call] for call in calls if call in healthy.rates}
+    answered = _rates_by_route({call: rate for call, rate in rates.items() if call not in waits})
+    return occupancy(replace(healthy, rates=rates, answered=answered, waits=waits, only=calls))
+
+
+@dataclass(frozen=True, slots=True)
+class _Pools:
+    """Which calls of a service share a pool with a size. `kept` are those whose pool has `per_thread` connections."""
+
+    position: Mapping[Call, int]
+    sharing: Mapping[Call, list[Call]]
+    kept: list[Call]
+
+    def held_up_by(self, hanging: Collection[Call]) -> tuple[Call, ...]:
+        """Return the hanging calls and those that may wait for a connection because of them, in the service's order."""
+        calls = {*self.kept, *(other for call in hanging for other in self.sharing.get(call, [call]))}
+        return tuple(sorted(calls & self.position.keys(), key=self.position.__getitem__))
+
+
+@once
+def _pools_of(service: Service) -> _Pools:
+    pools = _calls_by_pool(tuple(service.calls))
+    per_thread = [pool for pool in pools if any(stated(call.spec, "pool.per_thread") is True for call in pool)]
+    return _Pools(
+        position={call: index for index, call in enumerate(service.calls)},
+        sharing={call: pool for pool in pools for call in pool},
+        kept=[call for pool in per_thread for call in pool],
+    )
+
+
+@once
 def slot_time(service: Service) -> float:
     """Return the mean seconds for which a healthy request holds a slot, or 0 if nothing states that."""
     stated_time = stated(service.spec, slot_time_field(service))
@@ -232,7 +269,7 @@ def _full_pools(
     A pool that is too small on any day is not reported here.
     """
     slots = stated(demand.service.spec, "capacity.concurrency") or math.inf
-    for calls in _calls_by_pool(demand.service):
+    for calls in _calls_by_pool(demand.calls):
         per_instance = connections_of_one(calls[0], stated(calls[0].spec, "pool.size"))
         siblings = dict.fromkeys(sibling for call in calls for sibling in made_while_kept(call))
         held_for_others = math.fsum(waiting.get(sibling, 0.0) for sibling in siblings)
@@ -252,10 +289,10 @@ def _full_pools(
 
 
 @once
-def _calls_by_pool(service: Service) -> list[list[Call]]:
-    """Return the service's calls, grouped by shared pool. Only pools with a size count, and its call is first."""
+def _calls_by_pool(calls_of_service: tuple[Call, ...]) -> list[list[Call]]:
+    """Return the calls, grouped by shared pool. Only pools with a size count, and its call is first."""
     by_pool: dict[object, list[Call]] = {}
-    for call in service.calls:
+    for call in calls_of_service:
         if call.spec.phase == "runtime" and is_stated(call.spec.pool):
             by_pool.setdefault(pool_of(call), []).append(call)
     sized = (sorted(calls, key=lambda call: not stated(call.spec, "pool.size")) for calls in by_pool.values())

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.duplicates.causes import Conflict, Fallback, Hedge, Resend, Restart, Retry
+from archlint.analysis.memo import once
 from archlint.analysis.orchestration import is_scheduled
 from archlint.analysis.primitives.effects import effects_of_messages, servers_of, stays_in_a_store
 from archlint.analysis.primitives.joint_writes import in_one_request, transactions_over
@@ -115,8 +116,8 @@ def later_conflict(call: Call) -> Conflict | None:
 
     That store cannot roll this write back.
     """
-    for retried in call.caller.calls:
-        if not _is_retried_after_conflict(retried) or not _precedes_elsewhere(call, retried):
+    for retried in _retried_after_conflicts(call.caller):
+        if not _precedes_elsewhere(call, retried):
             continue
         transactions = transactions_over(call.caller, [*call.targets, *retried.targets])
         # A saga or a two-phase commit rolls back both writes.
@@ -125,8 +126,10 @@ def later_conflict(call: Call) -> Conflict | None:
     return None
 
 
-def _is_retried_after_conflict(call: Call) -> bool:
-    return "conflict" in retried_on(call) and is_retried(call) and stays_in_a_store(call)
+@once
+def _retried_after_conflicts(caller: Caller) -> list[Call]:
+    retried = (call for call in caller.calls if "conflict" in retried_on(call) and is_retried(call))
+    return list(filter(stays_in_a_store, retried))
 
 
 def _precedes_elsewhere(first: Call, second: Call) -> bool:

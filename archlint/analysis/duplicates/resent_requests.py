@@ -142,6 +142,7 @@ def _is_passed_on(call: Call) -> bool:
     return call.spec.idempotency is None and all(map(_only_passes_writes_on, link_of(call).targets))
 
 
+@once
 def _only_passes_writes_on(target: Component) -> bool:
     """Return whether the target is a topic with readers, or writes or publishes and is not known to keep state."""
     if isinstance(target, Topic | Network):

@@ -15,22 +15,33 @@ class Nearest(Generic[N]):
     """Searches the nodes `following` a node for one that `is_goal`, and continues behind those that it `passes`.
 
     Each node is examined once for all searches. Of goals that are equally near, the one on the first way counts, so
-    the order of the searches changes no result.
+    the order of the searches changes no result. Nodes with the same `kind` have the same nodes following them, so only
+    the first of them is searched behind.
     """
 
     def __init__(
-        self, following: Callable[[N], Iterable[N]], passes: Callable[[N], bool], is_goal: Callable[[N], bool]
+        self,
+        following: Callable[[N], Iterable[N]],
+        passes: Callable[[N], bool],
+        is_goal: Callable[[N], bool],
+        kind: Callable[[N], Hashable] = lambda node: node,
     ) -> None:
         self._following = following
         self._passes = passes
         self._is_goal = is_goal
+        self._kind = kind
+        self._first_by_kind: dict[Hashable, N] = {}
         self._found: dict[N, tuple[int, N] | None] = {}
 
     def behind(self, start: N) -> N | None:
+        start = self._first_of_its_kind(start)
         if start not in self._found:
             self._search(start)
         found = self._found[start]
         return None if found is None else found[1]
+
+    def _first_of_its_kind(self, node: N) -> N:
+        return self._first_by_kind.setdefault(self._kind(node), node)
 
     def _search(self, start: N) -> None:
         """Store the steps to the nearest goal, and that goal, for the start and all new nodes behind it."""
@@ -41,7 +52,8 @@ class Nearest(Generic[N]):
             following = list(self._following(node))
             goal = next(filter(self._is_goal, following), None)
             found[node] = None if goal is None else (1, goal)
-            ways[node] = list(filter(self._passes, following)) if goal is None else []
+            passed = filter(self._passes, following) if goal is None else ()
+            ways[node] = list(dict.fromkeys(map(self._first_of_its_kind, passed)))
             return [later for later in ways[node] if later not in self._found]
 
         queue = deque(postorder([start], new_nodes_behind))

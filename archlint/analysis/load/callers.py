@@ -6,11 +6,12 @@ from collections.abc import Iterable, Iterator
 
 from archlint.analysis.load.instances import greatest, surge
 from archlint.analysis.load.offered_load import Load
+from archlint.analysis.memo import once
 from archlint.analysis.settings.meanings import counts_for
 from archlint.analysis.technology import does
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.analysis.values import Derived, Known, Unknown
-from archlint.system.elements import NONE, Call, Client, Component, Job, Network, Topic, present, stated
+from archlint.system.elements import NONE, Call, Caller, Client, Component, Job, Network, Topic, present, stated
 
 
 def calls_to(component: Component, *, at_the_primary: bool = False) -> Iterator[Call]:
@@ -83,8 +84,15 @@ def pool_of(call: Call) -> object:
 
 def sharing_pool(call: Call) -> list[Call]:
     """Return the caller's calls that use the same pool as this call, in their order."""
-    pool = pool_of(call)
-    return [other for other in call.caller.calls if other is call or pool_of(other) == pool]
+    return _calls_by_pool(call.caller).get(pool_of(call), [])
+
+
+@once
+def _calls_by_pool(caller: Caller) -> dict[object, list[Call]]:
+    by_pool: dict[object, list[Call]] = {}
+    for call in caller.calls:
+        by_pool.setdefault(pool_of(call), []).append(call)
+    return by_pool
 
 
 def connects_each_time(call: Call) -> bool:

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.pace import Run, periodic_rate, run_of
+from archlint.analysis.memo import once
 from archlint.analysis.values import Known
 from archlint.system.elements import Consume, Topic, stated
 from archlint.time_units import HOUR
@@ -58,5 +59,6 @@ def peak_for_consumer(topic: Topic, load: Load, lag: float | None) -> float:
     return lasting if lag is None else max(lasting, rate_within_lag(topic, load, lag))
 
 
+@once
 def _runs_into(topic: Topic) -> list[Run]:
     return [run for publish in topic.publishers if (run := run_of(publish)) is not None]

@@ -24,7 +24,10 @@ from archlint.system.elements import Call, Component, Publish, Service, System, 
 def open_publishes(load: Load) -> dict[Publish, float]:
     """Return the publishes that state no frequency, each with the messages assumed for one request."""
     publishes = (publish for system in load.systems.values() for publish in system.publishes)
-    return {publish: _default_share(publish, load) for publish in publishes if _has_unstated_frequency(publish, load)}
+    unstated = [publish for publish in publishes if _has_unstated_frequency(publish, load)]
+    # Dead letters are exceptions: no default fits them.
+    dead_letters = set(filter(_takes_dead_letters, {publish.topic for publish in unstated if publish.topic}))
+    return {publish: _default_share(publish, load) for publish in unstated if publish.topic not in dead_letters}
 
 
 def _has_unstated_frequency(publish: Publish, load: Load) -> bool:
@@ -35,11 +38,13 @@ def _has_unstated_frequency(publish: Publish, load: Load) -> bool:
         return False
     if not load.states_no_frequency(publish):
         return False
-    # Dead letters, and messages that a worker puts back, are exceptions: no default fits them.
-    if any(edge.kind == "dead_letter" for edge in topic.incoming):
-        return False
+    # Messages that a worker puts back are exceptions: no default fits them.
     is_worker = isinstance(service, Service) and load.only_consumes(service)
     return not (is_worker and any(consume.topic is topic for consume in service.consumes))
+
+
+def _takes_dead_letters(topic: Topic) -> bool:
+    return any(edge.kind == "dead_letter" for edge in topic.incoming)
 
 
 def _default_share(publish: Publish, load: Load) -> float:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Iterator
+from itertools import islice
 
 from archlint.analysis.load.callers import connections_of_one
 from archlint.analysis.load.instances import greatest, rate_of_one
@@ -110,11 +111,10 @@ def _sheds_or_forwards_to_shedder(service: Service, call: Call, gateways: int) -
     """Return whether the service sheds excess load, or only passes the call on to a service that does."""
     if (sheds_load(service) or rate_limit(service) is not None) and refuses_excess(service):
         return True
-    next_calls = (
-        [next_call for next_call in service.calls if next_call.follows_request and may_cause(call, next_call)]
-        if gateways
-        else []
-    )
+    if not gateways:
+        return False
+    caused = (next_call for next_call in service.calls if next_call.follows_request and may_cause(call, next_call))
+    next_calls = list(islice(caused, 2))
     return len(next_calls) == 1 and not is_retried(next_calls[0]) and is_shed(next_calls[0], gateways - 1)
 
 

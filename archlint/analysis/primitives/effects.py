@@ -58,7 +58,13 @@ def _is_caused_by(effect: Call | Publish, call: Call) -> bool:
 
 def is_only_way_in(call: Call, service: Caller) -> bool:
     """Return whether all the work of the service comes by this call."""
-    return not service.entered_by and not service.consumes and list(service.incoming_calls) == [call]
+    return _only_way_in(service) is call
+
+
+@once
+def _only_way_in(service: Caller) -> Call | None:
+    calls = service.incoming_calls
+    return calls[0] if len(calls) == 1 and not service.entered_by and not service.consumes else None
 
 
 def commits_with_write(publish: Publish) -> bool:

@@ -5,6 +5,7 @@ A guard is stated (`guard: true`), or only suggested by a keyed write that comes
 
 from __future__ import annotations
 
+from archlint.analysis.memo import once
 from archlint.analysis.primitives.effects import effects_of, ends_before
 from archlint.analysis.primitives.idempotency import is_guard, shortfall_of_idempotency
 from archlint.analysis.primitives.key_stores import shortfall_of_key_store
@@ -21,6 +22,7 @@ from archlint.analysis.requests.kinds import routes_among
 from archlint.system.elements import NONE, Call, Caller, Flow, Publish
 
 
+@once
 def guards_of(caller: Caller) -> list[Call]:
     """Return the writes by which a store can refuse a request, and those that are stated to."""
     return list(filter(_may_guard, effects_of(caller)))
@@ -46,7 +48,7 @@ def verdict_of_guards(write: Call | Publish, guards: list[Call], flow: Flow | No
 
 def verdict_of_stated_guards(write: Call | Publish) -> Protection | Shortfall | None:
     """Return whether a stated guard stops any repeated work before the write; None if none is stated."""
-    return verdict_of_guards(write, [call for call in _calls_of_same_work(write) if call.spec.guard], None)
+    return verdict_of_guards(write, [call for call in _guards_of_same_work(write) if call.spec.guard], None)
 
 
 def is_guarded(write: Call | Publish) -> bool:
@@ -55,7 +57,7 @@ def is_guarded(write: Call | Publish) -> bool:
 
 def suggested_guard(write: Call | Publish) -> Call | None:
     """Return a keyed write that would stop a repeat before this one, if its call stated `guard: true`."""
-    unstated = (call for call in _calls_of_same_work(write) if call.spec.guard is None and is_guard(call))
+    unstated = (call for call in _guards_of_same_work(write) if call.spec.guard is None and is_guard(call))
     return next((guard for guard in unstated if guard is not write and not _shortfall(guard, write, None)), None)
 
 
@@ -65,14 +67,14 @@ def shortfall_of_unstated_guard(write: Call) -> Shortfall | None:
     return None if guard is None else GUARD_IS_NOT_STATED.shortfall(caller=guard.caller.label, store=guard.called)
 
 
-def _calls_of_same_work(write: Call | Publish) -> list[Call]:
-    """Return the writes of the request, message or run that makes this write, or those of its timer."""
+def _guards_of_same_work(write: Call | Publish) -> list[Call]:
+    """Return the possible guards of the request, message or run that makes this write, or those of its timer."""
     if isinstance(write, Publish):
-        return effects_of(write.publisher)
+        return guards_of(write.publisher)
     if write.trigger == "request":
-        return effects_of(write.caller)
+        return guards_of(write.caller)
     calls = (call for call in write.caller.calls if call.may_write and call.trigger == write.trigger)
-    return [call for call in calls if call.spec.every == write.spec.every]
+    return [call for call in calls if call.spec.every == write.spec.every and _may_guard(call)]
 
 
 def _shortfall(guard: Call, write: Call | Publish, flow: Flow | None) -> Shortfall | None:

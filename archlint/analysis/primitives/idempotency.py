@@ -34,7 +34,7 @@ from archlint.analysis.protections.model import Protection, Shortfall
 from archlint.analysis.replication.writes import agrees_on_each_write
 from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.technology import behaves
-from archlint.system.elements import NONE, Call, Consume, Publish, Service, System, stated, works
+from archlint.system.elements import NONE, Call, Caller, Consume, Publish, Service, System, stated, works
 
 if TYPE_CHECKING:
     from archlint.manifest.models.common import IdempotencySpec
@@ -124,12 +124,14 @@ def verdict_of_transaction(write: Call) -> Protection | Shortfall | None:
 
 def keyed_write_nearby(write: Call) -> Call | None:
     """Return another write of the caller that has a key or a condition, and could commit together with this one."""
-    keyed = (
-        call
-        for call in effects_of(write.caller)
-        if call is not write and call.spec.idempotency not in (None, NONE, "natural")
-    )
+    keyed = (call for call in _keyed_effects(write.caller) if call is not write)
     return next((call for call in keyed if can_commit_together([*call.targets, *write.targets])), None)
+
+
+@once
+def _keyed_effects(caller: Caller) -> list[Call]:
+    """Return the effects that state a key or a condition."""
+    return [call for call in effects_of(caller) if call.spec.idempotency not in (None, NONE, "natural")]
 
 
 def skips_resent_messages(consume: Consume) -> bool:
@@ -186,7 +188,7 @@ def _is_stopped(sent: Sent) -> bool:
     if isinstance(sent, Call):
         return _follows_a_guard(sent)
     # A manifest does not say when a publish is made, so any guard may come first.
-    return commits_with_write(sent) or is_deduplicated(sent) or any(map(is_guard, effects_of(sent.publisher)))
+    return commits_with_write(sent) or is_deduplicated(sent) or any(map(is_guard, _keyed_effects(sent.publisher)))
 
 
 def _lets_repeats_pass(sent: Sent) -> bool:
@@ -216,7 +218,7 @@ def is_guard(call: Call) -> bool:
 
 
 def _follows_a_guard(write: Call) -> bool:
-    guards = (other for other in effects_of(write.caller) if is_guard(other) and _is_done_before(other, write))
+    guards = (other for other in _keyed_effects(write.caller) if is_guard(other) and _is_done_before(other, write))
     return any(shortfall_of_key_store(guard, write) is None for guard in guards)
 
 

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from archlint.analysis.memo import once
 from archlint.analysis.requests.slo_scope import has_counted_data, is_best_effort, is_critical
-from archlint.system.elements import NONE, Component, Publish, Topic, stated
+from archlint.system.elements import NONE, Component, Publish, System, Topic, stated
 
 SHORT_LIFE = 3600.0
 """With a `max_age` up to so many seconds, an ordinary outage of consumers drops messages: their owner accepts that."""
@@ -15,13 +16,16 @@ def is_disposable(topic: Topic | None, *ends: Component) -> bool:
         return True
     if topic is None:
         return False
+    age = topic.spec.max_age
+    if not isinstance(age, float) or age > SHORT_LIFE or is_guaranteed(topic):
+        return False
     systems = {topic.system, *(end.system for end in ends)}  # the dead letters of a third system help only that one
-    consumes = (consume for consume in topic.consumers if consume.system in systems)
-    age, has_dead_letters = (
-        topic.spec.max_age,
-        any(consume.spec.dead_letter not in (None, NONE) for consume in consumes),
-    )
-    return isinstance(age, float) and age <= SHORT_LIFE and not has_dead_letters and not is_guaranteed(topic)
+    return systems.isdisjoint(_systems_with_dead_letters(topic))
+
+
+@once
+def _systems_with_dead_letters(topic: Topic) -> set[System]:
+    return {consume.system for consume in topic.consumers if consume.spec.dead_letter not in (None, NONE)}
 
 
 def is_stated_disposable(topic: Topic | None, *ends: Component) -> bool:
@@ -65,10 +69,13 @@ def is_guaranteed(component: Component) -> bool:
 
     Seats count as stock.
     """
-    system = component.system
-    return bool(system.spec.requires or any(flow.spec.requires for flow in system.flows.values())) or has_counted_data(
-        system
-    )
+    return _has_guarantees(component.system)
+
+
+@once
+def _has_guarantees(system: System) -> bool:
+    requires = system.spec.requires or any(flow.spec.requires for flow in system.flows.values())
+    return bool(requires) or has_counted_data(system)
 
 
 def _is_best_effort(component: Component) -> bool:

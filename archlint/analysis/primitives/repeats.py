@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Hashable, Iterable, Iterator
 
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.nearest import Nearest
@@ -18,7 +18,7 @@ class Trail(NamedTuple):
     """A search behind a call, over any number of links.
 
     `following` gives what a call or publish causes next. The search ends at a call that `is_goal`, and continues behind
-    what it `passes`.
+    what it `passes`. Of a call, `following` may use only what `_kind_of` tells apart.
     """
 
     following: Callable[[Sent], Iterable[Sent]]
@@ -33,7 +33,24 @@ class Trail(NamedTuple):
 
 @once
 def _search(trail: Trail) -> Nearest[Sent]:
-    return Nearest(trail.following, trail.passes, lambda sent: isinstance(sent, Call) and trail.is_goal(sent))
+    return Nearest(trail.following, trail.passes, lambda sent: isinstance(sent, Call) and trail.is_goal(sent), _kind_of)
+
+
+@once
+def _kind_of(sent: Sent) -> Hashable:
+    """Return a key that is equal for calls, or publishes, that cause the same work."""
+    if isinstance(sent, Publish):
+        return sent.topic
+    if any(map(_works_by_caller, workers_behind(sent))):
+        return sent
+    receivers = (sent.target, sent.targets, link_of(sent).targets, sent.fallbacks)
+    return receivers, sent.publishes, sent.spec.duplicates is None
+
+
+@once
+def _works_by_caller(worker: Service | Job) -> bool:
+    """Return whether it may depend on the incoming call which calls and publishes it is known to cause."""
+    return len(worker.incoming_calls) == 1 or any(call.in_flows for call in worker.calls)
 
 
 def relays_repeats(link: Link) -> bool:

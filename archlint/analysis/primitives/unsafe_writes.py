@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from archlint.analysis.memo import once
 from archlint.analysis.primitives.commits import commits_with, shortfall_of_commit
 from archlint.analysis.primitives.effects import (
     IN_THE_SAME_TRANSACTION,  # noqa: F401 - a released name of this module
@@ -56,6 +57,7 @@ from archlint.system.elements import (
 )
 
 
+@once
 def exposed_effects(caller: Caller) -> list[Call]:
     """Return the effects of messages that may count twice."""
     return [call for call in effects_of_messages(caller) if is_exposed(call) and not is_guarded(call)]
@@ -97,10 +99,16 @@ def _verdict_of_targets(call: Call) -> Protection | Shortfall | None:
     if targets and all(_keeps_copies(target) or keeps_objects(target) for target in targets):
         return _stated_harm(call) or REPLACING_TARGET
     if targets and all(_repeats_safely(target) for target in targets):
-        effects = (effect for target in targets if isinstance(target, Service) for effect in effects_of(target))
-        shortfalls = filter(None, map(shortfall_of_idempotency, effects))
+        shortfalls = filter(None, map(_shortfall_of_effects, targets))
         return _stated_harm(call) or next(shortfalls, REPEATABLE_SERVICE)
     return None
+
+
+@once
+def _shortfall_of_effects(target: Component) -> Shortfall | None:
+    """Return why the first of a service's idempotent writes does not hold; None if all do."""
+    effects = effects_of(target) if isinstance(target, Service) else ()
+    return next(filter(None, map(shortfall_of_idempotency, effects)), None)
 
 
 def _stated_harm(call: Call) -> Shortfall | None:
@@ -115,6 +123,7 @@ def _keeps_copies(target: Component) -> bool:
     return target.spec.strategy not in ("write-through", "write-back")
 
 
+@once
 def _repeats_safely(target: Component) -> bool:
     """Return whether the target is a service that makes only idempotent writes."""
     if not isinstance(target, Service) or target.spec.stateful:
@@ -138,6 +147,7 @@ def causes_only_unsafe_writes(call: Call) -> bool:
     return writes_unsafely(call.target)
 
 
+@once
 def writes_unsafely(target: Component | None) -> bool:
     """Return whether each request to the target makes a write with `idempotency: none`, and none with a protection.
 
@@ -162,6 +172,7 @@ def _may_be_safe(call: Call) -> bool:
     return bool(call.spec.idempotency != NONE)
 
 
+@once
 def _effects_of_each_request(target: Component | None) -> list[Call]:
     if not isinstance(target, Service) or target.consumes:
         return []

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections import OrderedDict, defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 
 from archlint.analysis.formulas.closures.bits import Bits
 from archlint.analysis.memo import once
@@ -219,6 +219,34 @@ def call_flows() -> CallFlows:
 def may_cause(outer: Call, inner: Call) -> bool:
     """Return whether the requests of `outer` can make its target's call `inner`; not if their flows differ."""
     return call_flows().may_cause(outer, inner)
+
+
+def calls_to_same_targets(call: Call) -> Sequence[Call]:
+    """Return the caller's calls that have the targets of this one, in their order."""
+    return _calls_by_targets(call.caller).get(call.targets, ())
+
+
+@once
+def _calls_by_targets(caller: Caller) -> dict[tuple[Component, ...], list[Call]]:
+    by_targets: dict[tuple[Component, ...], list[Call]] = {}
+    for call in caller.calls:
+        by_targets.setdefault(call.targets, []).append(call)
+    return by_targets
+
+
+def first_of_its_kind(call: Call) -> Call:
+    """Return the first call of the same caller that exactly the same incoming calls may cause."""
+    return _first_calls_by_kind(call.caller).get(_kind_of(call), call)
+
+
+@once
+def _first_calls_by_kind(caller: Caller) -> dict[Hashable, Call]:
+    return {_kind_of(call): call for call in reversed(caller.calls)}
+
+
+def _kind_of(call: Call) -> Hashable:
+    """Return all that `may_cause` asks of an inner call, apart from its caller."""
+    return call.made_for, call.operation, call.writes
 
 
 def may_follow_a_message(send: Send, sender: Component) -> bool:

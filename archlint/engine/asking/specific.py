@@ -71,7 +71,15 @@ def flows_behind(calls: Sequence[Call], flows: Iterable[Flow]) -> list[Flow]:
     """Return the flows whose requests lead to one of the calls, directly or through messages."""
     callers = {call.caller for call in calls}
     on_the_way = callers | _upstream(callers)
-    return [flow for flow in flows if any(send in calls or _leads_to(send, on_the_way) for send in _first_sends(flow))]
+    services = (component for component in on_the_way if isinstance(component, Service))
+    topics = {consume.topic for service in services for consume in service.consumes if consume.topic}
+
+    def leads_there(send: Call | Publish) -> bool:
+        if isinstance(send, Call):
+            return send in calls or not on_the_way.isdisjoint(send.targets)
+        return send.topic in topics
+
+    return [flow for flow in flows if any(map(leads_there, _first_sends(flow)))]
 
 
 def _first_sends(flow: Flow) -> list[Call | Publish]:
@@ -79,12 +87,6 @@ def _first_sends(flow: Flow) -> list[Call | Publish]:
     entry = flow.entry
     sends: list[Call | Publish] = [*entry.calls, *entry.publishes] if isinstance(entry, Caller) else []
     return [send for send in sends if send.taken_by(flow) is not False]
-
-
-def _leads_to(send: Call | Publish, components: set[Component]) -> bool:
-    if isinstance(send, Call):
-        return not components.isdisjoint(send.targets)
-    return send.topic is not None and any(consume.consumer in components for consume in send.topic.consumers)
 
 
 def _upstream(components: Iterable[Component]) -> set[Component]:

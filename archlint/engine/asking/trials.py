@@ -285,9 +285,10 @@ def _places(causes: Iterable[tuple[Raised, Path]]) -> tuple[Place, ...]:
     """Return one Place for each distinct path among the causes, in their order."""
     places: dict[Path, Place] = {}
     for raised, path in causes:
-        system = raised.finding.at.system
-        line = answer_line(system, path, field_questions()[route_pattern(path)])
-        places.setdefault(path, Place(_route(system, path), label_at(system, path), raised.finding.at.path, line))
+        if path not in places:
+            system = raised.finding.at.system
+            line = answer_line(system, path, field_questions()[route_pattern(path)])
+            places[path] = Place(_route(system, path), label_at(system, path), raised.finding.at.path, line)
     return tuple(places.values())
 
 

@@ -10,6 +10,8 @@ from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, ro
 from archlint.analysis.load.amplification import calls_to, ends_given_up_work
 from archlint.analysis.load.instances import estimated_rate, fewest, greatest
 from archlint.analysis.load.mitigations import adapts, limit_in_flight, sheds_load
+from archlint.analysis.memo import once
+from archlint.analysis.requests.kinds import calls_to_same_targets
 from archlint.analysis.timing.retry_policy import (
     first_to_give_up,
     given_up_after,
@@ -361,7 +363,7 @@ def _remedy_for_inversion(call: Call, overrun: TooLong, outer_timeout: float, an
     propagate = "Pass the deadline of the caller on (" + passed_deadline(overrun.calls) + ")"
     # Another Fix on the screen may shorten the outer timeout.
     if shorter := advice.shorten(overrun.calls, advice.planned(call)) or advice.shorten(overrun.calls, outer_timeout):
-        note = ", so that all tries end in time" if any(map(retries_timeouts, overrun.calls)) else ""
+        note = ", so that all tries end in time" if _any_retries_timeouts(overrun.calls) else ""
         return either(shorter + f"{note}", propagate)
     if longer := advice.lengthen([call], overrun.calls):
         slowest = advice.slowest(overrun.calls)
@@ -369,12 +371,17 @@ def _remedy_for_inversion(call: Call, overrun: TooLong, outer_timeout: float, an
     return either(propagate)
 
 
+@once  # each caller of a service asks for the same calls
+def _any_retries_timeouts(calls: tuple[Call, ...]) -> bool:
+    return any(map(retries_timeouts, calls))
+
+
 def _overruns_only_with_late_answers(call: Call, outer_timeout: float, analyses: Analyses) -> bool:
     """Return whether only several answers just before their timeouts can exceed the outer timeout.
 
     A target that hangs then fails the request in time.
     """
-    calls_to_target = [other for other in call.caller.calls if other.follows_request and other.targets == call.targets]
+    calls_to_target = [other for other in calls_to_same_targets(call) if other.follows_request]
     times_held = (time_held(other, analyses.retries) for other in calls_to_target)
     fits = all(isinstance(time, Known) and not exceeds(time.value, outer_timeout) for time in times_held)
     return call in calls_to_target and fits and all(other.is_hard for other in calls_to_target)

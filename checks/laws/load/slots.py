@@ -8,13 +8,14 @@ from collections.abc import Iterable, Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.background import may_be_late
 from archlint.analysis.cascades.held_slots import fills_its_bulkhead, holds_a_slot, is_held_apart
-from archlint.analysis.cascades.occupancy import Demand, Occupancy, occupancy
+from archlint.analysis.cascades.occupancy import Demand, Occupancy, occupancy_if_hanging
 from archlint.analysis.formulas.tail import slowest_healthy
 from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
 from archlint.analysis.load.breakers import FEW, largest_single_cause
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.storms import queue_wait
 from archlint.analysis.load.waiting import requests_making, requests_waiting
+from archlint.analysis.requests.kinds import calls_to_same_targets
 from archlint.analysis.timing.retry_policy import try_limit, waits
 from archlint.analysis.timing.slow_targets import rounds, time_held, time_waited, tries_of_slow
 from archlint.analysis.values import stated as value_of
@@ -265,7 +266,7 @@ def _occupancy_if_slow(calls: list[Call], count: int, analyses: Analyses) -> Occ
     waiting = {call: time.value for call, time in times if isinstance(time, Known)}
     service = calls[0].caller
     assert isinstance(service, Service)
-    return occupancy(Demand.healthy(service, count, analyses.load).hanging(waiting))
+    return occupancy_if_hanging(Demand.healthy(service, count, analyses.load), waiting)
 
 
 def _describe_waiting(call: Call, usage: Occupancy, waiting: float, calculation: str) -> str:
@@ -378,8 +379,8 @@ def _max_bulkhead_size(usage: Occupancy, count: int) -> int:
 def _calls_to_same_target(call: Call, analyses: Analyses) -> list[Call]:
     """Return the caller's calls that wait for the same target, sorted by waiting requests, the most first."""
     waiting_by_call: list[tuple[float, Call]] = []
-    for other in call.caller.calls:
-        if other is call or (other.targets == call.targets and other.targets and holds_a_slot(other)):
+    for other in calls_to_same_targets(call):
+        if other is call or (other.targets and holds_a_slot(other)):
             waiting = requests_waiting([other], analyses.load, analyses.retries, at_least=True)
             if (
                 isinstance(waiting, Known)
