@@ -1,8 +1,8 @@
 """How much more time twice as much takes, for systems in which much is joined: `python -m benchmarks.doubling`.
 
-Workspaces whose systems call each other in a ring or in layers, a hub that all call and that calls all, and a complete
-graph. The time is the processor's, the least of some rounds; a ratio to the growth of the files, which have an edge for
-each call. No limit of time ends a check here.
+Workspaces whose systems call each other in a ring or in layers, a hub that all call and that calls all, a store and a
+topic that all use, and a complete graph. The time is the processor's, the least of some rounds; a ratio to the growth
+of the files, which have an edge for each call. No limit of time ends a check here.
 """
 
 from __future__ import annotations
@@ -21,6 +21,7 @@ MOST = 1.3
 """Times the growth of the files that the time may grow."""
 
 SERVICES_OF_ONE = 5
+SLOTS = "capacity: {per_replica: 100/s, concurrency: 20}, latency: {mean: 50ms, p99: 400ms}"
 
 
 def ring(systems: int) -> dict[str, str]:
@@ -47,13 +48,57 @@ def _system(number: int, others: Iterable[int]) -> str:
     return text.replace("{name: shaped}", f"{{name: system-{number:04}}}")
 
 
-def hub(services: int) -> dict[str, str]:
-    """One half calls the hub, which calls the other half."""
+def hub(
+    services: int,
+    inward: str = "timeout: 1s, retries: {attempts: 2}",
+    outward: str = "access: read, timeout: 100ms",
+    body: str = PLACED,
+) -> dict[str, str]:
+    """One half calls the hub, which calls the other half. The texts are the fields of the calls and the services."""
     half = services // 2
-    callers = [service(i, PLACED, call("hub", "timeout: 1s, retries: {attempts: 2}")) for i in range(half)]
-    called = [service(i, PLACED) for i in range(half, services)]
-    middle = f"  hub: {{{PLACED}, calls: [{', '.join(call(name(i)) for i in range(half, services))}]}}\n"
+    callers = [service(i, body, call("hub", inward)) for i in range(half)]
+    called = [service(i, body) for i in range(half, services)]
+    middle = f"  hub: {{{body}, calls: [{', '.join(call(name(i), outward) for i in range(half, services))}]}}\n"
     return {"hub": sections(services=[*callers, middle, *called], flows=[flow(i, i) for i in range(half)])}
+
+
+def writing_hub(services: int) -> dict[str, str]:
+    """A hub whose callers retry writes, and whose own retried writes nothing recognises."""
+    inward = "access: write, timeout: 1s, retries: {attempts: 3}"
+    return hub(services, inward, "access: write, timeout: 100ms, idempotency: none, retries: {attempts: 2}")
+
+
+def hanging_hub(services: int) -> dict[str, str]:
+    """An overloaded hub with few slots, in which no call has a timeout."""
+    return hub(services, "timeout: none, pool: 10", "timeout: none, retries: {attempts: 3}", f"{PLACED}, {SLOTS}")
+
+
+def store(services: int) -> dict[str, str]:
+    """Each is the entry of a flow, retries writes to a single store with too few connections, and asks one cache."""
+    calls = call("db", "access: write, timeout: 1s, retries: {attempts: 3}, pool: 20"), call("cache")
+    text = sections(
+        services=[service(i, PLACED, *calls) for i in range(services)],
+        datastores=["  db: {technology: postgresql, nodes: 1, connections: {max: 100}}\n"],
+        caches=["  cache: {technology: redis, nodes: 1}\n"],
+        flows=[flow(i, i) for i in range(services)],
+    )
+    return {"store": text}
+
+
+def topic(services: int) -> dict[str, str]:
+    """One half writes a store and publishes to a topic. The other half consumes it, and charges twice."""
+    half = services // 2
+    publishes, consumes = "publishes: [bus/orders]", "consumes: [{from: bus/orders, dedupe: none}]"
+    publishers = [service(i, f"{PLACED}, {publishes}", call("db", "access: write")) for i in range(half)]
+    consumers = [service(i, f"{PLACED}, {consumes}", call("bank", "access: write")) for i in range(half, services)]
+    text = sections(
+        services=[*publishers, *consumers],
+        datastores=["  db: {nodes: 3}\n"],
+        brokers=["  bus: {technology: kafka, nodes: 1, topics: {orders: {partitions: 3, replication_factor: 1}}}\n"],
+        externals=["  bank: {duplicates: harmful}\n"],
+        flows=[flow(i, i) for i in range(half)],
+    )
+    return {"topic": text}
 
 
 def complete(services: int) -> dict[str, str]:
@@ -69,6 +114,10 @@ KINDS: Mapping[str, tuple[Callable[[int], dict[str, str]], int]] = {
     "layers": (layers, 100),
     "hub": (hub, 1000),
     "large-hub": (hub, 4000),
+    "writing-hub": (writing_hub, 2000),
+    "hanging-hub": (hanging_hub, 2000),
+    "store": (store, 2000),
+    "topic": (topic, 2000),
     "complete": (complete, 60),
 }
 """What makes the manifests, and the smaller of the two sizes."""

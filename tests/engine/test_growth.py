@@ -1,12 +1,14 @@
 """Twice as much takes about twice the work, counted in calls of functions: other programs do not change that."""
 
+import cProfile
 import datetime
+import pstats
 
 import pytest
 
 from archlint.engine.registration import load_registry
 from archlint.engine.session import Request, run
-from benchmarks.doubling import MOST, complete, hub
+from benchmarks.doubling import MOST, SLOTS, complete, hanging_hub, hub, store, topic, writing_hub
 from benchmarks.shape_manifests import PLACED, call, flow, name, sections, service
 from tests.counting import counted_calls
 
@@ -28,8 +30,7 @@ def shared_store(services):
     return sections(services=lines, datastores=stores, flows=[flow(0, 0)])
 
 
-def work(text, checks):
-    """How many functions a run calls, those of C included."""
+def check(text, checks):
     request = Request(
         today=datetime.date(2026, 11, 20),
         paths=("-",),
@@ -38,10 +39,15 @@ def work(text, checks):
         select=checks,
         check_timeout=0.0,
     )
-    with counted_calls() as counted:
-        found = run(request, REGISTRY)
+    found = run(request, REGISTRY)
     assert found.faults == ()
     assert not [finding.message for finding in found.findings if finding.code.startswith("MAN00")]
+
+
+def work(text, checks):
+    """How many functions a run calls, those of C included."""
+    with counted_calls() as counted:
+        check(text, checks)
     return counted.calls
 
 
@@ -60,3 +66,39 @@ def test_work_grows_no_faster_than_the_file(make, size, checks):
     small, large = make(size), make(2 * size)
     growth = work(large, checks) / work(small, checks)
     assert growth <= MOST * len(large) / len(small)
+
+
+def hub_of(**fields):
+    return lambda size: hub(size, **fields)["hub"]
+
+
+FEW_SLOTS = f"{PLACED}, {SLOTS}"
+IMPATIENT = "timeout: 100ms, retries: {attempts: 3}"
+JOINED = {
+    "retried writes": lambda size: writing_hub(size)["hub"],
+    "writes with longer timeouts": hub_of(inward=IMPATIENT, outward="timeout: 2s, retries: {attempts: 3}"),
+    "no timeouts": lambda size: hanging_hub(size)["hub"],
+    "no timeouts behind short ones": hub_of(inward=IMPATIENT, outward="timeout: none", body=FEW_SLOTS),
+    "slots and pools": hub_of(inward=IMPATIENT, outward="timeout: 20s, share: 10%, pool: 5", body=FEW_SLOTS),
+    "store": lambda size: store(size)["store"],
+    "topic": lambda size: topic(size)["topic"],
+}
+OF_CALLS = ("PRM", "LAW02", "LAW06", "LAW13", "MAN")
+"""The checks of timeouts, retries, duplicates, slots and load. Those of availability grow until a budget ends them."""
+
+
+def calls_by_function(text):
+    with cProfile.Profile() as profile:
+        check(text, OF_CALLS)
+    return {function: row[1] for function, row in pstats.Stats(profile).stats.items()}
+
+
+@pytest.mark.parametrize("shape", JOINED)
+def test_no_function_is_called_for_each_pair(shape):
+    """The sum of all calls hides a square in a small system. That of one function shows it: nine times, not three."""
+    make = JOINED[shape]
+    check(make(4), OF_CALLS)  # imports, and reads knowledge
+    small, large = calls_by_function(make(20)), calls_by_function(make(60))
+    pairs = 30 * 30  # of a caller and a call, or of a publisher and a consumer
+    frequent = [function for function in small if large.get(function, 0) >= pairs / 2]
+    assert [function for function in frequent if large[function] > 6 * small[function]] == []
