@@ -1,8 +1,12 @@
+import os
 import signal
+import subprocess
+import sys
+import time
 
 import pytest
 
-from archlint.engine.running.time_limit import TimedOut, run_with_time_limit
+from archlint.engine.running.time_limit import WALL_TIME_FACTOR, TimedOut, run_with_time_limit
 
 
 def test_a_limit_that_passes_before_the_action_begins_leaves_no_timer_on():
@@ -14,3 +18,30 @@ def test_a_limit_that_passes_before_the_action_begins_leaves_no_timer_on():
         with pytest.raises(TimedOut):
             run_with_time_limit(1e-7, forever)
         assert signal.getitimer(signal.ITIMER_REAL)[0] == signal.getitimer(signal.ITIMER_PROF)[0] == 0
+
+
+PAUSED = """
+import signal, sys, time
+from concurrent.futures import ThreadPoolExecutor
+from archlint.engine.running.time_limit import run_with_time_limit
+
+def paused():
+    signal.raise_signal(signal.SIGSTOP)
+    time.sleep(0.1)  # the timers have their turn
+
+if sys.argv[2] == "main":
+    run_with_time_limit(float(sys.argv[1]), paused)
+else:
+    ThreadPoolExecutor().submit(run_with_time_limit, float(sys.argv[1]), paused).result()
+"""
+
+
+@pytest.mark.parametrize("thread", ["main", "other"])
+def test_a_pause_of_the_process_is_no_timeout(thread):
+    """As after Ctrl-Z and `fg`."""
+    limit = 0.2
+    with subprocess.Popen([sys.executable, "-c", PAUSED, str(limit), thread]) as process:
+        os.waitid(os.P_PID, process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+        time.sleep(limit * (WALL_TIME_FACTOR + 1))
+        process.send_signal(signal.SIGCONT)
+    assert process.returncode == 0

@@ -1,7 +1,8 @@
 """Stops code that runs for too long, so that one check that hangs does not block the whole run.
 
 The limit is on CPU time, so a busy machine makes no check too slow. Code that waits (for a lock, a socket, a sleep)
-uses no CPU time, and is stopped after WALL_TIME_FACTOR times the limit in real time.
+uses no CPU time, and is stopped when the limit has passed WALL_TIME_FACTOR times in real time. Each time is counted
+when it is noticed, so a pause of the whole process (Ctrl-Z, a frozen container) counts once, however long it is.
 In the main thread of a POSIX system, interval timers interrupt Python code and system calls. Elsewhere a second thread
 raises the exception in the first, which notices it at its next Python instruction. A system call is then only stopped
 when it returns.
@@ -46,9 +47,9 @@ def run_with_time_limit(seconds: float, action: Callable[[], None]) -> None:
     if not seconds:
         action()
         return
-    alarm = _Alarm()
+    alarm = _Alarm(seconds)
     try:
-        if alarm.try_start(seconds):
+        if alarm.try_start():
             alarm.run(action)
         else:
             _run_with_watchdog(seconds, action)
@@ -82,26 +83,28 @@ class _SavedTimer:
 class _Alarm:
     """Two interval timers of the process (real time and CPU time), borrowed for one action."""
 
-    def __init__(self) -> None:
+    def __init__(self, seconds: float) -> None:
         self._has_begun = False
         self._is_active = True
         self._saved_timers: list[_SavedTimer] = []
+        self._seconds = seconds
+        self._waits_left = WALL_TIME_FACTOR
 
-    def try_start(self, seconds: float) -> bool:
+    def try_start(self) -> bool:
         """Start both timers and return True. Return False if the platform has none, or this is not the main thread."""
         if not hasattr(signal, "setitimer"):
             return False
         try:
-            self._start_timer(signal.ITIMER_REAL, signal.SIGALRM, time.monotonic, seconds * WALL_TIME_FACTOR)
+            self._start_timer(signal.ITIMER_REAL, signal.SIGALRM, time.monotonic)
         except ValueError:
             return False
-        self._start_timer(signal.ITIMER_PROF, signal.SIGPROF, time.process_time, seconds)
+        self._start_timer(signal.ITIMER_PROF, signal.SIGPROF, time.process_time)
         return True
 
-    def _start_timer(self, timer: int, signal_number: int, clock: Callable[[], float], seconds: float) -> None:
+    def _start_timer(self, timer: int, signal_number: int, clock: Callable[[], float]) -> None:
         """Start one interval timer with our signal handler, and save its earlier state."""
         handler = signal.signal(signal_number, self._on_signal)
-        remaining, interval = signal.setitimer(timer, seconds, _REPEAT_SECONDS)
+        remaining, interval = signal.setitimer(timer, self._seconds, _REPEAT_SECONDS)
         self._saved_timers.append(
             _SavedTimer(timer, signal_number, clock, clock() if remaining else 0.0, handler, remaining, interval)
         )
@@ -121,11 +124,16 @@ class _Alarm:
                 saved.put_back()
 
     def _on_signal(self, signal_number: int, frame: FrameType | None) -> None:
-        """Mark this thread as timed out, and raise TimedOut if the action is running."""
-        if self._is_active:  # the last signal may come after the action has ended
-            _timed_out_threads.add(get_ident())
-            if self._has_begun:  # before that, nothing would put the timers back
-                raise TimedOut
+        """Count a wait, or mark this thread as timed out and raise TimedOut if the action is running."""
+        if not self._is_active:  # the last signal may come after the action has ended
+            return
+        if signal_number == signal.SIGALRM and self._waits_left > 1:
+            self._waits_left -= 1
+            signal.setitimer(signal.ITIMER_REAL, self._seconds, _REPEAT_SECONDS)
+            return
+        _timed_out_threads.add(get_ident())
+        if self._has_begun:  # before that, nothing would put the timers back
+            raise TimedOut
 
 
 def _run_with_watchdog(seconds: float, action: Callable[[], None]) -> None:
@@ -139,12 +147,12 @@ def _run_with_watchdog(seconds: float, action: Callable[[], None]) -> None:
 
     def watch() -> None:
         """Wait until the action ends. After the limit, raise TimedOut in its thread again and again."""
-        cpu_start, wall_start = cpu_clock(), time.monotonic()
+        cpu_start = cpu_clock()
+        wall_left = seconds * WALL_TIME_FACTOR
         wait = seconds
         while not ended.wait(wait):
-            remaining = min(
-                seconds - (cpu_clock() - cpu_start), seconds * WALL_TIME_FACTOR - (time.monotonic() - wall_start)
-            )
+            wall_left -= wait
+            remaining = min(seconds - (cpu_clock() - cpu_start), wall_left)
             if remaining > 0:
                 wait = max(remaining, 1e-3)
                 continue
