@@ -14,6 +14,7 @@ thousand.
 from __future__ import annotations
 
 import math
+from bisect import bisect_left
 from collections.abc import Callable
 from functools import lru_cache
 
@@ -29,6 +30,9 @@ _GROWTH = 1.05
 """The factor by which groups of ranks grow. In Che's approximation a group counts with its mean popularity."""
 
 _STEPS = 200
+
+_MAX_POWER = 997
+"""The first power of 2 above 1e300."""
 
 
 @lru_cache(maxsize=4096)
@@ -95,10 +99,10 @@ def _characteristic_time(groups: tuple[tuple[float, float], ...], entries: float
 
 
 def _solve_rising(rising: Callable[[float], float], target: float) -> float:
-    """Return the x at which a function that rises from 0 reaches `target`, by doubling and bisection."""
-    low, high = 0.0, 1.0
-    while rising(high) < target and high < 1e300:
-        low, high = high, high * 2
+    """Return the x at which a function that rises from 0 reaches `target`, by bisection of its power, then of x."""
+    power = bisect_left(range(_MAX_POWER), target, key=lambda power: rising(2.0**power))
+    high = 2.0**power
+    low = high / 2 if power else 0.0
     for _ in range(_STEPS):
         middle = (low + high) / 2
         if middle in (low, high) or high - low <= 1e-12 * high:
