@@ -1,7 +1,7 @@
 """Counts work instead of time, so that a busy machine fails no test."""
 
-import sys
 from contextlib import contextmanager
+from cProfile import Profile
 from types import SimpleNamespace
 
 
@@ -9,13 +9,6 @@ from types import SimpleNamespace
 def counted_calls():
     """Count the calls of functions in a block, those of C included. The result is in `.calls` after the block."""
     work = SimpleNamespace(calls=0)
-
-    def count(_frame, event, _argument):
-        work.calls += event in ("call", "c_call")
-
-    before = sys.getprofile()
-    sys.setprofile(count)
-    try:
+    with Profile(subcalls=False) as profile:
         yield work
-    finally:
-        sys.setprofile(before)
+    work.calls = sum(entry.callcount for entry in profile.getstats())
