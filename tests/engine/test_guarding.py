@@ -12,21 +12,23 @@ import pytest
 
 from archlint.engine import exit_codes
 from archlint.engine.configuration.settings import uniform_settings
+from archlint.engine.registration import registry_of
 from archlint.engine.results import Report
 from archlint.engine.running.snapshot import Snapshot
 from archlint.engine.running.time_limit import TimedOut, run_with_time_limit
 from archlint.engine.session import Request, check_sources, exit_code
 from archlint.files.discovery import Source
 from archlint.manifest.loading import load
+from archlint.speedups.process import without_garbage_collection
 from archlint.system.workspace import link
 from archlint.testing import TODAY
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterator
 
     from archlint.engine.registry import Registry
     from archlint.system.elements import System
-    from tests.engine.conftest import MakeRegistry
+    from tests.engine.conftest import MakeRegistry, Site
 
 MANIFEST = """\
 archlint: 1
@@ -131,6 +133,15 @@ def hangs(service: Service, analyses: Analyses) -> Iterator[Finding]:
 '''
 
 
+@pytest.fixture
+def short_limit(site: Site) -> Iterator[None]:
+    """Keep a first import and the collector of cycles out of the time of a check: each can take more than 0.05 s."""
+    checked(registry_of(site.module("warming_up", WITNESS)))
+    with without_garbage_collection():
+        yield
+
+
+@pytest.mark.usefixtures("short_limit")
 @pytest.mark.parametrize("statement", ["pass", "time.sleep(60)", "sum(range(10**6))"])
 def test_a_check_that_hangs_is_stopped_and_named(registry_from: MakeRegistry, statement: str) -> None:
     report = checked(registry_from(HANGING.format(statement=statement) + WITNESS), timeout=0.05)
@@ -173,6 +184,7 @@ def test_outside_the_main_thread_a_check_is_stopped_too(action: Callable[[], Non
     assert outcome == ["stopped"]
 
 
+@pytest.mark.usefixtures("short_limit")
 def test_time_in_which_others_use_the_processor_does_not_count() -> None:
     def waits_longer_than_it_may_run() -> None:
         time.sleep(0.3)
