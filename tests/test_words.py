@@ -81,15 +81,22 @@ def badly_said(text: str) -> list[str]:
 
 def sentences_of(tree: ast.Module) -> Iterator[str]:
     """Texts as a reader gets them: with a space in them, f-strings joined, docstrings and comments left out."""
-    nodes = list(ast.walk(tree))
-    formatted = [node for node in nodes if isinstance(node, ast.JoinedStr)]
-    left_out = {id(part) for whole in formatted for part in ast.walk(whole)}
-    left_out |= {id(node.value) for node in nodes if isinstance(node, ast.Expr)}
-    for whole in formatted:
-        yield "".join(str(part.value) if isinstance(part, ast.Constant) else "X" for part in whole.values)
-    for node in nodes:
-        if isinstance(node, ast.Constant) and isinstance(node.value, str) and id(node) not in left_out:
-            yield node.value
+    waiting: list[object] = [tree]
+    for node in waiting:
+        if isinstance(node, ast.JoinedStr):
+            yield "".join(str(part.value) if isinstance(part, ast.Constant) else "X" for part in node.values)
+            waiting += [part.value for part in node.values if isinstance(part, ast.FormattedValue)]
+        elif isinstance(node, ast.Constant):
+            if isinstance(node.value, str):
+                yield node.value
+        elif isinstance(node, list):
+            waiting += node
+        elif isinstance(node, ast.AST) and not isinstance(node, ast.Name) and not is_docstring(node):
+            waiting += [getattr(node, field) for field in node._fields]
+
+
+def is_docstring(node: ast.AST) -> bool:
+    return isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
 
 
 def names_of(tree: ast.Module) -> Iterator[str]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import itertools
 import math
 import random
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 import networkx as nx
 import pytest
@@ -227,10 +227,17 @@ def test_what_is_too_large_to_be_exact_is_bounded_closely(seed: int) -> None:
     assert worse.low - 3.3 * deviation < share < worse.high + 3.3 * deviation
 
 
+def failed_runs(rng: random.Random, works: float, runs: int) -> Iterator[int]:
+    """Yield the runs in which a node fails. The gaps between them have the geometric distribution."""
+    run = -1
+    while (run := run + 1 + int(math.log(1 - rng.random(), works))) < runs:
+        yield run
+
+
 def sampled(groups: Groups, works: float, seed: int, runs: int = 20_000) -> tuple[float, float]:
     """The share of random states in which node 0 works, and its standard deviation. Nodes need only later ones."""
     rng = random.Random(seed)
-    fails = [sum(1 << run for run in range(runs) if rng.random() > works) for _ in groups]
+    fails = [sum(1 << run for run in failed_runs(rng, works, runs)) for _ in groups]
     for node in sorted(groups, reverse=True):
         for group in groups[node]:
             lost = -1

@@ -109,12 +109,11 @@ def test_grouped_ranks_agree_with_all_of_them(entries: int, exponent: float) -> 
     keys = 100_000
     total = summed(keys, exponent)
     shares = [k**-exponent / total for k in range(1, keys + 1)]
-    low, high = 0.0, 1e12
-    for _ in range(80):
-        middle = (low + high) / 2
-        filled = math.fsum(-math.expm1(-p * middle) for p in shares)
-        low, high = (middle, high) if filled < entries else (low, middle)
-    exact = math.fsum(-p * math.expm1(-p * high) for p in shares)
+    # Newton's method. The entries that are filled rise ever more slowly with the time, so it never goes too far.
+    time = 0.0
+    while (free := entries + math.fsum(math.expm1(-p * time) for p in shares)) > 1e-6:
+        time += free / math.fsum(p * math.exp(-p * time) for p in shares)
+    exact = math.fsum(-p * math.expm1(-p * time) for p in shares)
     assert lru_hit_ratio(entries, keys, exponent) == pytest.approx(exact, abs=2e-4)
 
 

@@ -112,20 +112,24 @@ def analysed(manifest: Manifest) -> tuple[Analyses, dict[str, Component]]:
     return Analyses(systems, Catalogue(), datetime.date(2026, 11, 15)), systems["shop"].components
 
 
-def after_losing(analyses: Analyses, component: Component, flow: str = "buy") -> Affected:
-    return next(found for found in impact(analyses, Loss((component,))).flows if found.flow == flow)
+def after_losing(analyses: Analyses, component: Component) -> dict[str, Affected]:
+    return {found.flow: found for found in impact(analyses, Loss((component,))).flows}
 
 
 def promise_of_buy(analyses: Analyses) -> Any:
     return next(flow for flow in objectives(analyses).flows if flow.flow == "buy")
 
 
+@cache
+def usual_promise(seed: int) -> Any:
+    return promise_of_buy(analysed(generated(seed))[0])
+
+
 def test_slo_does_not_say_meets_where_a_check_reports_the_latency() -> None:
     verdicts = []
     for seed in range(3 * len(SEEDS)):
-        manifest = generated(seed)
-        reported = bool(findings(manifest, *LATENCY_CHECKS))
-        (latency,) = promise_of_buy(analysed(manifest)[0]).latencies
+        reported = bool(findings(generated(seed), *LATENCY_CHECKS))
+        (latency,) = usual_promise(seed).latencies
         assert not (reported and latency.met), seed
         verdicts.append((reported, latency.met))
     assert {(True, False), (True, None), (False, True)} <= set(verdicts)
@@ -140,11 +144,11 @@ def test_what_a_finding_calls_needed_touches_the_flow_when_it_is_lost() -> None:
         analyses, components = analysed(promising)
         # A store that the flow does not need is judged by itself, and its finding names no flow.
         points = [finding for finding in findings(promising, "LAW120") if "buy" in finding.message]
-        for finding in (*points, *findings(requiring, "CAP010")):
-            assert after_losing(analyses, components[finding.component]).failing > 0, (seed, finding.message)
-            named += 1
-        for needed in analyses.requests.needed_by([analyses.systems["shop"].flows["buy"]]):
-            assert after_losing(analyses, needed).failing > 0, (seed, needed)
+        reported = [components[finding.component] for finding in (*points, *findings(requiring, "CAP010"))]
+        named += len(reported)
+        needed = analyses.requests.needed_by([analyses.systems["shop"].flows["buy"]])
+        for component in dict.fromkeys([*reported, *needed]):
+            assert after_losing(analyses, component)["buy"].failing > 0, (seed, component)
     assert named > len(SEEDS)
 
 
@@ -160,7 +164,7 @@ def test_what_required_requests_load_touches_the_flow_when_it_is_lost() -> None:
         analyses, components = analysed(manifest)
         for name, component in components.items():
             if analyses.load.at_least(component):
-                assert after_losing(analyses, component).state != "untouched", (seed, name)
+                assert after_losing(analyses, component)["buy"].state != "untouched", (seed, name)
                 loaded.add(name)
     assert loaded >= {*SERVICES, "db", "copy", "hot", "bank", "mesh"}
 
@@ -193,7 +197,7 @@ def test_one_more_replica_never_lowers_availability(add: Callable[[Manifest, int
     gains = []
     for seed in SEEDS:
         manifest = generated(seed)
-        before = promise_of_buy(analysed(manifest)[0]).expected
+        before = usual_promise(seed).expected
         add(manifest, seed)
         gains += [now - then for now, then in zip(promise_of_buy(analysed(manifest)[0]).expected, before, strict=True)]
         assert min(gains) > -1e-12, seed
@@ -219,11 +223,14 @@ def by_operation(manifest: Manifest) -> None:
 
 
 def test_naming_a_flow_or_its_only_operation_gives_the_same_answers() -> None:
+    changed = 0
     for seed in SEEDS:
         manifest = generated(seed)
-        by_flow = answers(manifest)
         by_operation(manifest)
-        assert answers(manifest) == pytest.approx(by_flow), seed
+        if manifest != generated(seed):
+            assert answers(manifest) == pytest.approx(answers(generated(seed))), seed
+            changed += 1
+    assert changed > len(SEEDS) / 2
 
 
 def test_a_hard_publish_fails_as_many_requests_as_a_hard_call() -> None:
@@ -234,9 +241,10 @@ def test_a_hard_publish_fails_as_many_requests_as_a_hard_call() -> None:
         manifest["services"]["web"]["calls"].append({"to": "mail", **scope})
         manifest["services"]["web"]["publishes"] = [{"to": "bus/sold", **scope}]
         analyses, components = analysed(manifest)
+        by_call = after_losing(analyses, components["mail"])
+        by_publish = after_losing(analyses, components["bus"])
         for flow in manifest["flows"]:
-            by_call, by_publish = (after_losing(analyses, components[name], flow).failing for name in ("mail", "bus"))
-            assert by_publish == pytest.approx(by_call), seed
+            assert by_publish[flow].failing == pytest.approx(by_call[flow].failing), seed
 
 
 def per_try_timeout(manifest: Manifest) -> None:
