@@ -17,6 +17,7 @@ import sys
 from collections.abc import Iterator, Mapping
 from functools import cache, partial
 from importlib import import_module
+from itertools import chain, product
 from pathlib import Path
 from typing import Any
 
@@ -83,7 +84,7 @@ def patterns_of(schema: Any) -> Iterator[str]:
 def accepted(node: Any, liked: str) -> str:
     """A character that a class or a dot accepts, the liked one if it does."""
     one = compiler.compile(parser.SubPattern(parser.State(), [node]), re.DOTALL)
-    return next(char for char in liked + LIKED + "".join(map(chr, range(33, 0x3000))) if one.fullmatch(char))
+    return next(filter(one.fullmatch, chain(liked, LIKED, map(chr, range(33, 0x3000)))))
 
 
 def frozen(node: Any) -> Any:
@@ -123,33 +124,35 @@ def repetitions(nodes: Nodes, before: Nodes) -> Iterator[tuple[Nodes, Nodes]]:
             yield from repetitions(list(part), prefix)
 
 
-def attacks(pattern: re.Pattern[Any], length: int) -> set[str]:
-    """Texts that go on with what a pattern repeats, with all that leads up to it, or with how it begins."""
+def attacks(pattern: re.Pattern[Any]) -> set[tuple[str, str]]:
+    """Return how texts start and what they repeat: what the pattern repeats, what leads up to that, or both."""
     tree = parser.parse(pattern.pattern, pattern.flags)
     texts = set()
     for prefix, body in repetitions(list(tree), []):
         for liked in LIKED:
             start, pump = sample(prefix, liked), sample(body, liked, 1)
             texts |= {(start, pump), ("", pump), ("", start + pump), ("", start)}
-    return {start + pump * (length // len(pump)) + "\x01" for start, pump in texts if pump}
+    return {(start, pump) for start, pump in texts if pump}
 
 
 def takes_long(pattern: re.Pattern[Any], methods: set[str], seconds: float) -> bool:
     """A tenth of the length is tried first: where steps grow with the square, it takes a hundredth of the time."""
-    if not is_ended(pattern, methods, LENGTH // 10, seconds / 400):
-        return False
-    # Some searches notice the limit only at their end, so the whole length comes last.
-    return any(is_ended(pattern, methods, length, seconds) for length in (LENGTH // 4, LENGTH))
+    distinct_methods = {"findall" if method in METHODS[3:] else method for method in methods}
+    for (start, pump), method in product(sorted(attacks(pattern)), sorted(distinct_methods)):
+        ends = partial(is_ended, pattern, method, start, pump)
+        # Some searches notice the limit only at their end, so the whole length comes last.
+        if ends(LENGTH // 10, seconds / 400) and (ends(LENGTH // 4, seconds) or ends(LENGTH, seconds)):
+            return True
+    return False
 
 
-def is_ended(pattern: re.Pattern[Any], methods: set[str], length: int, seconds: float) -> bool:
-    for text in attacks(pattern, length):
-        given = text if isinstance(pattern.pattern, str) else text.encode("latin-1")
-        for method in {"findall" if method in METHODS[3:] else method for method in methods}:
-            try:
-                run_with_time_limit(seconds, partial(getattr(pattern, method), given))
-            except TimedOut:
-                return True
+def is_ended(pattern: re.Pattern[Any], method: str, start: str, pump: str, length: int, seconds: float) -> bool:
+    text = start + pump * (length // len(pump)) + "\x01"
+    given = text if isinstance(pattern.pattern, str) else text.encode("latin-1")
+    try:
+        run_with_time_limit(seconds, partial(getattr(pattern, method), given))
+    except TimedOut:
+        return True
     return False
 
 

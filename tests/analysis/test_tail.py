@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import random
 from collections.abc import Callable
+from functools import cache
 
 import pytest
 from hypothesis import given
@@ -67,6 +68,7 @@ def quantile(values: list[float], q: float) -> float:
     return sorted(values)[min(len(values) - 1, math.ceil(q * len(values)) - 1)]
 
 
+@cache
 def measured(draw: Draw, seed: int) -> Quantiles:
     """The quantiles that a manifest would state of it, and enough between them to bound closely."""
     rng = random.Random(seed)
