@@ -20,7 +20,7 @@ import math
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from importlib import import_module
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar, get_args
 
 from archlint.analysis.values import Known, Unknown
 from archlint.extension import Extension
@@ -57,7 +57,7 @@ from archlint.system.elements import (
     stated,
 )
 from archlint.system.suppressions import Ignore, Waiver
-from archlint.traits import Trait
+from archlint.traits import LimitKind, OpenField, Trait
 from archlint.version import PLUGIN_API as API_VERSION
 
 if TYPE_CHECKING:
@@ -443,6 +443,8 @@ class Check:
     rules: Mapping[str, str] = field(default_factory=dict, compare=False)
     hides: tuple[str, ...] = ()
     traits: tuple[Trait, ...] = ()
+    limit_kind: LimitKind | None = None
+    asks: OpenField | None = None
     purpose: str = ""
     rises: tuple[Rise, ...] = ()
 
@@ -482,6 +484,8 @@ def check(
     causes: tuple[str, ...] = (),
     rules: Mapping[str, str] | None = None,
     traits: tuple[Trait, ...] = (),
+    limit_kind: LimitKind | None = None,
+    asks: OpenField | None = None,
     purpose: str = "",
     rises: tuple[Rise, ...] = (),
 ) -> Callable[[F], F]:
@@ -506,9 +510,11 @@ def check(
     `CODE/name` then selects or ignores one of them.
 
     `traits` say what the check is, so that the gate, the questions and the trials of Fixes treat it like others of its
-    kind. With a `purpose`, the check runs in the trial of each Fix. If it finds a new risk there, that Fix gets a
-    sentence which starts with the purpose: "So that each replica can start". `{summary}` in it is that of the finding.
-    `rises` are the severities that releases have raised.
+    kind. `limit_kind` is for a check of limits, whose findings name the limit in their `key`. `asks` is a field that
+    the report asks for on behalf of this check. `rises` are the severities that releases have raised.
+
+    With a `purpose`, the check runs in the trial of each Fix. If it finds a new risk there, that Fix gets a sentence
+    which starts with the purpose: "So that each replica can start". `{summary}` in it is that of the finding.
 
     `harm` and `when` order findings of one severity, the worst and soonest first.
     `harm`: 5 data or most requests are lost, or work is done twice, for good, 4 it does not recover automatically,
@@ -524,8 +530,7 @@ def check(
         raise ValueError(f"{code}: harm is 0 to 5, and when is 0 to 4")
     if not all(map(_CAUSE.match, causes)):
         raise ValueError(f"{code}: a cause is component.NAME; or of a call, target, publisher, broker or system")
-    if not _are_traits(traits):
-        raise ValueError(f"{code}: `traits` is a tuple of members of `Trait`")
+    _refuse_unknown_traits(code, traits, limit_kind, asks)
     if malformed := [text for text in (name, *(rules or ())) if not _NAME.match(text)]:
         raise ValueError(f"{malformed[0]!r} is not the name of a check: lower-case words joined by hyphens")
 
@@ -556,12 +561,23 @@ def check(
             causes=causes,
             rules=dict(rules or {}),
             traits=traits,
+            limit_kind=limit_kind,
+            asks=asks,
             purpose=purpose,
             rises=rises,
         )
         return function
 
     return attach
+
+
+def _refuse_unknown_traits(code: str, traits: object, limit_kind: object, asks: object) -> None:
+    if not _are_traits(traits):
+        raise ValueError(f"{code}: `traits` is a tuple of members of `Trait`")
+    if limit_kind is not None and limit_kind not in get_args(LimitKind):
+        raise ValueError(f"{code}: `limit_kind` is one of {', '.join(get_args(LimitKind))}")
+    if asks is not None and asks not in get_args(OpenField):
+        raise ValueError(f"{code}: `asks` is one of {', '.join(get_args(OpenField))}")
 
 
 def _annotations_of(function: CheckFunction) -> dict[str, Any]:

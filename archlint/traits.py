@@ -3,6 +3,13 @@
 from __future__ import annotations
 
 from enum import StrEnum, auto
+from typing import Literal
+
+LimitKind = Literal["hard", "quota", "connections", "recommended", "near", "future"]
+"""The first four are kinds of limits that are exceeded. `near` is almost reached, and growth will reach `future`."""
+
+OpenField = Literal["access", "consumes", "every"]
+"""The fields whose absence no check notices, although a stated load can then be read in two ways."""
 
 
 class Trait(StrEnum):
@@ -17,30 +24,10 @@ class Trait(StrEnum):
     """More load never takes a finding away."""
     PARTITION_LOAD = auto()
     """It compares the load of a partition with a ceiling."""
-    WRITE_LOAD = auto()
-    """It compares the writes of a store with its capacity."""
-    CONSUMER_LOAD = auto()
-    """It compares the messages of a topic with what its consumers take."""
-    OVERLAPPING_RUNS = auto()
-    """It compares the duration of a job with its interval."""
     UNUSED_COMPONENT = auto()
     """It finds the components that nothing calls."""
     NOT_IGNORABLE = auto()
     """Only a waiver or a baseline accepts its findings."""
-
-    # Limits. The `key` of such a finding names the limit.
-    HARD_LIMIT = auto()
-    """A documented limit that nobody can raise is exceeded."""
-    QUOTA = auto()
-    """A documented quota or default is exceeded."""
-    CONNECTION_LIMIT = auto()
-    """The limit on connections is exceeded, whatever the technology calls it."""
-    RECOMMENDED_LIMIT = auto()
-    """What the documentation recommends is exceeded."""
-    NEAR_LIMIT = auto()
-    """A limit is nearly reached."""
-    FUTURE_LIMIT = auto()
-    """Growth will reach a limit."""
 
     # Capacity.
     OVERLOAD = auto()
@@ -65,14 +52,10 @@ class Trait(StrEnum):
     """A usual practice is missing. Never a single point of failure, a duplicate write, a limit or loss of data."""
 
     # Changes.
-    REMOVED_SAFEGUARD = auto()
-    """The change removes a protection of stored data."""
-    WEAKENED_SAFEGUARD = auto()
-    """An edit weakens a safeguard. Another check may say better what follows from that edit."""
-    CUT = auto()
-    """An edit cuts something, and the files do not show whether that is safe."""
+    WEAKENING = auto()
+    """The change takes away a safeguard or a reserve."""
     LOWERED_LIMIT = auto()
-    """The cut lowers a limit, as the Fix of another finding may ask."""
+    """The weakening lowers a limit, as the Fix of another finding may ask."""
     LOST_VOLUME = auto()
     """A workload loses the volume of its data."""
 
@@ -81,5 +64,3 @@ class Trait(StrEnum):
     """An ignore or a waiver accepts nothing."""
     STAYS_IN_MANIFEST = auto()
     """It is about a line of a live manifest, although a deployment file states the field too."""
-    COVERAGE = auto()
-    """It is about how much is known, so it goes when one more value is stated, even a bad one."""

@@ -291,6 +291,7 @@ def _to_reported_finding(raised: Raised) -> ReportedFinding:
         dependants=raised.dependants,
         priority=priority(harm, check.when if finding.when is None else finding.when, raised.reach),
         traits=check.traits + finding.traits,
+        limit_kind=check.limit_kind,
         purpose=check.purpose,
         rises=check.rises,
         limit=finding.limit,
@@ -352,6 +353,7 @@ def report_file_finding(raised: Raised) -> ReportedFinding:
         mistake=finding.mistake,
         assumes=finding.assumes,
         traits=check.traits + finding.traits,
+        limit_kind=check.limit_kind,
         rises=check.rises,
     )
     ordinal = 1

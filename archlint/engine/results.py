@@ -15,6 +15,7 @@ from archlint.manifest.text.problems import Path, Place
 from archlint.plugin import Check, Citation, Rise, Severity, Trait
 from archlint.production.identity import Address
 from archlint.records import dataclass, field, replace
+from archlint.traits import LimitKind
 
 if TYPE_CHECKING:
     from archlint.files.inventory import Contents, ProductionPair
@@ -245,6 +246,7 @@ class ReportedFinding:
     """If it concerns another team and has moved to the own line behind it: what it is about, as `billing/ledger`."""
     traits: tuple[Trait, ...] = ()
     """Those of its check, and its own."""
+    limit_kind: LimitKind | None = None
     purpose: str = ""
     rises: tuple[Rise, ...] = ()
     limit: float | None = None

@@ -14,7 +14,7 @@ from archlint.production.resources import Resource
 from archlint.production.stores import Store, store_at
 
 
-@check("CHG006", "safeguard-removed", severity=WARNING, harm=5, when=1, traits=(Trait.REMOVED_SAFEGUARD,))
+@check("CHG006", "safeguard-removed", severity=WARNING, harm=5, when=1, traits=(Trait.WEAKENING,))
 def safeguard_removed(change: Change[Resource], revisions: Revisions) -> Iterator[FileFinding]:
     """A change takes the protection against deletion off a store.
 

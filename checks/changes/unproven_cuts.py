@@ -65,7 +65,7 @@ _CONDITIONS_OF_DELETIONS = CONDITIONS | {
     harm=3,
     when=3,
     rules={"lower-limit": "a limit that falls sharply", "lost-support": "what is stopped, deleted or moved"},
-    traits=(Trait.CUT,),
+    traits=(Trait.WEAKENING,),
 )
 def unproven_cut(revisions: Revisions) -> Iterator[FileFinding]:
     """A change cuts or stops something, and the files do not show that production can do without it.

@@ -53,7 +53,7 @@ _NOTIFICATION_TYPES = ("_sns_topic", "_action_group", "_notification_channel", "
 _KEYS_OF_VOLUMES = ("persistentVolumeClaim", "mounts", "volumes")
 
 
-@check("CHG007", "safeguard-weakened", severity=WARNING, harm=3, when=3, traits=(Trait.WEAKENED_SAFEGUARD,))
+@check("CHG007", "safeguard-weakened", severity=WARNING, harm=3, when=3, traits=(Trait.WEAKENING,))
 def safeguard_weakened(revisions: Revisions) -> Iterator[FileFinding]:
     """A change weakens a safeguard.
 

@@ -37,7 +37,8 @@ if TYPE_CHECKING:  # what computes is imported where a manifest names a technolo
     mentions=LIMIT_KEYS,
     harm=3,
     when=4,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.HARD_LIMIT, Trait.SHARED_BUDGET),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.SHARED_BUDGET),
+    limit_kind="hard",
     purpose=WITHIN_LIMIT,
 )
 def hard_limit_exceeded(component: Component, analyses: Analyses) -> Iterator[Finding]:
@@ -90,7 +91,8 @@ def hard_limit_exceeded(component: Component, analyses: Analyses) -> Iterator[Fi
     mentions=LIMIT_KEYS,
     harm=3,
     when=3,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.QUOTA, Trait.SHARED_BUDGET),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.SHARED_BUDGET),
+    limit_kind="quota",
     purpose=WITHIN_LIMIT,
 )
 def quota_or_default_exceeded(component: Component, analyses: Analyses) -> Iterator[Finding]:
@@ -146,7 +148,8 @@ def quota_or_default_exceeded(component: Component, analyses: Analyses) -> Itera
     mentions=LIMIT_KEYS,
     harm=3,
     when=3,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.NEAR_LIMIT, Trait.SHARED_BUDGET),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.SHARED_BUDGET),
+    limit_kind="near",
     purpose=WITHIN_LIMIT,
     rises=(Rise(4, INFO, WARNING),),
 )
@@ -193,7 +196,8 @@ def near_limit(component: Component, analyses: Analyses) -> Iterator[Finding]:
     mentions=LIMIT_KEYS,
     harm=2,
     when=2,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.RECOMMENDED_LIMIT, Trait.SHARED_BUDGET),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.SHARED_BUDGET),
+    limit_kind="recommended",
     purpose=WITHIN_LIMIT,
     rises=(Rise(4, INFO, WARNING),),
 )

@@ -24,7 +24,6 @@ from archlint.plugin import (
     Options,
     Remedy,
     Topic,
-    Trait,
     Unknown,
     check,
     need,
@@ -66,7 +65,7 @@ def _has_growing_parts(component: Component) -> bool:
     mentions=(*LIMIT_KEYS, "ceilings", "growth"),
     harm=3,
     when=4,
-    traits=(Trait.FUTURE_LIMIT,),
+    limit_kind="future",
 )
 def reached_within_the_horizon(component: Component, analyses: Analyses, options: Horizon) -> Iterator[Finding]:
     """Growth will reach a limit within a year.

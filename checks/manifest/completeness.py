@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.plugin import INFO, Evaluation, Evidence, Finding, Iterator, Options, Trait, check, show
+from archlint.plugin import INFO, Evaluation, Evidence, Finding, Iterator, Options, check, show
 from archlint.records import dataclass
 
 
@@ -22,7 +22,7 @@ WORTH_SAYING = 5
 """The best missing field must help this many checks. Otherwise the manifest is small, not incomplete."""
 
 
-@check("MAN020", "manifest-says-little", severity=INFO, options=SaysLittle, harm=0, when=1, traits=(Trait.COVERAGE,))
+@check("MAN020", "manifest-says-little", severity=INFO, options=SaysLittle, harm=0, when=1)
 def manifest_says_little(evaluation: Evaluation, analyses: Analyses, options: SaysLittle) -> Iterator[Finding]:
     """Most checks cannot run because their fields are not stated.
 

@@ -45,7 +45,6 @@ from archlint.plugin import (
     Service,
     Severity,
     Topic,
-    Trait,
     Unknown,
     check,
     edit,
@@ -127,7 +126,7 @@ class _Work(NamedTuple):
     mentions=("consumes", "jobs", "locks", "settings"),
     harm=4,
     when=3,
-    traits=(Trait.OVERLAPPING_RUNS,),
+    asks="every",
     purpose="So that a message is not delivered again meanwhile",
     rises=(Rise(3, INFO, WARNING),),
 )

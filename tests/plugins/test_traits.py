@@ -26,6 +26,7 @@ from archlint.plugin import (
     Change,
     Component,
     Datastore,
+    Evaluation,
     FileFinding,
     Finding,
     Object,
@@ -46,6 +47,7 @@ from archlint.time_units import DAY
 HEAD = "archlint: 1\nsystem: {name: shop}\n"
 LIVE = f"{HEAD}from: auto\n"
 SCALED = {"archlint.yaml": HEAD + "services:\n  web: {replicas: <1|2>}\n"}
+COMPOSE = "--- # compose.yaml\nservices:\n  web: {image: 'shop/web:1', deploy: {replicas: 1}}\n"
 BASELINE = "baseline.json"
 EDIT = re.compile(r"<([^<>|]*)\|([^<>|]*)>")
 
@@ -75,15 +77,16 @@ def by_replicas(code, findings, *traits, severity=WARNING, **declared):
     return judge
 
 
-def on_each_change(code, *traits, severity=WARNING, **fields):
+def on_each_change(code, *traits, severity=WARNING, harm=3, finding=None):
     """Return a check that reports each changed number of replicas of an object."""
 
-    @check(code, code.lower(), severity=severity, traits=traits)
+    @check(code, code.lower(), severity=severity, harm=harm, traits=traits)
     def judge(change: Change[Object]):
         """A change edits the replicas."""
         replicas = change.after.spec["replicas"]
         if replicas.integer() != change.before.spec["replicas"].integer():
-            yield FileFinding(at=replicas.origin, message="it is edited", summary="edited", remedy="Keep it.", **fields)
+            words = {"message": "it is edited", "summary": "it is edited", "remedy": "Keep it."}
+            yield FileFinding(at=replicas.origin, **words, **(finding or {}))
 
     return judge
 
@@ -129,6 +132,15 @@ def test_what_is_no_tuple_of_traits_is_refused(traits):
     assert "`traits` is a tuple of members of `Trait`" in report.faults[0].message
 
 
+@pytest.mark.parametrize(
+    ("declared", "message"),
+    [({"limit_kind": "soft"}, "`limit_kind` is one of hard, quota, "), ({"asks": "load"}, "`asks` is one of access, ")],
+)
+def test_an_unknown_word_is_refused(declared, message):
+    with pytest.raises(ValueError, match=message):
+        check("ACM001", "odd", severity=WARNING, **declared)
+
+
 def test_the_manual_has_each_trait_in_one_row():
     page = (Path(__file__).parents[2] / "docs" / "plugins.md").read_text(encoding="utf-8")
     section = page.partition("## Traits")[2].partition("\n## ")[0]
@@ -138,7 +150,10 @@ def test_the_manual_has_each_trait_in_one_row():
 
 def test_a_built_in_check_has_its_traits_before_it_is_imported():
     def declared(registry):
-        return [(known.code, known.traits, known.purpose, known.rises) for known in registry.checks]
+        return [
+            (known.code, known.traits, known.limit_kind, known.asks, known.purpose, known.rises)
+            for known in registry.checks
+        ]
 
     assert declared(load_registry(deferred=True)) == declared(load_registry())
 
@@ -185,38 +200,39 @@ datastores: {db: {shards: 4, partition_key: {name: show, hottest: 50%}}}
 
 # Questions
 
-QUESTIONS = {
-    Trait.WRITE_LOAD: (
+QUESTIONS = [
+    (
+        {"asks": "access"},
         "services: {web: {load: {peak: 900/s}, calls: [db]}}\ndatastores: {db: {capacity: {writes: 300/s}}}",
         "services.web.calls[db].access",
     ),
-    Trait.OVERLAPPING_RUNS: ("jobs: {report: {at: when the moon is full, duration_max: 5h}}", "jobs.report.every"),
-    Trait.CONSUMER_LOAD: (
-        "from: auto\nservices: {web: {depends_on: [bus]}}\nbrokers: {bus: {topics: {orders: {}}}}\n"
-        "--- # compose.yaml\nservices: {web: {image: 'shop/web:1'}}\n",
+    ({"asks": "every"}, "jobs: {report: {at: when the moon is full, duration_max: 5h}}", "jobs.report.every"),
+    (
+        {"asks": "consumes"},
+        "from: auto\nservices: {web: {depends_on: [bus]}}\nbrokers: {bus: {topics: {orders: {}}}}\n" + COMPOSE,
         "services.web.publishes",
     ),
-    Trait.UNUSED_COMPONENT: ("services: {web: {}}", "services.web"),
-    Trait.HARD_LIMIT: ("datastores: {db: {technology: mongodb-atlas, size: 3GB}}", "datastores.db.settings.tier"),
-    Trait.QUOTA: ("datastores: {db: {technology: algolia, size: 3GB}}", "datastores.db.settings.plan"),
-    Trait.RECOMMENDED_LIMIT: (
+    ({"traits": (Trait.UNUSED_COMPONENT,)}, "services: {web: {}}", "services.web"),
+    ({"limit_kind": "hard"}, "datastores: {db: {technology: mongodb-atlas, size: 3GB}}", "datastores.db.settings.tier"),
+    ({"limit_kind": "quota"}, "datastores: {db: {technology: algolia, size: 3GB}}", "datastores.db.settings.plan"),
+    (
+        {"limit_kind": "recommended"},
         "datastores: {db: {technology: supabase, size: 3GB}}",
         "datastores.db.settings.compute_size",
     ),
-}
+]
 
 
 @with_and_without
-@pytest.mark.parametrize("trait", QUESTIONS)
-def test_a_question_is_asked_for_the_check_that_judges_its_answer(trait, has_trait):
-    @check("ACM001", "undecided", severity=WARNING, traits=only_if(has_trait, trait))
+@pytest.mark.parametrize(("declared", "manifest", "path"), QUESTIONS, ids=[path for *_, path in QUESTIONS])
+def test_a_question_is_asked_for_the_check_that_judges_its_answer(declared, manifest, path, has_trait):
+    @check("ACM001", "undecided", severity=WARNING, **(declared if has_trait else {}))
     def judge(component: Component, analyses):
         """Each service is reported, and no store has a known plan."""
         if isinstance(component, Datastore):
             raise Unknown("settings.plan")
         yield Finding(at=component, message="it has a risk")
 
-    manifest, path = QUESTIONS[trait]
     report = lint(HEAD + manifest, registry=plug_in(judge))
     asked = [question.codes for question in report.questions if question.path == path]
     assert asked == ([("ACM001",)] if has_trait else [])
@@ -225,14 +241,12 @@ def test_a_question_is_asked_for_the_check_that_judges_its_answer(trait, has_tra
 # Trials of Fixes
 
 
-def tried_remedy(*traits, own_traits=(), **declared):
+def tried_remedy(own_traits=(), **declared):
     """Return the remedy that asks for two replicas, at which a second check finds a risk."""
     too_few = by_replicas("ACM001", {1: {"remedy": "Run " + edit("replicas", 2) + " replicas."}}, *own_traits)
     risk = {"summary": "two need {more} licences", "remedy": "Set " + quoted_edit("owner: ann") + "."}
     write({"archlint.yaml": whole("services: {web: {replicas: 1}}")})
-    (finding,) = audit(
-        plug_in(too_few, by_replicas("ACM002", {2: risk}, *traits, **declared)), tries_fixes=True
-    ).findings
+    (finding,) = audit(plug_in(too_few, by_replicas("ACM002", {2: risk}, **declared)), tries_fixes=True).findings
     return finding.remedy
 
 
@@ -247,7 +261,7 @@ def test_the_fix_for_a_shared_budget_is_not_tried():
 
 
 def test_a_hard_limit_removes_the_alternative_that_breaks_it():
-    assert tried_remedy(Trait.HARD_LIMIT, purpose="To stay legal").endswith("two need {more} licences (ACM002).")
+    assert tried_remedy(limit_kind="hard", purpose="To stay legal").endswith("two need {more} licences (ACM002).")
 
 
 # The gate
@@ -257,15 +271,15 @@ def test_a_hard_limit_removes_the_alternative_that_breaks_it():
 @pytest.mark.parametrize(
     ("old", "new", "old_key"),
     [
-        (Trait.HARD_LIMIT, Trait.NEAR_LIMIT, "db/max_connections"),
-        (Trait.QUOTA, Trait.NEAR_LIMIT, "db/max_connections"),
-        (Trait.CONNECTION_LIMIT, Trait.NEAR_LIMIT, ""),
-        (Trait.NEAR_LIMIT, Trait.FUTURE_LIMIT, "db/max_connections"),
+        ("hard", "near", "db/max_connections"),
+        ("quota", "near", "db/max_connections"),
+        ("connections", "near", ""),
+        ("near", "future", "db/max_connections"),
     ],
 )
 def test_a_change_that_gains_room_below_a_limit_passes(old, new, old_key, has_trait):
-    before = by_replicas("ACM001", {1: {"key": old_key, "exposure": 2}}, *only_if(has_trait, old))
-    after = by_replicas("ACM002", {2: {"key": "db/max_connections", "exposure": 0.9}}, new)
+    before = by_replicas("ACM001", {1: {"key": old_key, "exposure": 2}}, limit_kind=old if has_trait else None)
+    after = by_replicas("ACM002", {2: {"key": "db/max_connections", "exposure": 0.9}}, limit_kind=new)
     assert codes(gate(SCALED, before, after).unsuppressed) == ([] if has_trait else ["ACM002"])
 
 
@@ -329,10 +343,14 @@ def test_a_finding_for_a_whole_host_may_get_one_more_new_service(first, has_trai
     assert codes(gate({"archlint.yaml": f"{HEAD}services:\n{first}{others}"}, judge).unsuppressed) == stops
 
 
-@with_and_without
-def test_a_finding_on_coverage_is_never_fixed(has_trait):
-    coverage = by_replicas("ACM001", {1: {}}, *only_if(has_trait, Trait.COVERAGE))
-    assert codes(gate(SCALED, coverage).since.fixed) == ([] if has_trait else ["ACM001"])
+def test_a_finding_on_how_much_is_known_is_never_fixed():
+    @check("ACM001", "says-little", severity=WARNING)
+    def judge(evaluation: Evaluation, analyses):
+        """Too little is known of a system with one replica."""
+        if evaluation.system.services["web"].spec.replicas == 1:
+            yield Finding(at=evaluation, message="too little is known")
+
+    assert codes(gate(SCALED, judge, by_replicas("ACM002", {1: {}})).since.fixed) == ["ACM002"]
 
 
 # Checks of changes
@@ -352,10 +370,8 @@ EDITED = {"archlint.yaml": LIVE, "mail.yaml": DEPLOYMENT}
     ("traits", "fixed", "shown"),
     [
         ((), ["ACM001"], ["ACM002"]),
-        ((Trait.REMOVED_SAFEGUARD,), [], ["ACM002"]),
-        ((Trait.WEAKENED_SAFEGUARD,), [], ["ACM002"]),
-        ((Trait.CUT,), [], ["ACM002"]),
-        ((Trait.CUT, Trait.LOWERED_LIMIT), ["ACM001"], []),
+        ((Trait.WEAKENING,), [], ["ACM002"]),
+        ((Trait.WEAKENING, Trait.LOWERED_LIMIT), ["ACM001"], []),
     ],
 )
 def test_a_weakening_fixes_nothing_and_a_lower_limit_may(traits, fixed, shown):
@@ -363,31 +379,31 @@ def test_a_weakening_fixes_nothing_and_a_lower_limit_may(traits, fixed, shown):
     assert (codes(report.since.fixed), codes(report.unsuppressed)) == (fixed, shown)
 
 
-@pytest.mark.parametrize(
-    ("trait", "is_shown"), [(Trait.WEAKENED_SAFEGUARD, False), (Trait.CUT, False), (Trait.REMOVED_SAFEGUARD, True)]
-)
-def test_a_weakening_does_not_repeat_the_edit_of_another_finding(trait, is_shown):
-    report = gate(EDITED, by_replicas("ACM001", {2: {}}), on_each_change("ACM002", trait))
+@pytest.mark.parametrize(("has_trait", "harm", "is_shown"), [(True, 3, False), (True, 5, True), (False, 3, True)])
+def test_a_weakening_repeats_the_edit_of_another_finding_only_if_it_risks_data(has_trait, harm, is_shown):
+    weakening = on_each_change("ACM002", *only_if(has_trait, Trait.WEAKENING), harm=harm)
+    report = gate(EDITED, by_replicas("ACM001", {2: {}}), weakening)
     assert codes(report.unsuppressed) == (["ACM001", "ACM002"] if is_shown else ["ACM001"])
 
 
-@with_and_without
-def test_the_file_of_a_cut_is_not_judged(has_trait):
-    report = gate(EDITED, on_each_change("ACM001", *only_if(has_trait, Trait.CUT), severity=INFO))
+@pytest.mark.parametrize(
+    ("traits", "severity", "is_judged"),
+    [((Trait.WEAKENING,), INFO, False), ((Trait.WEAKENING,), WARNING, True), ((), INFO, True)],
+)
+def test_a_weakening_of_unknown_effect_is_not_judged(traits, severity, is_judged):
+    report = gate(EDITED, on_each_change("ACM001", *traits, severity=severity, finding={"severity": INFO}))
     advice = [verdict.advice for verdict in report.not_judged]
-    assert advice == (["check it manually, see `archlint explain ACM001`"] if has_trait else [])
+    assert advice == ([] if is_judged else ["check it manually, see `archlint explain ACM001`"])
 
 
 @with_and_without
 def test_one_lost_volume_is_one_finding(has_trait):
-    mount = on_each_change("ACM001", traits=only_if(has_trait, Trait.LOST_VOLUME))
+    mount = on_each_change("ACM001", finding={"traits": only_if(has_trait, Trait.LOST_VOLUME)})
     disk = by_replicas("ACM002", {2: {}}, Trait.LOST_VOLUME)
     assert codes(gate(EDITED, mount, disk).unsuppressed) == (["ACM002"] if has_trait else ["ACM001", "ACM002"])
 
 
 # Live manifests
-
-COMPOSE = "--- # compose.yaml\nservices:\n  web: {image: 'shop/web:1', deploy: {replicas: 1}}\n"
 
 
 @pytest.mark.parametrize(
@@ -419,7 +435,9 @@ def test_a_check_may_refuse_ignores(has_trait):
 
 @with_and_without
 def test_the_ignore_of_a_limit_is_not_unused_while_a_check_of_limits_is_off(has_trait):
-    registry = plug_in(by_replicas("ACM001", {}, *only_if(has_trait, Trait.QUOTA)), built_in=["LIM001", "MAN014"])
+    registry = plug_in(
+        by_replicas("ACM001", {}, limit_kind="quota" if has_trait else None), built_in=["LIM001", "MAN014"]
+    )
     manifest = HEAD + "services:\n  web: {replicas: 1}  # archlint: ignore[postgresql/max_connections] it is fine\n"
     assert codes(lint(manifest, select=("LIM001", "MAN014"), registry=registry).findings) == (
         [] if has_trait else ["MAN014"]

@@ -19,7 +19,7 @@ from archlint.system.suppressions import Mistake
 _PREFIX = re.compile(r"[A-Z]{1,3}[0-9]{0,2}|ALL|.*\*.*")
 _LIMIT = re.compile(r"(?:([a-z0-9]+(?:-[a-z0-9]+)*)/)?([a-z0-9]+(?:_[a-z0-9]+)*)")
 _MANIFEST_ERROR_NAMES = frozenset(key for error in MANIFEST_ERRORS.values() for key in (error.code, error.name))
-_DOCUMENTED_LIMITS = frozenset({Trait.HARD_LIMIT, Trait.QUOTA, Trait.RECOMMENDED_LIMIT})
+_DOCUMENTED_LIMITS = ("hard", "quota", "recommended")
 _MAX_TEXT_LENGTH = 60
 
 
@@ -109,7 +109,7 @@ class Targets:
             return frozenset((target.code,))
         # The checks of single technologies report the same limits as the general ones, and are of their family.
         checks = self._registry.checks
-        families = tuple(check.code[:3] for check in checks if not _DOCUMENTED_LIMITS.isdisjoint(check.traits))
+        families = tuple(check.code[:3] for check in checks if check.limit_kind in _DOCUMENTED_LIMITS)
         return frozenset(check.code for check in checks if check.code.startswith(families))
 
     def _resolve(self, name: str) -> Target | Mistake | None:

@@ -17,7 +17,7 @@ from archlint.engine.asking.open_loads import open_loads
 from archlint.engine.asking.plans import questions_on_plans
 from archlint.engine.asking.specific import elements_pointing_to_risk
 from archlint.engine.asking.unlikely import needs_no_objective
-from archlint.engine.asking.wording import codes_with, question_at, route_pattern, stated_at
+from archlint.engine.asking.wording import question_at, route_pattern, stated_at
 from archlint.engine.lazy_rows import LazyRows
 from archlint.engine.places import concrete_path
 from archlint.engine.priority import reach
@@ -138,6 +138,7 @@ class GapFinder:
         self._analyses = analyses
         self._checks = checks
         self._codes = {check.code for check in checks}
+        self._codes_of_unused = [check.code for check in checks if Trait.UNUSED_COMPONENT in check.traits]
         components = (element for element in unused if isinstance(element, Component))
         self._unused = [component for component in components if not isinstance(component, Topic)]
         self._reach = cache(lambda element: reach(element, analyses.objectives))
@@ -182,8 +183,7 @@ class GapFinder:
             words = FieldQuestion(
                 "who calls {name}?", _WHERE_TO_FIND_CALLS, f"[{callee.name}]", _UNJUDGED, 3, 2, "code"
             )
-            codes = codes_with(Trait.UNUSED_COMPONENT, self._checks)
-            question = question_at(self._system, callee.path, words, 1, codes, len(self._unused))
+            question = question_at(self._system, callee.path, words, 1, self._codes_of_unused, len(self._unused))
             line = f"services.CALLER.calls: `{words.example}`, with the name of the caller for CALLER"
             question = replace(question, answer_lines=(line,), at_stake=_UNTIL_STATED)
             yield Missed(words.text, question, _weight(words, 1))
@@ -293,13 +293,12 @@ class GapFinder:
         words = FieldQuestion(
             "what does {name} call?", _WHERE_TO_FIND_CALLS, f"[{callee.name}]", _UNJUDGED, 5, 4, "code"
         )
-        codes = codes_with(Trait.UNUSED_COMPONENT, self._checks)
-        question = question_at(self._system, (*isolated_entry.path, "calls"), words, 2, codes)
+        question = question_at(self._system, (*isolated_entry.path, "calls"), words, 2, self._codes_of_unused)
         return replace(question, at_stake=_UNTIL_STATED)
 
     def _question_on_topics(self) -> Question | None:
         """Return the question whether the busiest service that needs a broker uses a topic that has no known use."""
-        codes = codes_with(Trait.CONSUMER_LOAD, self._checks)
+        codes = [check.code for check in self._checks if check.asks == "consumes"]
         if not self._system.drafted or not codes:
             return None
         topics = (topic for topic in self._system.topics.values() if topic not in self._analyses.dead_letters.topics)

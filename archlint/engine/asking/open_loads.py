@@ -7,9 +7,8 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.load.known_load import assumed_load
 from archlint.analysis.load.messages import may_be_for_batch
-from archlint.engine.asking.wording import codes_with
 from archlint.knowledge.questions import FieldQuestion, field_questions
-from archlint.plugin import Check, Trait, show
+from archlint.plugin import Check, show
 from archlint.records import NamedTuple, replace
 from archlint.system.elements import Call, Element, System
 from archlint.system.schedules import schedule_of
@@ -34,11 +33,11 @@ class OpenLoad(NamedTuple):
 
 def open_loads(system: System, unknown: Unevaluated, analyses: Analyses, checks: Sequence[Check]) -> Iterator[OpenLoad]:
     """Yield the open loads whose answer one of the `checks` would judge."""
-    if codes := codes_with(Trait.WRITE_LOAD, checks):
+    if codes := [check.code for check in checks if check.asks == "access"]:
         yield from _calls_without_access(system, analyses, codes)
     selected = {check.code for check in checks}
     yield from (load for load in _calls_after_batches(unknown, analyses) if selected.issuperset(load.codes))
-    if codes := codes_with(Trait.OVERLAPPING_RUNS, checks):
+    if codes := [check.code for check in checks if check.asks == "every"]:
         yield from _unread_schedules(system, codes)
 
 

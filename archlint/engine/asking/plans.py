@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from archlint.analysis.technology import may_have_limits, tier_in
-from archlint.engine.asking.wording import codes_with, question_at
+from archlint.engine.asking.wording import question_at
 from archlint.knowledge.questions import FieldQuestion
-from archlint.plugin import Check, Trait, show
+from archlint.plugin import Check, show
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from archlint.engine.results import Question
     from archlint.system.elements import Component, System
 
-_TRAIT_OF_LEVEL = {"hard": Trait.HARD_LIMIT, "quota": Trait.QUOTA, "beyond": Trait.RECOMMENDED_LIMIT}
+_KIND_OF_LEVEL = {"hard": "hard", "quota": "quota", "beyond": "recommended"}
 _SYMBOLS = {"bytes": "B", "seconds": "s", "per_second": "/s", "bytes_per_second": "B/s", "fraction": "fraction"}
 
 
@@ -44,7 +44,7 @@ def _question(component: Component, breach: Breach, checks: Sequence[Check]) -> 
     text = f"which {plans.key.replace('_', ' ')} of {technology.name} does {{name}} have?"
     words = FieldQuestion(text, "console or invoice of the provider", example, stake, 3, 4, "provider")
     path = (*component.path, "settings", plans.key)
-    codes = codes_with(_TRAIT_OF_LEVEL[breach.level], checks)
+    codes = [check.code for check in checks if check.limit_kind == _KIND_OF_LEVEL[breach.level]]
     return replace(question_at(component.system, path, words, 2, codes), at_stake=stake)
 
 

@@ -12,7 +12,6 @@ from archlint.knowledge.questions import FieldQuestion
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.routes import format_route, item_name
 from archlint.manifest.text.reader import Document
-from archlint.plugin import Check, Trait
 from archlint.records import replace
 from archlint.system.elements import Element, Path, Service, System
 
@@ -60,11 +59,6 @@ def question_at(
         matters_at=in_terms_of_its_work(words.stake, system, path),
         answer_lines=(answer_line(system, path, words),),
     )
-
-
-def codes_with(trait: Trait, checks: Iterable[Check]) -> list[str]:
-    """Return the codes of the checks with this trait. A question names them as those that need its answer."""
-    return [check.code for check in checks if trait in check.traits]
 
 
 def in_terms_of_its_work(template: str, system: System, path: Path) -> str:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from archlint.engine.results import AdvisedValue, ReportedAlternative, ReportedFinding, with_sentence
-from archlint.plugin import Trait
 from archlint.records import replace
 
 MAX_NAMED_CHANGES = 3
@@ -41,7 +40,7 @@ def _for_added_risks(
     """
     alternatives = list(fix)
     paths = {value.path for value in tried.values}
-    limit = next((risk for risk in added if Trait.HARD_LIMIT in risk.traits and risk.path in paths), None)
+    limit = next((risk for risk in added if risk.limit_kind == "hard" and risk.path in paths), None)
     if limit is not None:
         alternatives.remove(tried)
         return _as_sentences(alternatives) or (ReportedAlternative(_no_value_fits(limit), is_manual=True),)

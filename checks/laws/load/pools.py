@@ -67,7 +67,8 @@ def _has_connection_figures(server: Component) -> bool:
     mentions=("pool", "connections"),
     harm=3,
     when=3,
-    traits=(Trait.CONNECTION_LIMIT, Trait.SHARED_BUDGET),
+    traits=(Trait.SHARED_BUDGET,),
+    limit_kind="connections",
     purpose=WITHIN_CONNECTION_LIMIT,
 )
 def pools_exceed_connections(store: Component, analyses: Analyses) -> Iterator[Finding]:

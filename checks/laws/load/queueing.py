@@ -66,7 +66,8 @@ def _can_have_utilisation(component: Component) -> bool:
     harm=3,
     when=4,
     causes=("component.capacity",),
-    traits=(Trait.GROWS_WITH_LOAD, Trait.WRITE_LOAD, Trait.OVERLOAD, Trait.MARGIN),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.OVERLOAD, Trait.MARGIN),
+    asks="access",
 )
 def utilisation(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """The peak load is close to or above what a component can serve.

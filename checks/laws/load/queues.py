@@ -281,7 +281,8 @@ def _limits_by_default(topic: Topic, analyses: Analyses) -> bool:
     hides=("LIM105",),
     harm=2,
     when=4,
-    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.CONSUMER_LOAD, Trait.OVERLOAD),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.OVERLOAD),
+    asks="consumes",
 )
 def consumers_slower_than_producers(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """Consumers are slower than producers, so the backlog grows.

@@ -54,12 +54,13 @@ def _unknown_values(report: Report) -> Iterator[FileVerdict]:
 
 
 def _unevaluated_cuts(report: Report) -> Iterator[FileVerdict]:
-    """Yield "not judged" for each cut of severity info: no check can tell its effect.
+    """Yield "not judged" for each weakening whose check gives only information: it cannot tell the effect.
 
     A team that raises these findings to warnings gets a verdict.
     """
+    codes = {rule.definition.code for rule in report.rules if rule.definition.severity == INFO}
     for finding in report.unsuppressed:
-        if Trait.CUT in finding.traits and finding.severity == INFO:
+        if Trait.WEAKENING in finding.traits and finding.code in codes and finding.severity == INFO:
             file = finding.edits[0].file if finding.edits else finding.file
             reason = f"{finding.summary}, and no check can tell what follows"
             yield FileVerdict(file, "not-judged", reason, f"check it manually, see `archlint explain {finding.code}`")

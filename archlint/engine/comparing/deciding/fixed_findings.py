@@ -13,7 +13,8 @@ from archlint.engine.comparing.edits.fields import THERE, ChangedField, overlap
 from archlint.engine.comparing.matching.findings import Matching
 from archlint.engine.fingerprint import Route, route_steps
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
-from archlint.plugin import Trait
+from archlint.engine.running.runner import EVALUATION
+from archlint.plugin import Check
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.lost_parts import LostParts
@@ -49,7 +50,7 @@ class Repairs:
 
     def is_cleared(self, old: ReportedFinding) -> bool:
         """Return whether an old finding is gone, its check ran again, and no weaker safeguard may be the reason."""
-        if not self._matching.is_gone(old) or Trait.COVERAGE in old.traits:
+        if not self._matching.is_gone(old) or old.code in self._codes_of_coverage:
             return False
         if old.code in MANIFEST_ERRORS:
             return old.file in self._sides.after.report.sources
@@ -57,6 +58,12 @@ class Repairs:
         if not self._was_checked_again(old, pair.name):
             return False
         return not self._may_follow_from_weakening(pair.name, pair.renamed(old.component))
+
+    @cached_property
+    def _codes_of_coverage(self) -> set[str]:
+        """Return the checks of how much is known. Their findings go when one more value is stated, even a bad one."""
+        checks = (rule.definition for rule in self._sides.before.report.rules if isinstance(rule.definition, Check))
+        return {check.code for check in checks if check.subject == EVALUATION}
 
     def _was_checked_again(self, old: ReportedFinding, system: str) -> bool:
         """Return whether the finding's check could evaluate as much in the newer revision as in the older."""

@@ -41,7 +41,7 @@ def merge_lost_volumes(
 
 def _precedence(finding: ReportedFinding) -> tuple[bool, bool]:
     """Return a sort key that puts the findings on the draft first, and then those on a weakened safeguard."""
-    return finding.address is not None, Trait.WEAKENED_SAFEGUARD not in finding.traits
+    return finding.address is not None, Trait.WEAKENING not in finding.traits
 
 
 def _is_deleted_claim(finding: ReportedFinding) -> bool:

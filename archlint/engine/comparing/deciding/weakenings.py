@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
+from archlint.engine.comparing.matching.risks import LOSS_OF_DATA
 from archlint.engine.results import Edit, ReportedFinding
 from archlint.plugin import WARNING, Trait
 
@@ -16,14 +17,8 @@ def weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, s
     No finding on them counts as fixed: one replica needs no spread, but that is no repair. The name is empty for the
     values of a chart or module, which may be for any component.
     """
-    weakenings = (
-        finding for finding in findings if _is_weakening(finding) or Trait.REMOVED_SAFEGUARD in finding.traits
-    )
+    weakenings = (finding for finding in findings if Trait.WEAKENING in finding.traits)
     return {(finding.system, finding.component) for finding in weakenings if Trait.LOWERED_LIMIT not in finding.traits}
-
-
-def _is_weakening(finding: ReportedFinding) -> bool:
-    return Trait.WEAKENED_SAFEGUARD in finding.traits or Trait.CUT in finding.traits
 
 
 def repairing_cuts(new: Iterable[ReportedFinding], fixed: Iterable[ReportedFinding]) -> set[str]:
@@ -45,12 +40,12 @@ def repeated_weakenings(
 
     Accepted findings count too: a team decides on each edit once.
     """
-    weakenings = [finding for finding in new if _is_weakening(finding)]
+    weakenings = [finding for finding in new if _may_repeat(finding)]
     if not weakenings:
         return set()
     reported: set[_Line] = set()
     for finding in new:
-        if not _is_weakening(finding) and finding.severity >= WARNING:
+        if not _may_repeat(finding) and finding.severity >= WARNING:
             reported |= _edited_lines(finding, edits_of(finding))
     repeated = set()
     for finding in sorted(weakenings, key=_precedence):
@@ -60,6 +55,11 @@ def repeated_weakenings(
             repeated.add(finding.fingerprint)
         reported |= lines
     return repeated
+
+
+def _may_repeat(finding: ReportedFinding) -> bool:
+    """Return whether the finding is a weakening that gives way to another finding. One that risks data never does."""
+    return Trait.WEAKENING in finding.traits and finding.harm < LOSS_OF_DATA
 
 
 def _precedence(finding: ReportedFinding) -> tuple[int, bool]:

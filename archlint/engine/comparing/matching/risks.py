@@ -18,17 +18,12 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.loading.sides import Version
     from archlint.engine.comparing.matching.systems import Pair
     from archlint.engine.results import ReportedFinding
+    from archlint.traits import LimitKind
 
-_LIMIT_STAGES = {
-    Trait.FUTURE_LIMIT: 0,
-    Trait.NEAR_LIMIT: 1,
-    Trait.QUOTA: 2,
-    Trait.HARD_LIMIT: 2,
-    Trait.CONNECTION_LIMIT: 2,
-}
+_LIMIT_STAGES: Mapping[LimitKind | None, int] = {"future": 0, "near": 1, "quota": 2, "hard": 2, "connections": 2}
 """The stages of one limit: growth will reach it (0), it is near (1), it is exceeded (2)."""
 _CONNECTIONS = ("connections", "max")
-_LOSS_OF_DATA = 5
+LOSS_OF_DATA = 5
 """On the scale of `harm`."""
 
 
@@ -97,12 +92,7 @@ def is_worse(finding: ReportedFinding, before: ReportedFinding) -> bool:
 
 def _may_rest_on_default(finding: ReportedFinding) -> bool:
     """Return whether the finding has an assumption, or is about a limit, whose value may be a default."""
-    return bool(finding.assumes) or bool(_stages_of(finding))
-
-
-def _stages_of(finding: ReportedFinding) -> list[int]:
-    """Return the stage for each trait of the finding that says how close it is to a limit."""
-    return [_LIMIT_STAGES[trait] for trait in finding.traits if trait in _LIMIT_STAGES]
+    return bool(finding.assumes) or finding.limit_kind in _LIMIT_STAGES
 
 
 def has_less_exposure(finding: ReportedFinding, other: ReportedFinding) -> bool:
@@ -112,7 +102,7 @@ def has_less_exposure(finding: ReportedFinding, other: ReportedFinding) -> bool:
 
 def is_same_limit(finding: ReportedFinding, other: ReportedFinding) -> bool:
     """Return whether two findings of different checks on one component are about the same limit."""
-    if finding.code == other.code or not _stages_of(finding) or not _stages_of(other):
+    if finding.code == other.code or not {finding.limit_kind, other.limit_kind} <= _LIMIT_STAGES.keys():
         return False
     return _limit_of(finding) == _limit_of(other) or finding.key == other.key
 
@@ -121,12 +111,12 @@ def _limit_of(finding: ReportedFinding) -> Route:
     """Return a key for the limit that a finding is about. All connection limits get the same key."""
     # Technologies have different names for the limit on connections, and a check of all technologies uses none.
     is_of_connections = route_steps(finding.path)[-2:] == _CONNECTIONS or "connections" in finding.key
-    return _CONNECTIONS if is_of_connections or Trait.CONNECTION_LIMIT in finding.traits else (finding.key,)
+    return _CONNECTIONS if is_of_connections or finding.limit_kind == "connections" else (finding.key,)
 
 
 def has_more_room(finding: ReportedFinding, before: ReportedFinding) -> bool:
     """Return whether a finding is further from its limit than the old finding on the same limit."""
-    steps_back = max(_stages_of(before)) - max(_stages_of(finding))
+    steps_back = _LIMIT_STAGES[before.limit_kind] - _LIMIT_STAGES[finding.limit_kind]
     return steps_back > 0 or (steps_back == 0 and has_less_exposure(finding, before))
 
 
@@ -145,7 +135,7 @@ def is_milder_for_one_instance(finding: ReportedFinding, single_point: ReportedF
 
 def is_practice(finding: ReportedFinding) -> bool:
     """Return whether the finding is about a practice that a team may skip: no mistake, data loss or error."""
-    if finding.severity >= ERROR or finding.harm >= _LOSS_OF_DATA:
+    if finding.severity >= ERROR or finding.harm >= LOSS_OF_DATA:
         return False
     # A named rule finds one thing. A whole check may find a mistake too.
     return Trait.PRACTICE in finding.traits and (bool(finding.rule) or not finding.mistake)
