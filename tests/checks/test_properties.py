@@ -7,7 +7,8 @@
 5. Accepting one risk hides no other.
 6. A second copy or provider adds no finding that is worse than what the single one had.
 
-A seeded sample keeps `make test` quick; the slow tests take a larger one.
+`make test` draws a few cases of each change, and the long tests many more. fixtures/sweeps/properties.tsv lists the
+exceptions.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ import copy
 import datetime
 import random
 import re
+import zlib
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache
@@ -35,16 +37,18 @@ from archlint.engine.results import Report, ReportedFinding
 from archlint.engine.session import Request, check_sources, run
 from archlint.files.discovery import Source
 from archlint.manifest.text.reader import read
+from archlint.manifest.text.tree import TreeCopy
 from archlint.plugin import Check, Severity
 from archlint.records import replace
-from archlint.testing import TODAY, cases
+from archlint.testing import TODAY
+from tests.fixture_cases import all_cases
 
-FIXTURES = Path(__file__).parents[2] / "fixtures" / "checks"
+EXCEPTIONS_FILE = Path(__file__).parents[2] / "fixtures" / "sweeps" / "properties.tsv"
 REGISTRY = load_registry()
 CHECKS = [check for check in REGISTRY.checks if check.default]
-SEED, GENERATED = 1, 60
-SIZES = [4, pytest.param(60, marks=pytest.mark.long)]
-"""Cases of each kind of change."""
+GENERATED = 60
+DRAWS = [pytest.param(range(4), id="first"), pytest.param(range(4, 60), id="more", marks=pytest.mark.long)]
+"""Which of the cases of each kind of change are tried, in the order of `_drawn`."""
 
 Route = tuple[str | int, ...]
 Findings = tuple[ReportedFinding, ...]
@@ -55,6 +59,9 @@ class Sample(NamedTuple):
     text: str
     today: datetime.date = TODAY
 
+    def __str__(self) -> str:
+        return self.name
+
 
 class Mutation(NamedTuple):
     sample: Sample
@@ -62,13 +69,9 @@ class Mutation(NamedTuple):
     value: object
 
     def text(self) -> str:
-        holder = parent = {"": copy.deepcopy(_manifest(self.sample))}
-        *steps, last = "", *self.route
-        for step in steps:
-            parent = parent[step]
-        parent[last] = self.value
-        manifest = holder[""]
-        return yaml.dump(manifest, Dumper=yaml.CSafeDumper, sort_keys=False)
+        tree = TreeCopy({"": _manifest(self.sample)})
+        tree.put(("", *self.route), self.value)
+        return yaml.dump(tree.data[""], Dumper=yaml.CSafeDumper, sort_keys=False)
 
     def __str__(self) -> str:
         return f"{self.sample.name}: {'.'.join(map(str, self.route))}: {self.value}"
@@ -133,7 +136,7 @@ flows: {{buy: {{entry: web, peak: {draw([20, 150, 900])}/s{slo}}}}}
 def _samples() -> list[Sample]:
     risky = (
         case
-        for case in cases(FIXTURES)
+        for case in all_cases()
         if case.fires and case.profile == "standard" and not case.code.startswith("MAN") and not case.has_files
     )
     fixtures = [Sample(str(case), case.manifest.read_text("utf-8"), case.today) for case in risky]
@@ -181,9 +184,11 @@ def _mutations(where: str, change: Callable[[Any], object]) -> list[Mutation]:
     ]
 
 
-def _drawn(cases: list[Any], size: int) -> list[Any]:
+def _drawn(cases: list[Any], draw: range, times: float = 1) -> list[Any]:
+    """Return a part of the cases in a mixed order. A new fixture takes its place in it, and does not mix it again."""
     assert cases
-    return random.Random(SEED).sample(cases, min(size, len(cases)))
+    mixed = sorted(cases, key=lambda case: zlib.crc32(str(case).encode()))
+    return mixed[int(draw.start * times) : int(draw.stop * times)]
 
 
 def _report(sample: Sample, text: str, *overrides: str, checks: Sequence[Check] = CHECKS) -> Report:
@@ -237,15 +242,38 @@ def _milder(mutation: Mutation) -> dict[str, int]:
     }
 
 
-def _faults(name: str, mutations: list[Mutation], size: int, broken: Callable[[Mutation], dict[str, int]]) -> list[str]:
-    def listed(table: dict[tuple[str, str], str]) -> set[str]:
-        return {code for change, codes in table if change == name for code in codes.split()}
+class Excuse(NamedTuple):
+    most_grades: int
+    sample: str
 
+
+def _read_exceptions() -> dict[tuple[str, str], Excuse]:
+    """Return the rows by change and check."""
+    exceptions = {}
+    for line in EXCEPTIONS_FILE.read_text("utf-8").splitlines():
+        if not line.startswith("#"):
+            change, code, how_far, sample, reason = line.split("\t")
+            assert reason, line
+            assert (change, code) not in exceptions, line
+            exceptions[change, code] = Excuse({"one grade": 1, "any": Severity.ERROR}[how_far], sample)
+    return exceptions
+
+
+EXCEPTIONS = _read_exceptions()
+
+
+def _is_excused(change: str, code: str, grades: int) -> bool:
+    return (change, code) in EXCEPTIONS and grades <= EXCEPTIONS[change, code].most_grades
+
+
+def _faults(
+    name: str, mutations: list[Mutation], draw: range, broken: Callable[[Mutation], dict[str, int]]
+) -> list[str]:
     return [
         f"{code} in {mutation}"
-        for mutation in _drawn(mutations, size)
+        for mutation in _drawn(mutations, draw)
         for code, grades in broken(mutation).items()
-        if code not in listed(EXCEPTIONS) and (grades > 1 or code not in listed(ONE_GRADE))
+        if not _is_excused(name, code, grades)
     ]
 
 
@@ -366,42 +394,6 @@ EQUAL: dict[str, tuple[str, Callable[[Any], object]]] = {
     "order": ("^services|^datastores", lambda section: dict(reversed([*section.items()]))),
 }
 
-EXCEPTIONS = {
-    ("circuit_breaker", "PRF092"): "the risk is a breaker that failed its test",
-    ("fallback", "LAW137"): "the risk is the load that the fallback gets",
-    ("health_check", "OPS023 OPS025"): "the risk is what the probe does",
-    ("max_deliveries", "CAP010"): "the risk is that a message is given up",
-    ("more attempts", "LAW064"): "it names only the longest call of a service, which PRM082 then reports",
-    ("load", "LAW081"): "more reads within one TTL hit more often",
-    ("replicas", "LAW022"): "fewer replicas open fewer connections",
-    ("replicas", "LAW161"): "no balancer ejects its only instance",
-    ("zones", "LAW012 PRM051"): "the risk is the network between zones",
-    ("promised time", "LAW120"): "an `rto` is also the least time that a recovery takes",
-    ("second replica", "PRM081"): "only several instances can retry in sync",
-    ("availability", "LAW100"): "single instances then explain the miss, and LAW120 reports them",
-    ("breaker that never opens", "PRM112"): "without a load, no figure shows that it never opens",
-    ("automatic", "PAT080"): "people make sure that the old leader is gone",
-    ("timeout", "LAW012 LAW023 LAW064 PRM082"): "the risk is a timeout that is too short",
-    ("timeout", "PRM083"): "nothing times out, so nothing is retried; PRM092 reports the wait",
-    ("timeout", "LAW063"): "the timeout is what lets a mean prove that the p99 is missed",
-    ("rate_limit", "LAW137 LIM009 PRM121"): "the risk is a limit that is too low",
-    ("backoff", "LAW024 LAW064"): "without pauses a request ends sooner",
-    ("bulkhead", "PRM102"): "the risk is a bulkhead that is too small",
-    ("failover", "CAP010 LAW013 LAW127 PAT080 PRF092"): "the risk is what a failover does, or needs",
-    ("failover", "OPS106"): "only the standby of the cache shows that the database should have one",
-    ("peak", "PRM093"): "a breaker that sees more calls can open",
-    ("availability", "CAP010"): "the risk is that too little is promised",
-    ("hit_ratio", "LAW081 PRM112 PRM113"): "the risk is that the store relies on many hits",
-}
-"""By change and checks, why the property does not apply."""
-
-ONE_GRADE = {
-    ("failover", "OPS043 OPS060"): "without a failover the time is a default, which makes no error",
-    ("circuit_breaker", "PRM093"): "a useless control is information where none is needed",
-    ("patterns", "PRM190"): "a declared outbox or saga makes it likely that only a field is missing",
-}
-"""The same where a finding may lose one grade, and no more."""
-
 
 def _different(mutation: Mutation) -> dict[str, int]:
     findings = _lint(mutation.sample, mutation.text())
@@ -410,54 +402,51 @@ def _different(mutation: Mutation) -> dict[str, int]:
     return {code: 1 for code, _ in (before - after) + (after - before)}
 
 
-@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize("draw", DRAWS)
 @pytest.mark.parametrize("change", WORSE)
-def test_worse_is_never_milder(change: str, size: int) -> None:
-    assert _faults(change, _mutations(*WORSE[change]), size, _milder) == []
+def test_worse_is_never_milder(change: str, draw: range) -> None:
+    assert _faults(change, _mutations(*WORSE[change]), draw, _milder) == []
 
 
-@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize("draw", DRAWS)
 @pytest.mark.parametrize("change", EQUAL)
-def test_equal_facts_get_equal_findings(change: str, size: int) -> None:
-    assert _faults(change, _mutations(*EQUAL[change]), size, _different) == []
+def test_equal_facts_get_equal_findings(change: str, draw: range) -> None:
+    assert _faults(change, _mutations(*EQUAL[change]), draw, _different) == []
 
 
-@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize("draw", DRAWS)
 @pytest.mark.parametrize("change", NEUTRAL)
-def test_saying_more_never_hides(change: str, size: int) -> None:
-    assert _faults(change, _mutations(*NEUTRAL[change]), size, _milder) == []
+def test_saying_more_never_hides(change: str, draw: range) -> None:
+    assert _faults(change, _mutations(*NEUTRAL[change]), draw, _milder) == []
 
 
-SIDE_EFFECTS = {
-    ("LAW120 LAW130", "LAW022 LIM002 LIM003 PRM081"): "more instances open more connections, and can retry in sync",
-    ("LAW120", "LAW028 LAW121 LAW125 LIM190"): "only a second instance can share a place, or be too small alone",
-    ("LAW064 LAW065 PRM082", "LAW024 LAW065 PRM090"): "a slow target needs a long wait, and waits hold slots",
-    ("PRM082", "LAW064 PRM093"): "without retries another call is the longest, and a breaker sees fewer calls",
-}
-"""By the checks that advise and those that then report, why one value cannot do both."""
-
-
-def _bad_advice(sample: Sample) -> Iterator[str]:
-    """What another finding replaced was there before: advice does not add it."""
+def _bad_advice(sample: Sample) -> Iterator[tuple[str, str, str]]:
+    """Yield the check that advises a value, the check that then reports as much or more, and the advice."""
     report = _unchanged(sample)
-    before = (*report.findings, *report.subsumed)
+    # What another finding replaced was there before: advice does not add it.
+    before = _worst((*report.findings, *report.subsumed))
     for finding in report.findings:
-        allowed = " ".join(added for advising, added in SIDE_EFFECTS if finding.code in advising)
         for clear in finding.clears_when:
             advice = f"{finding.code} in {sample.name}: {clear.path}={clear.value}"
             after = _lint(sample, sample.text, f"{clear.path}={clear.value}")
             assert after is not None, advice
             for other in after:
-                is_new = other.severity > _worst(before).get(other.code, 0) and not other.code.startswith("MAN")
-                if other.fingerprint == finding.fingerprint and other.severity >= Severity[clear.severity.upper()]:
-                    yield f"{advice} leaves it"
-                elif is_new and other.severity >= finding.severity and other.code not in allowed:
-                    yield f"{advice} adds {other.code}"
+                is_new = other.severity > before.get(other.code, 0) and not other.code.startswith("MAN")
+                is_same = other.fingerprint == finding.fingerprint
+                is_left = is_same and other.severity >= Severity[clear.severity.upper()]
+                if is_left or (is_new and other.severity >= finding.severity):
+                    yield finding.code, other.code, advice
 
 
-@pytest.mark.parametrize("size", SIZES)
-def test_advice_adds_nothing_as_bad(size: int) -> None:
-    assert [fault for sample in _drawn(_samples(), 5 * size) for fault in _bad_advice(sample)] == []
+@pytest.mark.parametrize("draw", DRAWS)
+def test_advice_adds_nothing_as_bad(draw: range) -> None:
+    faults = [
+        f"{reporting} after {advice}"
+        for sample in _drawn(_samples(), draw, times=5)
+        for advising, reporting, advice in _bad_advice(sample)
+        if (f"advice of {advising}", reporting) not in EXCEPTIONS
+    ]
+    assert faults == []
 
 
 def _unannounced(sample: Sample) -> Iterator[str]:
@@ -481,20 +470,22 @@ def _unannounced(sample: Sample) -> Iterator[str]:
                 yield f"{advice} adds {added[0].code}"
 
 
-@pytest.mark.parametrize("size", SIZES)
-def test_a_figure_in_the_text_clears_its_finding_or_names_the_second_change(size: int) -> None:
+@pytest.mark.parametrize("draw", DRAWS)
+def test_a_figure_in_the_text_clears_its_finding_or_names_the_second_change(draw: range) -> None:
     sized = [sample for sample in _samples() if sample.name.startswith(("LAW022", "LAW080", "LIM106", "OPS095"))]
-    samples = [*sized, *_drawn(_samples(), 5 * size)]
+    samples = _drawn(_samples(), draw, times=5)
+    if draw.start == 0:
+        samples += sized
     assert [fault for sample in samples for fault in _unannounced(sample)] == []
 
 
-@pytest.mark.parametrize("size", SIZES)
-def test_a_trial_of_what_a_value_affects_says_as_much_as_one_of_all(size: int, monkeypatch) -> None:
+@pytest.mark.parametrize("draw", DRAWS)
+def test_a_trial_of_what_a_value_affects_says_as_much_as_one_of_all(draw: range, monkeypatch) -> None:
     def remedies(sample: Sample) -> list[str]:
         request = Request(today=sample.today, paths=("-",), stdin=sample.text.encode(), tries_fixes=True)
         return [finding.remedy for finding in run(request, REGISTRY).findings]
 
-    samples = _drawn(_samples(), size)
+    samples = _drawn(_samples(), draw)
     narrow = list(map(remedies, samples))
     monkeypatch.setattr("archlint.engine.fixes.trials.find_affected", lambda *_: lambda _: True)
     assert narrow == list(map(remedies, samples))
@@ -521,11 +512,11 @@ def _still_hidden(sample: Sample) -> Iterator[str]:
                 yield f"accepting {check.code} in {sample.name} hides {other.code}"
 
 
-@pytest.mark.parametrize("size", SIZES)
-def test_accepting_one_risk_hides_no_other(size: int) -> None:
+@pytest.mark.parametrize("draw", DRAWS)
+def test_accepting_one_risk_hides_no_other(draw: range) -> None:
     hiding = {check.code for check in CHECKS if check.hides}
     fixtures = [sample for sample in _samples() if sample.name[:6] in hiding and "waivers" not in sample.text]
-    samples = [*_drawn(fixtures, 3 * size), *_drawn(_samples()[-GENERATED:], size // 2)]
+    samples = [*_drawn(fixtures, draw, times=3), *_drawn(_samples()[-GENERATED:], draw, times=0.5)]
     assert [fault for sample in samples for fault in _still_hidden(sample)] == []
 
 
@@ -570,14 +561,27 @@ def _louder(mutation: Mutation) -> dict[str, int]:
 SINGLE_POINTS = ("LAW120", "LAW121", "LAW122", "LAW124", "LAW102")
 
 
-@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize("draw", DRAWS)
 @pytest.mark.parametrize("change", BETTER)
-def test_better_is_never_louder(change: str, size: int) -> None:
-    assert _faults(change, _mutations(*BETTER[change]), size, _louder) == []
+def test_better_is_never_louder(change: str, draw: range) -> None:
+    assert _faults(change, _mutations(*BETTER[change]), draw, _louder) == []
 
 
-@pytest.mark.parametrize("size", SIZES)
-def test_a_second_provider_is_never_louder(size: int) -> None:
+@pytest.mark.parametrize("draw", DRAWS)
+def test_a_second_provider_is_never_louder(draw: range) -> None:
     changed = ((sample, _with_second_provider(_manifest(sample))) for sample in _samples())
     mutations = [Mutation(sample, (), manifest) for sample, manifest in changed if manifest != _manifest(sample)]
-    assert _faults("second provider", mutations, size, _louder) == []
+    assert _faults("second provider", mutations, draw, _louder) == []
+
+
+@pytest.mark.parametrize(("change", "code"), EXCEPTIONS)
+def test_each_exception_is_needed(change: str, code: str) -> None:
+    excuse = EXCEPTIONS[change, code]
+    (sample,) = (sample for sample in _samples() if sample.name == excuse.sample)
+    if change.startswith("advice of "):
+        assert (change, code) in {(f"advice of {advising}", other) for advising, other, _ in _bad_advice(sample)}
+        return
+    broken = _louder if change in BETTER else _milder
+    mutations = _mutations(*(WORSE | NEUTRAL | BETTER)[change])
+    grades = [broken(mutation).get(code, 0) for mutation in mutations if mutation.sample == sample]
+    assert max(grades) >= min(2, excuse.most_grades), "remove the row, or let it excuse one grade"
