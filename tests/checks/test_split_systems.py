@@ -23,31 +23,39 @@ from archlint.manifest.text.reader import read
 from archlint.manifest.text.spans import NAMING
 from archlint.production.parts import Origin
 from archlint.records import replace
-from archlint.testing import TODAY, cases
+from archlint.testing import TODAY
+from tests.fixture_cases import all_cases
 
 ROOT = Path(__file__).parents[2]
 REGISTRY = load_registry()
 OF_MANIFESTS = [check for check in REGISTRY.checks if check.code[:3] != "MAN" and is_subject(check.subject)]
 NOTHING = import_sources([])
-CASES = [case for case in cases(ROOT / "fixtures" / "checks") if case.fires and not case.has_files]
-CASES = [case for case in CASES if case.code not in MANIFEST_ERRORS]
+CASES = [case for case in all_cases() if case.fires and case.code not in MANIFEST_ERRORS and not case.has_files]
+QUICK = 25
+"""`make test` takes one of so many cases."""
+
+NO_DEFAULT = "the configuration of a managed Kafka is kept elsewhere, so of a drafted one no default is assumed"
+UNCLEAN = 'settings["unclean.leader.election.enable"]'
+UNASKED = "the platform runs a drafted ingress whose instances no file shows, so a draft does not ask where it runs"
+UNREACHED = "a draft shows only some calls, so its single replica is information although no flow reaches it"
 EXCEPTIONS = {
-    "LIM104": "the configuration of a managed Kafka is kept elsewhere, so of a drafted one no default is assumed",
-    "OPS080": "a drafted queue without dead letters is information, until a manifest names it or promises something",
+    ("LAW130-risky-network", "LAW120", "networks.edge.nodes"): UNASKED,
+    ("LAW130-risky-network", "LAW121", "networks.edge.zones"): UNASKED,
+    ("LIM010-risky-above-the-usual", "LIM104", "brokers.bus"): NO_DEFAULT,
+    ("LIM010-risky-above-the-usual", "LIM104", f"brokers.bus.{UNCLEAN}"): NO_DEFAULT,
+    ("LIM101-risky-offsets", "LIM104", "brokers.events"): NO_DEFAULT,
+    ("LIM101-risky-offsets", "LIM104", f"brokers.events.{UNCLEAN}"): NO_DEFAULT,
+    ("OPS014-risky", "LAW120", "services.reports.replicas"): UNREACHED,
 }
-UNREACHED = {"OPS014-risky": ("LAW120", "services.reports.replicas")}
-"""A draft shows only some calls. So its single replica is information although no flow reaches it."""
-UNASKED = {"LAW130-risky-network": ("networks.edge.nodes", "networks.edge.zones")}
-"""The platform runs a drafted ingress whose instances no file shows. So a draft does not ask where it runs."""
+"""By case, check and route, why the two forms get different findings. This list must shrink."""
 
 
 def findings(data, imports=None, name="archlint.yaml", today=TODAY):
     source = Source(name, json.dumps(data).encode())
-    report = check_sources(
-        [source], Request(today, imports=imports or Imports()), uniform_settings(OF_MANIFESTS, "strict"), REGISTRY
-    )
+    request = Request(today, imports=imports or Imports(), check_timeout=0)
+    report = check_sources([source], request, uniform_settings(OF_MANIFESTS, "strict"), REGISTRY)
     assert not report.faults
-    found = (own for own in report.findings if own.code not in EXCEPTIONS and not own.is_doubted)
+    found = (own for own in report.findings if not own.is_doubted)
     return sorted((own.code, own.path, own.key, own.severity, round(own.exposure or 0, 6)) for own in found)
 
 
@@ -69,27 +77,30 @@ def halves(fields, random):
     return files, manifest
 
 
-@pytest.mark.parametrize("step", [25, pytest.param(1, marks=pytest.mark.long)])
-def test_the_fixtures_of_checks_cut_in_two(step):
-    differing = {}
-    for case in CASES[::step]:
-        whole, random = read(case.manifest.read_bytes(), "whole").data, Random(str(case))
-        live, draft = whole | {"from": "auto"}, {"archlint": 1, "system": {"name": "files"}}
-        for section, name, fields in components_of(whole):
-            # An origin is of the side that states the figure.
-            files, own = ({}, fields) if "origins" in fields else halves(fields, random)
-            draft.setdefault(section, {})[name] = files
-            live[section] = live[section] | {name: own}
-        file = ParsedFile("deploy.yaml", "name: all\n")
-        origins = {path: Origin(file, 0, 4) for path, _ in Node.of(draft).walk()}
-        imported = replace(NOTHING, finished=Finished(draft, origins), loaded=load(json.dumps(draft).encode(), "draft"))
-        joined = findings(live, Imports(last={"archlint.yaml": imported}, may_read=False), today=case.today)
-        joined = [finding for finding in joined if finding[:2] != UNREACHED.get(str(case))]
-        unasked = UNASKED.get(str(case), ())
-        alone = [finding for finding in findings(whole, today=case.today) if finding[1] not in unasked]
-        if difference := set(joined) ^ set(alone):
-            differing[str(case)] = sorted(difference)
-    assert differing == {}
+@pytest.mark.parametrize(
+    "case",
+    [pytest.param(case, marks=pytest.mark.long if number % QUICK else ()) for number, case in enumerate(CASES)],
+    ids=str,
+)
+def test_a_fixture_cut_in_two(case):
+    whole, random = read(case.manifest.read_bytes(), "whole").data, Random(str(case))
+    live, draft = whole | {"from": "auto"}, {"archlint": 1, "system": {"name": "files"}}
+    for section, name, fields in components_of(whole):
+        # An origin is of the side that states the figure.
+        files, own = ({}, fields) if "origins" in fields else halves(fields, random)
+        draft.setdefault(section, {})[name] = files
+        live[section] = live[section] | {name: own}
+    file = ParsedFile("deploy.yaml", "name: all\n")
+    origins = {path: Origin(file, 0, 4) for path, _ in Node.of(draft).walk()}
+    imported = replace(NOTHING, finished=Finished(draft, origins), loaded=load(json.dumps(draft).encode(), "draft"))
+    joined = findings(live, Imports(last={"archlint.yaml": imported}, may_read=False), today=case.today)
+    differing = set(joined) ^ set(findings(whole, today=case.today))
+    excused = {(code, route) for name, code, route in EXCEPTIONS if name == str(case)}
+    assert {finding[:2] for finding in differing} == excused, sorted(differing)
+
+
+def test_each_exception_names_a_case():
+    assert {name for name, _, _ in EXCEPTIONS} <= set(map(str, CASES))
 
 
 IMPORTS = ("compose/bookshop", "kubernetes/shop", "terraform", "cloudformation", "kustomize", "kamal", "serverless")
