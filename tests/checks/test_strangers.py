@@ -6,6 +6,7 @@ their `topology`. The strangers here share only the names of zones, hosts, provi
 
 from __future__ import annotations
 
+import hashlib
 import random
 import re
 from collections import defaultdict
@@ -27,7 +28,8 @@ from archlint.plugin import Severity
 from archlint.queries.review import review
 from archlint.queries.runbook.pages import pages
 from archlint.queries.slo import objectives
-from archlint.testing import TODAY, cases
+from archlint.testing import TODAY
+from tests.fixture_cases import all_cases
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 REGISTRY = load_registry()
@@ -37,8 +39,9 @@ NOBODY = "archlint: 1\nsystem: {name: nobody}\n"
 
 
 def lint(*texts: str) -> Report:
-    sources = [Source(f"{hash(text):x}.yaml", text.encode()) for text in texts]
-    report = check_sources(sources, Request(today=TODAY), uniform_settings(CHECKS, "standard"), REGISTRY)
+    sources = [Source(f"{hashlib.sha256(text.encode()).hexdigest()[:16]}.yaml", text.encode()) for text in texts]
+    request = Request(today=TODAY, check_timeout=0)
+    report = check_sources(sources, request, uniform_settings(CHECKS, "standard"), REGISTRY)
     assert not report.faults
     return report
 
@@ -66,9 +69,7 @@ def said_of(system: str, report: Report) -> Said:
 @cache
 def fixtures() -> dict[str, str]:
     """By the name that each is given. Accounts are told apart too."""
-    files = [
-        case.manifest for case in cases(FIXTURES / "checks") if case.code not in MANIFEST_ERRORS and not case.has_files
-    ]
+    files = [case.manifest for case in all_cases() if case.code not in MANIFEST_ERRORS and not case.has_files]
     found = {}
     for number, file in enumerate([*files, *sorted((FIXTURES / "systems").glob("*.archlint.yaml"))]):
         text, name = file.read_text("utf-8"), f"{file.parent.name}-{file.name.partition('.')[0]}-{number}".lower()
