@@ -35,8 +35,9 @@ from archlint.queries.runbook.pages import pages
 from archlint.queries.slo import objectives
 from archlint.records import replace
 from archlint.system.build import COMPONENT_SECTIONS
-from archlint.testing import TODAY, cases, whole
+from archlint.testing import TODAY, whole
 from tests.checks.additions import SCHEMA, Route
+from tests.fixture_cases import all_cases
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 CHECKS = {check.code: check for check in load_registry().checks if is_subject(check.subject) and check.code != "MAN019"}
@@ -166,7 +167,7 @@ def _fixtures() -> Iterator[Fixture]:
         if not line.startswith("#"):
             judge, *sections = line.split("\t")
             yield _fixture(judge, "\n".join(sections))
-    plain = [case for case in cases(FIXTURES / "checks") if case.code in CHECKS and not case.has_files]
+    plain = [case for case in all_cases() if case.code in CHECKS and not case.has_files]
     for case in sorted(plain, key=lambda case: (not case.fires, case.manifest.stat().st_size)):
         yield Fixture(case.code, read(case.manifest.read_bytes(), "shop.yaml"), case.today)
 

@@ -22,7 +22,7 @@ CHECKS = Path(__file__).parents[2] / "fixtures" / "checks"
 ROWS = [
     {"check": file.parts[-3], **row}
     for file in sorted(CHECKS.glob("*/audit/systems.yaml"))
-    for row in yaml.safe_load(file.read_text(encoding="utf-8"))
+    for row in yaml.load(file.read_bytes(), yaml.CSafeLoader)
 ]
 REGISTRY = load_registry()
 

@@ -34,7 +34,7 @@ OWN_PAIRS = sorted(
 """One for each capability and pattern that has a check."""
 
 
-PAIRS = yaml.safe_load((FIXTURES / "blocks" / "pairs.yaml").read_text(encoding="utf-8"))
+PAIRS = yaml.load((FIXTURES / "blocks" / "pairs.yaml").read_bytes(), yaml.CSafeLoader)
 HEAD = "archlint: 1\nas_of: 2026-11-15\nsystem: {name: shop, owner: shop}\n"
 
 

@@ -3,10 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 from decimal import Decimal
-from pathlib import Path
-from typing import Any
 
 import pytest
 
@@ -16,9 +13,9 @@ from archlint.engine.results import ClearRow, Report, ReportedFinding
 from archlint.engine.session import Request, check_sources
 from archlint.files.discovery import Source
 from archlint.plugin import Severity
-from archlint.testing import Case, cases
+from archlint.testing import Case
+from tests.fixture_cases import all_cases
 
-FIXTURES = Path(__file__).parents[2] / "fixtures" / "checks"
 REGISTRY = load_registry()
 
 _QUANTITY = re.compile(r"([0-9]+(?:\.[0-9]+)?)([^0-9]*)")
@@ -27,21 +24,16 @@ _QUANTITY = re.compile(r"([0-9]+(?:\.[0-9]+)?)([^0-9]*)")
 NO_HEADROOM = ("LIM003", "LAW130")
 """What reports a value that only just fits its limit."""
 
+ABOUT_OTHER_CHECKS = ("MAN014", "MAN020")
+"""These find nothing when they run alone."""
+
 
 def report_of(case: Case, *overrides: str, codes: tuple[str, ...] = ()) -> Report:
     """The report of the fixture's check; only that one runs, so that no other takes a finding's place."""
-    request = Request(today=case.today, overrides=overrides)
+    request = Request(today=case.today, overrides=overrides, check_timeout=0)
     checks = [check for check in REGISTRY.checks if check.code in (codes or (case.code,))]
     source = Source(case.manifest.name, case.manifest.read_bytes())
     return check_sources([source], request, uniform_settings(checks, case.profile), REGISTRY)
-
-
-def clears() -> Iterator[Any]:
-    for case in cases(FIXTURES):
-        if case.fires:
-            for finding in report_of(case).findings:
-                for clear in finding.clears_when:
-                    yield pytest.param(case, finding, clear, id=f"{case}-{clear.path}")
 
 
 def is_left(case: Case, finding: ReportedFinding, clear: ClearRow, value: str) -> bool:
@@ -69,11 +61,8 @@ def neighbours(text: str) -> list[str]:
     return [f"{value}{quantity[2]}" for value in (number - step, number + step) if value >= 0]
 
 
-@pytest.mark.parametrize(("case", "finding", "clear"), list(clears()))
-def test_a_clear_takes_the_finding_away_and_the_value_short_of_it_does_not(
-    case: Case, finding: ReportedFinding, clear: ClearRow
-) -> None:
-    assert not is_left(case, finding, clear, clear.value)
+def verify_clear(case: Case, finding: ReportedFinding, clear: ClearRow) -> None:
+    assert not is_left(case, finding, clear, clear.value), clear
     short = neighbours(clear.value)
     if str(case) == "LAW100-risky-technology":  # a narrow miss by published SLAs alone is a question, and no pass
         assert not report_of(case, f"{clear.path}={clear.value}").not_evaluated
@@ -81,4 +70,13 @@ def test_a_clear_takes_the_finding_away_and_the_value_short_of_it_does_not(
         assert "measured.availability" in asked.needs
     else:
         is_least = not short or any(is_left(case, finding, clear, value) for value in short)
-        assert is_least or any(tight(case, clear, value) > tight(case, clear, clear.value) for value in short)
+        assert is_least or any(tight(case, clear, value) > tight(case, clear, clear.value) for value in short), clear
+
+
+@pytest.mark.parametrize("case", [case for case in all_cases() if case.fires], ids=str)
+def test_a_clear_takes_the_finding_away_and_the_value_short_of_it_does_not(case: Case) -> None:
+    findings = report_of(case).findings
+    assert findings or case.code in ABOUT_OTHER_CHECKS
+    for finding in findings:
+        for clear in finding.clears_when:
+            verify_clear(case, finding, clear)

@@ -19,7 +19,7 @@ from archlint.queries.headroom import headroom
 from archlint.testing import TODAY
 from tests.checks.additions import merged
 
-ROWS = yaml.safe_load((Path(__file__).parents[2] / "fixtures" / "sweeps" / "ceilings.yaml").read_text("utf-8"))
+ROWS = yaml.load((Path(__file__).parents[2] / "fixtures" / "sweeps" / "ceilings.yaml").read_bytes(), yaml.CSafeLoader)
 FORMATS = ("manifest", "terraform", "cloudformation")
 CASES = [pytest.param(row, form, id=f"{row['name']}-{form}") for row in ROWS for form in FORMATS if form in row]
 REGISTRY = load_registry()

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
 
 from archlint.engine.manifest_errors import MANIFEST_ERRORS, ManifestError
 from archlint.engine.registration import load_registry
 from archlint.plugin import Check
-from archlint.testing import Case, cases, examples_fail, undocumented, verify
+from archlint.testing import Case, examples_fail, undocumented, verify
+from tests.fixture_cases import all_cases
 
-FIXTURES = Path(__file__).parents[2] / "fixtures" / "checks"
-CASES = cases(FIXTURES)
+CASES = all_cases()
 CHECKS = load_registry().checks
 DOCUMENTED = (*CHECKS, *MANIFEST_ERRORS.values())
 

@@ -42,11 +42,17 @@ EXCEPTIONS = {
 
 def fields_read(source: str) -> Iterator[str]:
     """As attributes of a `spec`, and as routes that `stated` or `getattr` follow in one."""
+    if not any(field in source for field in OWNED):
+        return
     for node in ast.walk(ast.parse(source)):
         if isinstance(node, ast.Attribute):
+            if node.attr not in OWNED:
+                continue
             if node.attr in ("hard", "only_in", "per_try_timeout") or ast.unparse(node.value).endswith("spec"):
                 yield node.attr
-        elif isinstance(node, ast.Call) and ast.unparse(node.func) in ("stated", "getattr") and len(node.args) > 1:
+        elif (
+            isinstance(node, ast.Call) and getattr(node.func, "id", "") in ("stated", "getattr") and len(node.args) > 1
+        ):
             route = node.args[1]
             if ast.unparse(node.args[0]).endswith("spec") and isinstance(route, ast.Constant):
                 yield from route.value.split(".")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -17,6 +18,7 @@ from archlint.testing import lint
 SYSTEMS = Path(__file__).parents[2] / "fixtures" / "systems"
 
 
+@cache
 def report_of(name: str) -> Report:
     path = SYSTEMS / name
     return lint(path.read_bytes(), name=path.name, today=datetime.date(2026, 11, 20))
