@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from archlint.importers.importing import Asked, Imported, import_sources
+from tests.counting import counted_calls
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "imports" / "cloudformation"
 SECTIONS = ("services", "datastores", "caches", "brokers", "networks", "jobs")
@@ -206,10 +207,9 @@ def test_any_shape_is_read_without_a_fault(junk: Any, tmp_path: Path) -> None:
     )
 
 
-def test_templates_grow_no_faster_than_what_they_hold(tmp_path: Path) -> None:
-    """A thousand functions with a thousand queues."""
+def functions_with_queues(count: int) -> dict[str, Any]:
     resources: dict[str, Any] = {}
-    for at in range(1_000):
+    for at in range(count):
         resources[f"Q{at}"] = {"Type": "AWS::SQS::Queue"}
         resources[f"F{at}"] = {
             "Type": "AWS::Serverless::Function",
@@ -217,7 +217,18 @@ def test_templates_grow_no_faster_than_what_they_hold(tmp_path: Path) -> None:
                 "Events": {"Q": {"Type": "SQS", "Properties": {"Queue": {"Fn::GetAtt": [f"Q{at}", "Arn"]}}}}
             },
         }
-    assert len(of_resources(resources, tmp_path)["services"]) == 1_000
+    return resources
+
+
+def test_templates_grow_no_faster_than_what_they_hold(tmp_path: Path) -> None:
+    def work(count: int) -> int:
+        with counted_calls() as counted:
+            assert len(of_resources(functions_with_queues(count), tmp_path)["services"]) == count
+        return counted.calls
+
+    work(1)  # imports, and reads knowledge
+    small, medium, large = work(15), work(30), work(45)
+    assert large - medium <= 1.01 * (medium - small)
 
 
 def test_templates_that_are_uploaded_under_their_paths_are_found(tmp_path: Path) -> None:

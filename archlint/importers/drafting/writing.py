@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
+from functools import cached_property
 from typing import Any
 
 from archlint.importers.drafting.data import Finished
@@ -14,6 +15,22 @@ from archlint.production.parts import Origin
 _FLOW_WIDTH = 100
 
 
+class _Origins:
+    """The origins of a draft by path."""
+
+    def __init__(self, at: Mapping[Path, Origin]) -> None:
+        self.at = at
+
+    @cached_property
+    def first_below(self) -> dict[Path, Origin]:
+        """Return for each mapping and list the first origin of a part of it."""
+        first: dict[Path, Origin] = {}
+        for path, origin in self.at.items():
+            for length in range(1, len(path)):
+                first.setdefault(path[:length], origin)
+        return first
+
+
 def commented(heading: list[str]) -> str:
     """Return the lines as YAML comments."""
     return "".join(f"# {line}".rstrip() + "\n" for line in heading)
@@ -21,64 +38,61 @@ def commented(heading: list[str]) -> str:
 
 def body(finished: Finished) -> str:
     """Return the text of the manifest, without a heading."""
+    origins = _Origins(finished.origins)
     lines: list[str] = []
     for name, value in finished.data.items():
         if isinstance(value, dict):
             lines.append("")
-        lines += _field_lines(name, value, (name,), finished, 0)
+        lines += _field_lines(name, value, (name,), origins, 0)
     return "\n".join(lines) + "\n"
 
 
 def render(name: str, value: Any, path: Path, finished: Finished) -> list[str]:
     """Return the YAML lines of one field, without indentation."""
-    return list(_field_lines(name, value, path, finished, 0))
+    return list(_field_lines(name, value, path, _Origins(finished.origins), 0))
 
 
-def _field_lines(name: str, value: Any, path: Path, finished: Finished, depth: int) -> Iterator[str]:
+def _field_lines(name: str, value: Any, path: Path, origins: _Origins, depth: int) -> Iterator[str]:
     """Yield the YAML lines of one field, with comments on the origins."""
     indent = "  " * depth
     key = scalar(name)
-    origin = finished.origins.get(path)
-    if isinstance(value, dict) and value and not _fits_one_line(value, path, finished):
+    origin = origins.at.get(path)
+    if isinstance(value, dict) and value and not _fits_one_line(value, path, origins):
         yield f"{indent}{key}:{origin_comment(origin if len(path) == 2 else None)}"
         for inner, part in value.items():
-            yield from _field_lines(inner, part, (*path, inner), finished, depth + 1)
+            yield from _field_lines(inner, part, (*path, inner), origins, depth + 1)
     elif isinstance(value, list) and any(isinstance(item, dict) for item in value):
         yield f"{indent}{key}:"
         for index, item in enumerate(value):
-            yield from _list_item_lines(item, (*path, index), finished, depth + 1)
+            yield from _list_item_lines(item, (*path, index), origins, depth + 1)
     else:
-        yield f"{indent}{key}: {flow(value)}{origin_comment(origin or _first_origin_below(path, finished))}"
+        yield f"{indent}{key}: {flow(value)}{origin_comment(origin or origins.first_below.get(path))}"
 
 
-def _list_item_lines(value: Any, path: Path, finished: Finished, depth: int) -> Iterator[str]:
+def _list_item_lines(value: Any, path: Path, origins: _Origins, depth: int) -> Iterator[str]:
     indent = "  " * depth
-    if not isinstance(value, dict) or _fits_one_line(value, path, finished):
-        yield f"{indent}- {flow(value)}{origin_comment(finished.origins.get(path))}"
+    if not isinstance(value, dict) or _fits_one_line(value, path, origins):
+        yield f"{indent}- {flow(value)}{origin_comment(origins.at.get(path))}"
         return
     lead = "- "
     for name, part in value.items():
-        first, *rest = _field_lines(name, part, (*path, name), finished, depth + 1)
+        first, *rest = _field_lines(name, part, (*path, name), origins, depth + 1)
         yield f"{indent}{lead}{first.lstrip()}"
         yield from rest
         lead = "  "
 
 
-def _fits_one_line(value: dict[str, Any], path: Path, finished: Finished) -> bool:
+def _fits_one_line(value: dict[str, Any], path: Path, origins: _Origins) -> bool:
     """Return whether a mapping is short, flat and from one source line. A component never goes on one line."""
     if len(path) == 2 or path[-1] == ORIGINS or any(isinstance(part, dict) for part in value.values()):
         return False
-    origins = {_place_text(finished.origins.get((*path, name))) for name in value}
-    return len(origins) == 1 and len(flow(value)) <= _FLOW_WIDTH
+    places = {_place_text(origins.at.get((*path, name))) for name in value}
+    return len(places) == 1 and len(flow(value)) <= _FLOW_WIDTH
 
 
 def _place_text(origin: Origin | None) -> str:
     """Return an origin as text, or "" if the value was not read from a file."""
     return "" if origin is None or origin.basis else str(origin)
-
-
-def _first_origin_below(path: Path, finished: Finished) -> Origin | None:
-    return next((origin for origin_path, origin in finished.origins.items() if origin_path[: len(path)] == path), None)
 
 
 def origin_comment(origin: Origin | None) -> str:
