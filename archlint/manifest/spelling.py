@@ -22,8 +22,10 @@ def only_spelling(word: str, known: Iterable[str]) -> str | None:
     known = list(known)
     word_letters = letters(word)
     close = [other for other in known if letters(other) == word_letters]
+    # Most words are far off, and this is quick to tell. Two typos add at most two letters, and drop at most two.
+    near = [other for other in known if len(_alphabet(word) ^ _alphabet(other)) <= 4]
     for typos in (1, 2):
-        close = close or [other for other in known if _is_typo(word_letters, letters(other), typos)]
+        close = close or [other for other in near if _is_typo(word_letters, letters(other), typos)]
     return close[0] if len(close) == 1 and not _are_numbered_siblings(word, close[0]) else None
 
 
@@ -45,6 +47,11 @@ def is_plural_pair(word: str, other: str) -> bool:
 def letters(word: str) -> str:
     """Return the word in small letters and without separators."""
     return re.sub(r"[-_. ]", "", word.lower())
+
+
+@lru_cache(maxsize=4096)
+def _alphabet(word: str) -> frozenset[str]:
+    return frozenset(letters(word))
 
 
 def _are_numbered_siblings(word: str, other: str) -> bool:

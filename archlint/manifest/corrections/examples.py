@@ -14,6 +14,7 @@ from archlint.manifest.text.reader import read
 _FALLBACK_EXAMPLES = (True, 1, "2026-11-15")
 
 
+@cache
 def example(slot: Slot) -> object:
     """Return the example that was written for the field, else one of its type."""
     written = _written_examples().get(_field_identity(slot), "failed" if slot.kind == "dead_letter" else None)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import cache
 
 from archlint.manifest import units, wording
 from archlint.manifest.corrections.examples import example
@@ -89,6 +90,7 @@ def no_such_field(holder: Slot, key: str) -> str:
     return " ".join(filter(None, ("This word is not known here.", look, _where_fields_are(holder), way_out)))
 
 
+@cache
 def _where_fields_are(holder: Slot) -> str:
     """Return a sentence with the fields of a mapping, or with the command that lists them."""
     if holder is MANIFEST:
