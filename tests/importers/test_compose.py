@@ -436,11 +436,11 @@ services:
 
 
 def test_a_long_chain_of_extends_is_refused(tmp_path: Path) -> None:
-    chain = "\n".join(f"  s{at}: {{image: x, extends: s{at + 1}}}" for at in range(300)) + "\n  s300: {image: x}"
+    chain = "\n".join(f"  s{at}: {{image: x, extends: s{at + 1}}}" for at in range(103)) + "\n  s103: {image: x}"
     written(tmp_path, compose_yaml=f"services:\n{chain}")
     imported = imported_from(tmp_path)
-    assert len(messages(imported, "error")) == 200
-    assert sizes(imported.finished.data) == {"services": 301}
+    assert len(messages(imported, "error")) == 3  # those that extend more than 100 others
+    assert sizes(imported.finished.data) == {"services": 104}
 
 
 def test_includes(tmp_path: Path) -> None:

@@ -229,7 +229,7 @@ def hostile(tmp_path: Path) -> Path:
     return path
 
 
-@pytest.fixture
+@pytest.fixture(scope="session")
 def reviewed() -> Callable[[Path], Review]:
     return _reviewed
 

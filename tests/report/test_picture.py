@@ -73,11 +73,15 @@ def test_random_graphs(seed: int) -> None:
             assert all(found.corners[other][0] > 0 for other in names if other not in first or other in called)
 
 
-@pytest.mark.parametrize("by", ["team", "zone", "none"])
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: file.name.partition(".")[0])
-def test_real_systems(file: Path, by: str) -> None:
+def test_real_systems(file: Path) -> None:
     request = Request(today=datetime.date(2026, 12, 1), paths=(str(file),))
-    found = with_finding_counts(graph(load_workspace(request).analyses, by), run(request))  # type: ignore[arg-type]
+    analyses, report = load_workspace(request).analyses, run(request)
+    for by in ("team", "zone", "none"):
+        assert_each_part_is_drawn(with_finding_counts(graph(analyses, by), report))
+
+
+def assert_each_part_is_drawn(found) -> None:
     names = {part.name for part in found.parts}
     assert all({line.source, line.target} <= names for line in found.lines)
     picture = ElementTree.fromstring(svg(found))

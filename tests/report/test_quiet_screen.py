@@ -3,6 +3,7 @@
 import datetime
 import json
 import re
+from functools import cache
 
 import pytest
 
@@ -15,6 +16,7 @@ FLOW = "flows: {buy: {entry: web, peak: 20/s, slo: 99.9%}}\n"
 DB = "datastores: {db: {technology: postgresql, nodes: 2, zones: [a, b], failover: {automatic: true, scope: zone}}}\n"
 
 
+@cache
 def report(text, *overrides):
     manifest = f"archlint: 1\nsystem: {{name: shop}}\n{text}".encode()
     today = datetime.date(2026, 11, 20)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable
+from functools import cache
 from html.parser import HTMLParser
 from pathlib import Path
 
@@ -55,9 +56,15 @@ class Page(HTMLParser):
         return ["".join(texts) for name, _, texts in self.elements if name == tag]
 
 
+@pytest.fixture(scope="module")
+def reviewed_once(reviewed: Reviewed) -> Reviewed:
+    """For the systems of the fixtures, whose reviews take seconds."""
+    return cache(reviewed)
+
+
 @pytest.mark.parametrize("path", SYSTEMS, ids=lambda path: path.name.partition(".")[0])
-def test_each_system_has_a_whole_page(path: Path, reviewed: Reviewed) -> None:
-    found = reviewed(path)
+def test_each_system_has_a_whole_page(path: Path, reviewed_once: Reviewed) -> None:
+    found = reviewed_once(path)
     text = page(found)
     read = Page(text)
     assert len(read.ids()) == len(set(read.ids()))
@@ -72,9 +79,9 @@ def test_each_system_has_a_whole_page(path: Path, reviewed: Reviewed) -> None:
     assert not re.search(r"""(src|href)=["']?(https?:)?//""", text.replace("http://www.w3.org/2000/svg", ""))
 
 
-def test_the_same_review_gives_the_same_page(reviewed: Reviewed) -> None:
+def test_the_same_review_gives_the_same_page(reviewed: Reviewed, reviewed_once: Reviewed) -> None:
     path = ROOT / "fixtures" / "systems" / "payments-risky.archlint.yaml"
-    assert page(reviewed(path)) == page(reviewed(path))
+    assert page(reviewed(path)) == page(reviewed_once(path))
 
 
 def test_text_of_a_manifest_stays_text(hostile: Path, reviewed: Reviewed) -> None:
@@ -191,15 +198,15 @@ datastores: {{db: {{{nodes}own: {{availability: 99.9%}}, connections: {{max: 50}
     assert column.count("<li") == 3 + has_fix
 
 
-def test_the_page_explains_its_buttons_and_its_count(reviewed: Reviewed) -> None:
-    review = reviewed(ROOT / "fixtures" / "systems" / "storefront.archlint.yaml")
+def test_the_page_explains_its_buttons_and_its_count(reviewed_once: Reviewed) -> None:
+    review = reviewed_once(ROOT / "fixtures" / "systems" / "storefront.archlint.yaml")
     text = page(review)
     assert re.search(r"Show what stops without</span>\s*<button[^>]*>(zone|region) ", text)
     assert f"The picture has {len(review.graph.parts)} of the {review.report.summary.components} components" in text
 
 
-def test_the_objective_of_a_service_gets_no_all_clear_from_a_ranking_of_flows(reviewed: Reviewed) -> None:
-    text = page(reviewed(ROOT / "fixtures" / "systems" / "parcels.archlint.yaml"))
+def test_the_objective_of_a_service_gets_no_all_clear_from_a_ranking_of_flows(reviewed_once: Reviewed) -> None:
+    text = page(reviewed_once(ROOT / "fixtures" / "systems" / "parcels.archlint.yaml"))
     assert "not ranked: a service" in text
     assert "no single part" not in text
 
