@@ -345,6 +345,17 @@ def test_what_is_a_little_wrong_gives_the_same_verdict(data: dict[str, Any], mor
     assert_same(changed(data, more.draw))
 
 
+def part_with(data: dict[str, Any], path: tuple[Any, ...]) -> dict[str, Any]:
+    """The data without the other elements: each is validated alone, and only `defaults` reach into others."""
+    section = path[0]
+    if section == "defaults":
+        return data
+    part = {key: value for key, value in data.items() if SECTIONS[key].required or key in ("defaults", section)}
+    if len(path) > 1 and SECTIONS[section].shape == "named":
+        part[section] = {path[1]: data[section][path[1]]}
+    return part
+
+
 @pytest.mark.parametrize("junk", JUNK, ids=repr)
 @pytest.mark.slow
 def test_junk_in_the_storefront_gives_the_same_verdict(junk: object) -> None:
@@ -352,6 +363,6 @@ def test_junk_in_the_storefront_gives_the_same_verdict(junk: object) -> None:
     assert data is not None
     for path in paths(data):
         if len(path) == 1 or (len(path) + len(str(path))) % 7 == 0:
-            wrong = deepcopy(data)
+            wrong = deepcopy(part_with(data, path))
             value_at(wrong, path[:-1])[path[-1]] = junk
             assert_same(wrong)
