@@ -153,9 +153,14 @@ services:
   search: {replicas: 2}
 datastores: {catalog: {capacity: {reads: 80/s, writes: 20/s}}}
 """
-    assert follow("LAW137", text, 2, others=("MAN010",)).endswith("Then remove catalog, which nothing else uses.")
-    with_other_user = text + "jobs: {import: {every: 1d, calls: [catalog]}}"
-    assert "remove" not in follow("LAW137", with_other_user, 2, others=("MAN010",))
+    sentence = follow("LAW137", text, 2, others=("MAN010",))
+    assert sentence.endswith("Then remove catalog, which nothing else in the manifest uses.")
+    for other_use in (
+        "jobs: {import: {every: 1d, calls: [catalog]}}",
+        "jobs: {import: {every: 1d, calls: [{to: web, required: false, fallback: {use: alternate, to: catalog}}]}}",
+        "locks: {import: {store: catalog}}",
+    ):
+        assert "remove" not in follow("LAW137", text + other_use, 2, others=("MAN010",))
 
 
 def test_a_queue_that_takes_over_gets_the_rate_on_its_broker() -> None:

@@ -197,9 +197,9 @@ def _advise_default_answer(component: Component, lost: Component) -> Remedy:
     degrade = quoted_on_each("fallback: {use: degrade}", calls, replaces=True)
     advice = "Let the callers answer with a default (" + degrade + f" on the call to {lost.label})"
     # A load of its own shows that it has users which the manifest does not name.
-    if stated(component.spec, "load") is not None or not is_only_fallback_of(component, calls):
+    if stated(component.spec, "load") is not None or not is_only_fallback_of(component, set(calls)):
         return advice
-    return advice + ". Then remove " + removal_of(component, calls) + ", which nothing else uses"
+    return advice + ". Then remove " + removal_of(component, set(calls)) + ", which nothing else in the manifest uses"
 
 
 def _capacity_field(component: Component) -> str:

@@ -2,46 +2,59 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Set
 
-from archlint.plugin import Broker, Call, Component, Fix, Topic, implied_edit
-from archlint.system.elements import Path
+from archlint.analysis.load.dead_letters import dead_letter_topics
+from archlint.analysis.memo import once
+from archlint.plugin import Broker, Call, Component, Element, Fix, System, Topic, implied_edit
 from archlint.system.mentions import mentions
 
 
-def is_only_fallback_of(component: Component, calls: Sequence[Call]) -> bool:
+def is_only_fallback_of(component: Component, calls: Set[Call]) -> bool:
     """Return whether the component can leave the manifest with the fallbacks of these calls."""
     # What it calls might be left unused in turn.
     if component.system.drafted or (component.outgoing and not isinstance(component, Topic)):
         return False
-    is_fallback = any(component in call.fallbacks for call in calls)
-    return is_fallback and not _has_other_use(component, calls)
+    return component in _fallback_users(component.system) and not _has_other_use(component, calls)
 
 
-def removal_of(component: Component, calls: Sequence[Call]) -> Fix:
+def removal_of(component: Component, calls: Set[Call]) -> Fix:
     """Return the name of the component with the edit that removes it. The only topic takes its unused broker along."""
     host = component.host
     if isinstance(host, Broker) and len(host.topics) == 1 and not _has_other_use(host, calls):
         component = host
-    holder = component.path[:-1]
-    siblings = [other for other in component.system.components.values() if other.path[:-1] == holder]
-    if len(siblings) > 1:
-        return component.short_label + implied_edit("", "", component)
     # An empty mapping goes too.
-    if isinstance(component, Topic):
+    section = str(component.path[0])
+    if isinstance(component, Topic) and len(component.broker.topics) == 1:
         return component.short_label + implied_edit("topics", "", component.broker)
-    return component.short_label + implied_edit(str(holder[0]), "", component, from_top=True)
+    if not isinstance(component, Topic) and len(getattr(component.system, section)) == 1:
+        return component.short_label + implied_edit(section, "", component, from_top=True)
+    return component.short_label + implied_edit("", "", component)
 
 
-def _has_other_use(component: Component, calls: Sequence[Call]) -> bool:
-    """Return whether anything names the component, except these calls and its own topics."""
-    for edge in component.incoming:
-        if edge.item not in calls and edge.source.host is not component:
-            return True
-    own_paths = [component.path, *(call.path for call in calls)]
-    paths = (mention.path for mention in mentions(component.system) if mention.reference == component.name)
-    return bool(component.entered_by) or any(not _is_below(path, own_paths) for path in paths)
+def _has_other_use(component: Component, calls: Set[Call]) -> bool:
+    """Return whether anything names the component, except the fallbacks of these calls and its own topics."""
+    system = component.system
+    if component.entered_by or component.name in _named_without_edge(system):
+        return True
+    if not _fallback_users(system).get(component, set()) <= calls:
+        return True
+    edges = (edge for edge in component.incoming if edge.source.host is not component)
+    return any(edge.item not in calls or component in edge.targets for edge in edges)
 
 
-def _is_below(path: Path, holders: Sequence[Path]) -> bool:
-    return any(path[: len(holder)] == holder for holder in holders)
+@once
+def _fallback_users(system: System) -> dict[Component, set[Element]]:
+    """Return for each fallback what falls back to it. That of an optional call makes no edge."""
+    users = defaultdict(set)
+    for edge in system.dependencies:
+        for fallback in filter(None, getattr(edge.item, "fallbacks", ())):
+            users[fallback].add(edge.item)
+    return dict(users)
+
+
+@once
+def _named_without_edge(system: System) -> set[str]:
+    names = {mention.reference for mention in mentions(system)}
+    return names | {topic.name for topic in dead_letter_topics(system)}
