@@ -180,7 +180,9 @@ def _advise_more_capacity(component: Component, load: float, capacity: float) ->
         return scale_to(component, math.ceil(count.value * multiple)) + f", so that it serves {rate.text}"
     owner = component.host if isinstance(component, Topic) else component
     # Reads and writes share a store, so both capacities grow alike.
-    fields = ("capacity.rate",) if isinstance(component, Topic) else ("capacity.reads", "capacity.writes")
+    fields = ["capacity.reads", "capacity.writes"]
+    if isinstance(component, Topic) and stated(owner.spec, "capacity.rate") == capacity:
+        fields = ["capacity.rate"]
     needed = {name: multiple * (stated(owner.spec, name) or 0.0) for name in fields}
     values = [quoted_edit(f"{name}: {round_up(new, '/s').text}", owner) for name, new in needed.items() if new]
     if not values:
