@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from archlint.analysis.memo import once
-from archlint.fix import Alternative, FieldEdit, Fix, Remedy, as_fix, in_lower_case, joined, quoted_edit
+from archlint.fix import Alternative, FieldEdit, Fix, Remedy, as_fix, in_lower_case, joined, manual_step, quoted_edit
 from archlint.plugin import Element
 
 SHED_LOAD = "Reject the least important requests first (" + quoted_edit("load_shedding: {policy: priority}") + ")"
@@ -19,8 +19,12 @@ def with_alternative(remedy: Remedy, instruction: Remedy) -> Fix:
 
 def with_step_in_each(remedy: Remedy, step: Remedy) -> Fix:
     """Return a finished remedy with a further sentence, which starts with a space, in each of its alternatives."""
-    longer = (Fix((alternative,)) + step for alternative in as_fix(remedy).alternatives)
-    return Fix(tuple(fix.alternatives[0] for fix in longer))
+    alternatives: list[Alternative] = []
+    for alternative in as_fix(remedy).alternatives:
+        # The edits of the further step alone would not remove the finding.
+        longer = Fix((alternative,)) + (step if alternative.edits else manual_step(str(step)))
+        alternatives += longer.alternatives
+    return Fix(tuple(alternatives))
 
 
 def accept_risk(code: str) -> str:

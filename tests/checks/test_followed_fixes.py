@@ -132,6 +132,10 @@ brokers: {bus: {technology: kafka, topics: {jobs: {partitions: 6}}}}
 """
     for alternative in (1, 2):
         assert follow("LAW134", text, alternative).endswith("restart worker automatically within 15m (`own.repair`).")
+    (finding,) = lint(whole(text + "flows: {buy: {entry: web, slo: {completion: 5m}}}"), select=("LAW134",)).findings
+    restart = finding.alternatives[0]
+    assert restart.text.endswith("within 15m (`own.repair`).")
+    assert not restart.edits  # that repair alone is still too late for the flow
 
 
 def test_a_later_completion_comes_with_enough_consumers() -> None:
