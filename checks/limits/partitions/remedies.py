@@ -37,6 +37,7 @@ from archlint.checks.setting_advice import set_settings
 from archlint.checks.split_keys import advise_more_values
 from archlint.fix import as_fix, in_lower_case
 from archlint.plugin import NONE, Cache, Clear, Component, Fix, Remedy, Topic, edit, either, given, quoted_edit, stated
+from archlint.time_units import MONTH, YEAR
 
 _BUSY_LOCK = 0.7
 
@@ -187,7 +188,7 @@ def for_large_shards(overload: LargePartitions) -> Remedy:
         relief = overload.shard.relief(NEAR * overload.takes / overload.total)
         return either(spread_routing(overload.component, relief), "Give the largest tenant an index of its own")
     growth = growth_of(overload.component, "database_size")
-    factor = growth.factor_after(12) if isinstance(growth, Growth) else 1.0
+    factor = growth.factor_after(YEAR / MONTH) if isinstance(growth, Growth) else 1.0
     shards = round_up(max(1.0, factor) * overload.total / (NEAR * overload.takes)).text
     ending = ", enough for a year of growth." if factor > 1 else "."
     return "Split the large indexes, and roll them over by size: raise `shards` to " + edit("shards", shards) + ending
