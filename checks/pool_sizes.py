@@ -7,17 +7,30 @@ from collections.abc import Iterator, Sequence
 
 from archlint.analysis.formulas.thresholds import NEAR, at_least, fewest, round_down
 from archlint.analysis.formulas.utilisation import HEADROOM
-from archlint.analysis.limits.connections import Pool
+from archlint.analysis.limits.connections import Pool, lasting_pools
 from archlint.analysis.load.callers import connections_in_use, is_pooler, of_processes, opened_by, sharing_pool
 from archlint.analysis.load.instances import rate_of_one, serving_nodes, surge
 from archlint.analysis.load.mitigations import limit_in_flight
 from archlint.analysis.load.offered_load import Load
+from archlint.analysis.load.poolers import keeps_sessions
 from archlint.analysis.settings.meanings import settings_for
 from archlint.analysis.technology import does, known_technology, runs
 from archlint.analysis.values import Known
 from archlint.checks.alternatives import with_edits_of
 from archlint.fix import joined, manual_step, named_edit, quoted_item
-from archlint.plugin import WARNING, Call, Clear, Component, Datastore, Remedy, Service, edit, quoted_edit, stated
+from archlint.plugin import (
+    WARNING,
+    Call,
+    Clear,
+    Component,
+    Datastore,
+    Network,
+    Remedy,
+    Service,
+    edit,
+    quoted_edit,
+    stated,
+)
 from archlint.system.elements import NONE, present
 
 MAX_NAMED = 4
@@ -97,7 +110,12 @@ def fewer_connections(server: Component, pools: Sequence[Pool], room: int, load:
 
 def _limit_pooler(pooler: Component, connections: int) -> Remedy:
     """Return the instruction to let each node of a pooler open only so many connections, without a period."""
-    return f"Let each node of {pooler.label} open at most " + edit_pooler_size(pooler, connections) + " connections"
+    advice = f"Let each node of {pooler.label} open at most " + edit_pooler_size(pooler, connections) + " connections"
+    sessions = sum(pool.deploying for pool in lasting_pools(pooler)) if keeps_sessions(pooler) else 0
+    if sessions > connections * serving_nodes(pooler):  # the other sessions would hang
+        mode = quoted_edit("pool_mode: transaction", pooler, under="" if isinstance(pooler, Network) else "settings")
+        advice += ". If its clients use no session state, let them share these (" + mode + ")"
+    return advice
 
 
 def divide_connections(pooler: Component, nodes: int) -> Remedy:

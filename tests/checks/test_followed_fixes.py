@@ -250,3 +250,12 @@ projections: {orders: {from: bus/jobs, to: view, rebuildable: false}}
     (finding,) = lint(text, select=("PAT042",)).findings
     assert finding.remedy.startswith("Take a `backup` of what cannot be rebuilt. Or replace bus/jobs by a log")
     assert finding.advised == ()
+
+
+def test_a_smaller_pooler_leaves_no_session_waiting() -> None:
+    text = """
+services: {api: {replicas: 15, calls: [{to: db, through: [bouncer], pool: {size: 10}}]}}
+networks: {bouncer: {technology: pgbouncer, nodes: 3, settings: {max_client_conn: 5000, default_pool_size: 70}}}
+datastores: {db: {technology: postgresql}}
+"""
+    assert follow("LIM002", text, others=("LAW029",)).endswith("let them share these (`pool_mode: transaction`).")
