@@ -346,7 +346,8 @@ def results_of(folder: Path, *, slow: bool) -> Results:
 
 
 def assert_only_the_exceptions_fail(results: Results) -> None:
-    assert [(trial, detail) for trial, detail in results.failed if trial not in results.excused] == []
+    not_excused = ["\t".join((*trial, detail)) for trial, detail in results.failed if trial not in results.excused]
+    assert not not_excused, "\n".join(not_excused)
     # Each row excuses exactly one fault.
     assert Counter(trial for trial, _ in results.failed) == Counter(results.excused)
     assert results.notes == []
