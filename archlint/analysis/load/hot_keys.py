@@ -122,6 +122,9 @@ def _with_skew_of_topics(hot: HotKey | None, key: Key, component: Component) -> 
         return hot
     stated_share = 0.0 if hot is None else hot.stated_share
     for topic in topics_with_key(component, name):
+        of_writes = share_from_topic(component, topic)
+        if not of_writes:
+            continue  # many topics may have a key of this name, and few send their messages here
         in_topic = place_with_most_writes(key_of(topic))
         if in_topic is None or in_topic.is_least:
             continue
@@ -131,7 +134,7 @@ def _with_skew_of_topics(hot: HotKey | None, key: Key, component: Component) -> 
             name=name,
             topic=topic.label,
             in_topic=in_topic.share * in_topic.parts,
-            of_writes=share_from_topic(component, topic),
+            of_writes=of_writes,
         )
         believed = believe(carried)
         if believed.shortfall is not None:
