@@ -11,7 +11,7 @@ from archlint.checks.limits.key_repairs import HotSpot, repair_hot_key
 from archlint.checks.limits.size_repairs import repair_large_key
 from archlint.checks.setting_advice import set_settings
 from archlint.checks.split_keys import copies_of_entry, split_of_entry
-from archlint.plugin import Remedy, Topic, either
+from archlint.plugin import Remedy, Topic, either, given
 
 _ONE_READER = "Let one service read the stream, and pass its messages on to the others"
 
@@ -40,9 +40,7 @@ def repair_of_unit(breach: Breach) -> Remedy | None:
 def hot_spot_of(breach: Breach) -> HotSpot:
     """Return the unit of an exceeded limit, with the share of the load that it may get."""
     component = breach.subject.component
-    busiest = breach.measured.busiest
-    if busiest is None:
-        raise TypeError(f"{breach.bound.limit.name} is no limit of a unit")
+    busiest = given(breach.measured.busiest)
     measure = breach.bound.limit.measure or ""
     load = breach.subject.load
     is_mostly_read = load.access_at_least(component, "writes") < load.at_least(component) / 2

@@ -231,8 +231,7 @@ class Losses:
                 yield from self._zones_that_break_quorum(component, copies)
             return
         fate = fate_of_instance(component, copies)
-        if fate is not SURVIVES:
-            yield from _groups_for_fate(component, Instance(component), fate, "instance")
+        yield from _groups_for_fate(component, Instance(component), fate, "instance")
         yield from self._domain_losses(component, copies)
         if self._has_unstated_zones(component):
             yield Group((Undecided(component, "zone", ("zones",)),))

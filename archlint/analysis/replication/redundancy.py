@@ -69,12 +69,10 @@ def redundancy(component: Component) -> Known[Redundancy] | Unknown:
     return _store_redundancy(component, count.value)
 
 
-def fewest_to_lose_one(component: Component) -> int:
-    """Return the fewest instances that survive the loss of one: 3 if a majority has to agree, else 2."""
-    if isinstance(component, Service | Network):
-        return 2
-    has_quorum = stated(component.spec, "replication.mode") == "quorum" or coordinates(component)
-    return 3 if has_quorum or any(behaves(component, behaviour) for behaviour in _BY_MAJORITY) else 2
+def fewest_to_lose_one(store: Component) -> int:
+    """Return the fewest nodes of a store that survive the loss of one: 3 if a majority has to agree, else 2."""
+    has_quorum = stated(store.spec, "replication.mode") == "quorum" or coordinates(store)
+    return 3 if has_quorum or any(behaves(store, behaviour) for behaviour in _BY_MAJORITY) else 2
 
 
 @once

@@ -196,12 +196,9 @@ def for_large_shards(overload: LargePartitions) -> Remedy:
 
 def for_too_many_shards(overload: Overload) -> Remedy:
     """Return the advice for nodes that hold more shards than they should."""
-    advice = "Merge small indexes, and roll over by size instead of by day"
     shards = stated(overload.component.spec, "shards")
-    if not shards:
-        return f"{advice} (`shards`)."
     return (
-        f"{advice}: lower `shards` to "
+        "Merge small indexes, and roll over by size instead of by day: lower `shards` to "
         + edit("shards", round_down(max(1, NEAR * shards / overload.exposure)).text)
         + "."
     )
