@@ -24,7 +24,6 @@ def may_have_hot_spot(component: Component) -> bool:
     severity=ERROR,
     applies=may_have_hot_spot,
     mentions=("partition_key", "key", "indexes.keys"),
-    states=("partition_key", "key", "indexes"),
     harm=3,
     when=4,
     traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD),

@@ -147,6 +147,17 @@
     - ["size: 1kB", nothing]
     - ["", nothing]
 
+- name: a publish can state that its messages have no key
+  check: LAW080
+  manifest: |
+    services:
+      till: {publishes: [{to: log/sales, rate: 5/s, size: 100B, key: FACT}]}
+      books: {consumes: [{from: log/sales, instances: 12, per_instance: 1/s, max_lag: 1m}]}
+    brokers: {log: {technology: kafka, topics: {sales: {partitions: 12}}}}
+  verdicts:
+    - [none, warning, 163 messages in a row, "`key: message_id`"]
+    - [message_id, nothing]
+
 - name: threads do not show how fast one key in order is handled
   check: LAW080
   manifest: |  # 30/s for the key, and 10/s in sequence
