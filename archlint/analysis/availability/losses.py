@@ -19,6 +19,7 @@ from archlint.analysis.availability.survival import (
     reach_of,
 )
 from archlint.analysis.formulas.requirements import Group, Requirements, all_of
+from archlint.analysis.load.instances import greatest
 from archlint.analysis.replication.counts import least_instances
 from archlint.analysis.replication.failover import provider_fails_over, spreads_itself
 from archlint.analysis.replication.leaders import StoreLeader, needs_leader, replicas_serve_reads
@@ -48,6 +49,7 @@ from archlint.system.elements import (
     External,
     Flow,
     Outside,
+    Service,
     System,
     given,
     stated,
@@ -176,6 +178,8 @@ class Losses:
         host = component.host
         if host not in self._shares:
             count = least_instances(host)
+            if isinstance(host, Service) and isinstance(count, Known) and not count.value:
+                count = greatest(host)  # scaled to 0 while idle: requests start instances in its places
             self._shares[host] = self.topologies.shares(host, count.value if isinstance(count, Known) else None)
         return self._shares[host]
 

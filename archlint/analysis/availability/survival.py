@@ -58,7 +58,9 @@ def fate_in(
         is_spread = isinstance(component, Service | Network | Broker)
         return SURVIVES if is_spread else Fate(unknown=size.fields)
     if not size.value.copies:
-        return SURVIVES
+        # Scaled to 0 while idle: requests start new instances, unless the domain holds all that it may have.
+        has_no_place = share.whole and share.total != 0
+        return fate_of_total_loss(component, reach_of(domain)) if has_no_place else SURVIVES
     lost = _copies_in(size.value, share)
     leader = size.value.leader and primary_stands_in(component, domain, topologies)
     rule = size.value if leader == size.value.leader else Redundancy(size.value.copies, size.value.needed, leader)

@@ -158,6 +158,18 @@
     - [async, warning, may find no successor]
     - [semi-sync, nothing]
 
+- name: a service that scales from zero needs a zone to start in
+  check: LAW121
+  manifest: |
+    flows: {buy: {entry: web, slo: 99.9%}}
+    services: {web: {FACT}}
+  verdicts:
+    - ["replicas: {min: 0, max: 4}, zones: [a]", warning, Losing zone a takes down web and stops buy]
+    - ["replicas: {min: 0, max: 4}, zones: [a], technology: lambda", warning, Losing zone a takes down web]
+    - ["replicas: {min: 0, max: 4}, zones: [a, b]", nothing]
+    - ["replicas: {min: 0, max: 1}, zones: [a, b]", nothing]
+    - ["replicas: 0, zones: [a]", nothing]
+
 - name: a zone that is known only by what stands in it
   check: LAW121
   manifest: |
