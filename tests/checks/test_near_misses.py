@@ -78,11 +78,18 @@ def test_a_single_replica_is_a_consequence_of_its_single_host(hosts, expected):
 
 @pytest.mark.parametrize(("zones", "expected"), [("[a]", ["billing.yaml", "shop.yaml"]), ("[a, b]", ["shop.yaml"])])
 def test_a_zone_is_reported_in_each_system_that_it_stops(zones, expected):
-    shop = whole(BUY + "services: {web: {replicas: 2, zones: [a], calls: [billing/api]}}")
+    shop = whole(f"""{BUY}
+services:
+  web: {{replicas: 2, zones: [a], calls: [billing/api, {{any_of: [near, far]}}]}}
+  near: {{replicas: 2, zones: [a]}}
+  far: {{replicas: 2, zones: [b]}}
+""")
     billing = f"archlint: 1\nsystem: {{name: billing}}\nservices: {{api: {{replicas: 2, zones: {zones}}}}}"
     sources = [Source("shop.yaml", shop.encode()), Source("billing.yaml", billing.encode())]
     registry = load_registry()
     settings = uniform_settings((registry.find("LAW121"),), "standard")
     findings = check_sources(sources, Request(today=TODAY), settings, registry).findings
     assert sorted(finding.file for finding in findings) == expected
-    assert all(finding.message.startswith("Losing zone a") for finding in findings)
+    for finding in findings:
+        assert finding.message.startswith("Losing zone a")
+        assert "near" not in finding.message  # far replaces it
