@@ -12,7 +12,7 @@ from functools import cache, cached_property, partial
 
 from archlint.files.blobs import BlobReader, node_of, parent_folders
 from archlint.files.errors import UsageError
-from archlint.files.git import SUBMODULE, UNTRACKED, Blob, Index, Repository
+from archlint.files.git import FETCH_ALL, HEAD, SUBMODULE, UNTRACKED, Blob, Index, Repository
 from archlint.files.overlay import Folder, Node
 
 _NOT_ON_DISK = " D"
@@ -32,6 +32,14 @@ class Checkout:
         """Two commits get the same node for the same file, so that a comparison does not have to read it."""
 
     @cached_property
+    def head(self) -> str:
+        return self.repository.head()
+
+    @cached_property
+    def merge_heads(self) -> list[str]:
+        return self.repository.merge_heads()
+
+    @cached_property
     def status(self) -> dict[str, str]:
         return self.repository.status()
 
@@ -46,6 +54,29 @@ class Checkout:
         paths = [path for path, state in self.status.items() if state in (UNTRACKED, _REMOVED_FROM_INDEX)]
         return dict.fromkeys(filter(os.path.lexists, map(self.location, paths)))
 
+    def resolve(self, revision: str) -> str:
+        """Return the id of the commit that a revision names. Raises UsageError if there is none."""
+        if revision == HEAD and self.head:
+            return self.head
+        return self.repository.resolve(revision)
+
+    def base(self, revision: str, commit: str = "") -> str:
+        """Return the merge base of a revision and `commit`, or else HEAD with what is being merged into it.
+
+        Raises UsageError if there is no merge base, or no such revision.
+        """
+        older = self.resolve(revision)
+        newer = [commit] if commit else [self.resolve(HEAD), *self.merge_heads]
+        if newer == [older]:
+            return older
+        if base := self.repository.merge_base(older, *newer):
+            return base
+        if self.repository.is_shallow():
+            raise UsageError(
+                f"no common commit of `{revision}` and {commit or HEAD} in this shallow clone: {FETCH_ALL}"
+            )
+        raise UsageError(f"`{revision}` and {commit or HEAD} have no commit in common")
+
     def location(self, path: str) -> str:
         """Return the absolute path of the operating system for a path of git."""
         return os.path.normpath(os.path.join(self.repository.root, path))
@@ -55,6 +86,8 @@ class Checkout:
 
     def _changed_since(self, commit: str) -> list[str]:
         """Return the paths where the working tree may differ from a commit, without the files that git ignores."""
+        if commit == self.head:
+            return sorted(self.status)
         return sorted({*self.repository.changed_until_head(commit), *self.status})
 
     def _nodes_at(self, commit: str, with_untracked: bool = False) -> dict[str, Node]:

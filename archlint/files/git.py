@@ -57,20 +57,9 @@ class Repository:
     root: Path
     index: str = ""
 
-    def base(self, revision: str, commit: str = "") -> str:
-        """Return the merge base of a revision and `commit`, or else HEAD with what is being merged into it.
-
-        Raises UsageError if there is no merge base, or no such revision.
-        """
-        older = self.resolve(revision)
-        newer = [commit] if commit else [self.resolve(HEAD), *self.merge_heads()]
-        if base := self.merge_base(older, *newer):
-            return base
-        if self._is_shallow():
-            raise UsageError(
-                f"no common commit of `{revision}` and {commit or HEAD} in this shallow clone: {FETCH_ALL}"
-            )
-        raise UsageError(f"`{revision}` and {commit or HEAD} have no commit in common")
+    def head(self) -> str:
+        """Return the id of the commit that is checked out, or "" before the first commit."""
+        return _decode_line(self._git("rev-parse", "--verify", "--quiet", f"{HEAD}^{{commit}}").stdout)
 
     def merge_base(self, *commits: str) -> str:
         """Return the best common ancestor of the first commit and the others, or "" if there is none."""
@@ -250,7 +239,7 @@ class Repository:
     def _is_partial(self) -> bool:
         return self._git("config", "--get-regexp", r"^remote\..*\.promisor$").returncode == 0
 
-    def _is_shallow(self) -> bool:
+    def is_shallow(self) -> bool:
         return _decode_line(self._git_output("rev-parse", "--is-shallow-repository")) == "true"
 
     def _git(self, *arguments: str, stdin: bytes = b"") -> subprocess.CompletedProcess[bytes]:

@@ -166,11 +166,11 @@ class Revision:
         commit = self.newer.commit
         if not commit or any(map(is_discovered, self.paths)):
             return False
-        return commit != self.repository.resolve(HEAD)
+        return commit != self._checkout.resolve(HEAD)
 
     def other_parents(self) -> list[Revision]:
         """Return the revisions whose findings the change takes over by a merge."""
-        commits = self.repository.merge_heads() if self._merged is None else self._merged
+        commits = self._checkout.merge_heads if self._merged is None else self._merged
         return [Revision(commit, commit, self.newer) for commit in commits]
 
     @cached_property
@@ -280,7 +280,7 @@ def revision_of(name: str, places: Iterable[str]) -> Revision:
         return _before_push(checkout, newer_commit)
     if in_hook:
         name = base_of_hook(repository, os.environ)
-    base = "" if name == HEAD and not repository.has(HEAD) else repository.base(name, newer_commit)
+    base = "" if name == HEAD and not checkout.head else checkout.base(name, newer_commit)
     is_in_merge = name == HEAD and not newer_commit
     return Revision(name, base, Newer(checkout, newer_commit, in_hook, base), None if is_in_merge else ())
 
