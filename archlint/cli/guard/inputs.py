@@ -22,8 +22,9 @@ _INPUT_PARAMETERS = ("paths", "manifest", "rules", "prices", "config", "baseline
 
 def refuse_inputs(reports: Iterable[str], context: click.Context) -> None:
     """Raise UsageError if a report would replace an input of the run, by mistake or by malice."""
+    configured = _configured_inputs(context)
     for report in reports:
-        if is_input(report, context.params) or _is_among(report, _configured_inputs(context)):
+        if is_input(report, context.params) or _is_among(report, configured):
             raise UsageError(f"cannot write {report}: the run reads it; name another file for the report")
 
 
