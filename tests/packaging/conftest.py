@@ -1,8 +1,9 @@
-"""An environment that holds nothing but the wheel; a stand-in for the host of a repository."""
+"""An environment that holds nothing but the wheel; the hooks of pre-commit; a stand-in for the host of a repository."""
 
 from __future__ import annotations
 
 import json
+import os
 import subprocess
 import sys
 import sysconfig
@@ -36,6 +37,16 @@ def environment(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Enviro
     pip = [sys.executable, "-m", "pip", "--quiet", "--disable-pip-version-check", "--python", str(python)]
     subprocess.run([*pip, "install", str(wheel)], check=True)
     return Environment(python, Path(sysconfig.get_path("purelib", "venv", {"base": str(base)})))
+
+
+@pytest.fixture(scope="session")
+def git_template(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A repository that git makes from it starts pre-commit for each commit and merge."""
+    folder = tmp_path_factory.mktemp("pre-commit")
+    stages = ("-t", "pre-commit", "-t", "pre-merge-commit")
+    command = [sys.executable, "-m", "pre_commit", "init-templatedir", *stages, "template"]
+    subprocess.run(command, cwd=folder, env=os.environ | {"PRE_COMMIT_HOME": str(folder / "home")}, check=True)
+    return folder / "template"
 
 
 class Notes(BaseHTTPRequestHandler):

@@ -37,8 +37,8 @@ def web(replicas: int) -> dict[str, str]:
     return deployed("web", replicas)
 
 
-def with_hook(folder: Path, arguments: list[str]) -> Repository:
-    shop = new_repository(folder / "shop", folder / "home")
+def with_hook(folder: Path, git_template: Path, arguments: list[str]) -> Repository:
+    shop = new_repository(folder / "shop", folder / "home", git_template)
     shop.environment["PATH"] = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
     for name in ("CI", "GITHUB_BASE_REF", "CI_MERGE_REQUEST_DIFF_BASE_SHA", "CHANGE_TARGET"):
         shop.environment.pop(name, None)
@@ -46,20 +46,19 @@ def with_hook(folder: Path, arguments: list[str]) -> Repository:
     (shop.folder / ".pre-commit-config.yaml").write_text(
         yaml.safe_dump({"repos": [{"repo": "local", "hooks": [hook]}]})
     )
-    assert shop.pre_commit("install", "-t", "pre-commit", "-t", "pre-merge-commit").returncode == 0
     return shop
 
 
 @pytest.fixture
-def shop(tmp_path: Path) -> Repository:
+def shop(tmp_path: Path, git_template: Path) -> Repository:
     """With a sound service and a risky one."""
-    shop = with_hook(tmp_path, FILES)
+    shop = with_hook(tmp_path, git_template, FILES)
     assert shop.commit(web(4) | deployed("api", 1), "--no-verify").returncode == 0
     return shop
 
 
-def test_a_first_commit_passes_and_an_amend_is_judged(tmp_path: Path) -> None:
-    shop = with_hook(tmp_path, FILES)
+def test_a_first_commit_passes_and_an_amend_is_judged(tmp_path: Path, git_template: Path) -> None:
+    shop = with_hook(tmp_path, git_template, FILES)
     assert outcome(shop.commit(web(4) | deployed("api", 1)).stdout) == "Passed"
     assert outcome(shop.commit({"README.md": "Shop\n"}, "--amend").stdout) == "Passed"
     stopped = shop.commit(web(1), "--amend")
@@ -67,8 +66,8 @@ def test_a_first_commit_passes_and_an_amend_is_judged(tmp_path: Path) -> None:
     assert "SKIP=archlint-changes" in stopped.stdout
 
 
-def test_the_commit_that_adopts_a_plain_manifest_passes(tmp_path: Path) -> None:
-    shop = with_hook(tmp_path, [])
+def test_the_commit_that_adopts_a_plain_manifest_passes(tmp_path: Path, git_template: Path) -> None:
+    shop = with_hook(tmp_path, git_template, [])
     shop.commit({"README.md": "Shop\n"}, "--no-verify")
     assert outcome(shop.commit({"archlint.yaml": RISKY}).stdout) == "Passed"
     (shop.folder / "draft.archlint.yaml").write_text("[")

@@ -165,10 +165,10 @@ class Repository:
         return len(self.run("git", "rev-list", "--all").stdout.splitlines())
 
 
-def new_repository(folder: Path, home: Path) -> Repository:
+def new_repository(folder: Path, home: Path, template: Path | str = "") -> Repository:
     folder.mkdir(exist_ok=True)
     repository = Repository(folder, environment(home))
-    repository.git("init", "--quiet", "--initial-branch=main")
+    repository.git("init", "--quiet", "--initial-branch=main", f"--template={template}")
     return repository
 
 
@@ -195,20 +195,20 @@ class User:
     folder: Path
     home: Path
     archlint: Repository
+    git_template: Path
 
     def with_hook(self, hook: dict[str, Any]) -> Repository:
-        repository = new_repository(self.folder, self.home)
+        repository = new_repository(self.folder, self.home, self.git_template)
         source = {"repo": str(self.archlint.folder), "rev": self.archlint.git("rev-parse", "HEAD"), "hooks": [hook]}
         configuration = yaml.safe_dump({"repos": [source]})
-        assert repository.commit({".pre-commit-config.yaml": configuration, "README.md": "Shop\n"}).returncode == 0
-        installed = repository.pre_commit("install", "--install-hooks")
-        assert installed.returncode == 0, installed.stdout
+        files = {".pre-commit-config.yaml": configuration, "README.md": "Shop\n"}
+        assert repository.commit(files, "--no-verify").returncode == 0
         return repository
 
 
 @pytest.fixture
-def user(tmp_path: Path, home: Path, archlint: Repository) -> User:
-    return User(tmp_path / "shop", home, archlint)
+def user(tmp_path: Path, home: Path, archlint: Repository, git_template: Path) -> User:
+    return User(tmp_path / "shop", home, archlint, git_template)
 
 
 def outcome(output: str) -> str:

@@ -59,7 +59,7 @@ Result = subprocess.CompletedProcess[str]
 
 @dataclass(frozen=True, slots=True)
 class Machine:
-    """Where jobs run: a Python with pip and nothing else, and a variable that names the wheel."""
+    """Where jobs run: a Python with pip and what the first recipe installs, and a variable that names the wheel."""
 
     environment: dict[str, str]
     action: Path
@@ -81,11 +81,11 @@ def machine(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Machine:
     subprocess.run([sys.executable, "-m", "venv", "--without-pip", str(base / "python")], check=True)
     scripts = sysconfig.get_path("scripts", "venv", {"base": str(base / "python")})
     pip = [sys.executable, "-m", "pip", "--quiet", "--python", f"{scripts}/python"]
-    subprocess.run([*pip, "install", "pip"], check=True)
+    subprocess.run([*pip, "install", "--no-compile", "pip"], check=True)
     foreign = re.compile("GIT_|GITHUB_|ARCHLINT_|FORCE_COLOR$|VIRTUAL_ENV|PYTHONPATH$")
     kept = {name: value for name, value in os.environ.items() if not foreign.match(name)}
     (base / "temporary").mkdir()
-    shutil.copytree(wheel.parent / "sources", base / "action", symlinks=True)
+    shutil.copytree(wheel.parent / "sources", base / "action", symlinks=True, ignore=shutil.ignore_patterns("fixtures"))
     ours = {
         "PATH": f"{scripts}:{kept['PATH']}",
         "ARCHLINT_SOURCE": str(wheel),
@@ -94,7 +94,11 @@ def machine(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Machine:
         "GITHUB_ACTION_PATH": str(base / "action"),
         "WORKSPACE_TMP": str(base / "workspace@tmp"),
     }
-    return Machine(kept | ours, base / "action")
+    machine = Machine(kept | ours, base / "action")
+    installed = machine.run(SH, RECIPES["shell"].splitlines()[0], checkout(base / "checkout", None))
+    assert installed.returncode == 0, installed.stdout
+    assert os.listdir(base / "imported") == []
+    return machine
 
 
 MODULES = {*sys.stdlib_module_names, *packages_distributions(), "sitecustomize", "usercustomize", "setup"}
@@ -158,17 +162,16 @@ def results(sarif: Path) -> list[str]:
 # Plain shell
 
 
-@pytest.mark.parametrize("recipe", ["shell", "shell by exit code"])
-def test_the_shell_ends_with_the_exit_code_of_archlint(recipe: str, state: str, folder: Path, machine: Machine) -> None:
-    script = RECIPES["shell"].splitlines()[0] + "\n" + RECIPES[recipe]
-    result = machine.run(SH, script, folder)
+def test_the_shell_ends_with_the_exit_code_of_archlint(state: str, folder: Path, machine: Machine) -> None:
+    result = machine.run(SH, RECIPES["shell"], folder)
     assert result.returncode == EXIT_CODES[state], result.stdout
     assert ("LAW020" in result.stdout) == (state == "risky")
 
 
-@pytest.mark.sampled
 def test_the_shell_tells_findings_from_what_was_not_judged(state: str, folder: Path, machine: Machine) -> None:
-    result = machine.run(SH, RECIPES["shell"].splitlines()[0] + "\n" + RECIPES["shell by exit code"], folder)
+    result = machine.run(SH, RECIPES["shell by exit code"], folder)
+    assert result.returncode == EXIT_CODES[state], result.stdout
+    assert ("LAW020" in result.stdout) == (state == "risky")
     said = {
         "risky": "findings, see archlint.md",
         "safe": "no finding",
@@ -178,9 +181,8 @@ def test_the_shell_tells_findings_from_what_was_not_judged(state: str, folder: P
     assert (folder / "archlint.md").exists() == (state != "no manifest")
 
 
-@pytest.mark.sampled
 def test_what_never_blocks_still_fails_where_nothing_was_judged(state: str, folder: Path, machine: Machine) -> None:
-    result = machine.run(SH, RECIPES["shell"].splitlines()[0] + "\n" + RECIPES["shell that never blocks"], folder)
+    result = machine.run(SH, RECIPES["shell that never blocks"], folder)
     assert result.returncode == {"risky": 0, "safe": 0, "no manifest": 2}[state], result.stdout
     if state != "no manifest":
         report = json.loads((folder / "archlint.json").read_text(encoding="utf-8"))
@@ -498,21 +500,20 @@ def test_jenkins_gets_both_reports_though_the_stage_fails(state: str, folder: Pa
 # What the texts say
 
 
-@pytest.mark.parametrize(
-    ("schema", "text"),
-    [
-        ("github-workflows", RECIPES["github with the action"]),
-        ("github-workflows", RECIPES["github by hand"]),
-        ("github-workflows", RECIPES["weekly"]),
-        ("github-workflows", RECIPES["github with a comment"]),
-        ("gitlab-ci", RECIPES["gitlab with a comment"]),
-        ("gitlab-ci", RECIPES["gitlab"]),
-        ("github-actions", (ROOT / "action.yml").read_text(encoding="utf-8")),
-    ],
-)
-def test_files_for_ci_services_are_valid(schema: str, text: str, tmp_path: Path) -> None:
-    (tmp_path / "file.yml").write_text(text, encoding="utf-8")
-    command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", f"vendor.{schema}", "file.yml"]
+WORKFLOWS = ("github with the action", "github by hand", "weekly", "github with a comment")
+TEXTS_BY_SCHEMA = {
+    "github-workflows": {name: RECIPES[name] for name in WORKFLOWS},
+    "gitlab-ci": {name: RECIPES[name] for name in ("gitlab with a comment", "gitlab")},
+    "github-actions": {"action": (ROOT / "action.yml").read_text(encoding="utf-8")},
+}
+
+
+@pytest.mark.parametrize("schema", TEXTS_BY_SCHEMA)
+def test_files_for_ci_services_are_valid(schema: str, tmp_path: Path) -> None:
+    for name, text in TEXTS_BY_SCHEMA[schema].items():
+        (tmp_path / f"{name}.yml").write_text(text, encoding="utf-8")
+    files = sorted(tmp_path.iterdir())
+    command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", f"vendor.{schema}", *files]
     result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
     assert result.returncode == 0, result.stdout + result.stderr
 

@@ -143,21 +143,21 @@ FAULTS = {
 
 
 @pytest.mark.parametrize("case", FAULTS)
-@pytest.mark.parametrize("format", ["text", "json"])
 def test_a_bad_plug_in_is_named_and_the_others_run(
-    environment: Environment, site: Site, project: Path, case: str, format: str
+    environment: Environment, site: Site, project: Path, case: str
 ) -> None:
     text, code, message = FAULTS[case]
     site.plug_in("archlint-bad", text)
-    command = ("check", "--rules", RULES, "--check-timeout", "1.5", "--format", format)
+    limit = ("--check-timeout", "1.5") if case == "hangs" else ()
+    command = ("check", "--rules", RULES, *limit, "--format", "json", "--output", "text=report.txt")
     run = environment.archlint(*command, cwd=project, site=site.folder)
     assert run.returncode == code, run.stdout + run.stderr
-    assert message in (" ".join(run.stdout.split()) if format == "text" else run.stderr)
+    report = " ".join((project / "report.txt").read_text(encoding="utf-8").split())
+    assert message in run.stderr
+    assert message in report
     expected = {"LAW020", "EXM101"} | ({"EXM001"} if "another" not in case else set())
-    if format == "json":
-        assert expected <= codes(run.stdout)
-    else:
-        assert all(code in run.stdout for code in expected)
+    assert expected <= codes(run.stdout)
+    assert all(code in report for code in expected)
 
 
 def test_bad_plug_ins_are_faults_of_the_listing(environment: Environment, site: Site, project: Path) -> None:
