@@ -108,14 +108,24 @@ def test_a_sarif_report_describes_the_rules_of_its_results(archlint: Run, folder
     assert rules == sorted({result["ruleId"] for result in sarif["runs"][0]["results"]}) == ["MAN002"]
 
 
-def test_every_format_has_the_same_bytes_whatever_the_hash_seed(tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("options", "seeds"), [((), ("1", "2")), (("--show-unknown",), ("1", "2", "3"))], ids=["plain", "all questions"]
+)
+def test_every_format_has_the_same_bytes_whatever_the_hash_seed(
+    options: tuple[str, ...], seeds: tuple[str, ...], tmp_path: Path
+) -> None:
     def write(seed: str) -> dict[str, bytes]:
         out = tmp_path / seed
-        command = [sys.executable, "-m", "archlint", "check", "fixtures/systems", "--exit-zero", *DATED, *outputs(out)]
+        arguments = ["check", "fixtures/systems", "--exit-zero", *DATED, *options, *outputs(out)]
         environment = {**os.environ, "PYTHONHASHSEED": seed}
-        subprocess.run(command, cwd=ROOT, env=environment, check=True, stdout=subprocess.DEVNULL)
-        return {file.name: file.read_bytes() for file in out.iterdir()}
+        run = subprocess.run(
+            [sys.executable, "-m", "archlint", *arguments], cwd=ROOT, env=environment, capture_output=True
+        )
+        assert (run.returncode, run.stderr) == (0, b"")
+        return {file.name: file.read_bytes() for file in out.iterdir()} | {"stdout": run.stdout}
 
-    first = write("1")
-    assert first.keys() == FORMATS.keys()
-    assert write("2") == first
+    first, *others = map(write, seeds)
+    assert first.keys() == {*FORMATS, "stdout"}
+    assert all(first.values())
+    for other in others:
+        assert other == first

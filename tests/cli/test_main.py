@@ -17,7 +17,6 @@ from archlint.version import VERSION
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
-ROOT = Path(__file__).resolve().parents[2]
 HEAVY = ("pydantic", "yaml", "jsonschema", "rich", "importlib.metadata")
 
 
@@ -221,20 +220,6 @@ def test_a_path_cannot_act_on_the_terminal(archlint: Run) -> None:
     result = archlint("check", "\x1b]0;x\x07")
     assert result.code == exit_codes.USAGE
     assert result.err == "error: \\x1b]0;x\\x07: no such file or folder\n"
-
-
-@pytest.mark.parametrize("format", ["full", "concise", "grouped", "json"])
-@pytest.mark.sampled
-def test_the_same_input_gives_the_same_bytes_whatever_the_hash_seed(format: str) -> None:
-    folder = str(ROOT / "fixtures" / "systems")
-    runs = [
-        python("-m", "archlint", "check", folder, "--format", format, "--today", "2026-11-15", "--show-unknown",
-               env={"PYTHONHASHSEED": seed, "PYTHONIOENCODING": "utf-8"})
-        for seed in ("1", "2", "3")
-    ]  # fmt: skip
-    assert runs[0].stdout
-    assert {run.stdout for run in runs} == {runs[0].stdout}
-    assert {run.stderr for run in runs} == {""}
 
 
 def test_a_working_folder_that_is_gone_is_named(archlint: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
