@@ -54,10 +54,10 @@ def same_as_drafting_all(archlint, monkeypatch, hook):
         with monkeypatch.context() as patch:
             patch.setattr("archlint.cli.check._WITH_ALL_PRODUCTIONS", frozenset({"full"}))
             expected = archlint(*HOOK, "--format", "full", *options)
-        result = archlint(*HOOK, "--format", "full", *options)
-        assert result.out == expected.out
-        assert (result.code, result.err) == (expected.code, expected.err)
-        return hook(*options)
+        verdict = hook("--format", "full", *options)
+        assert hook.result.out == expected.out
+        assert (hook.result.code, hook.result.err) == (expected.code, expected.err)
+        return verdict
 
     return run
 
@@ -65,11 +65,11 @@ def same_as_drafting_all(archlint, monkeypatch, hook):
 @pytest.mark.parametrize(
     ("files", "file"), [(HELM, "chart/values.yaml"), (ARGO, "chart/values.yaml"), (KUSTOMIZE, "base/web.yaml")]
 )
-def test_one_draft_serves_all_productions_that_are_equal(archlint, same_as_drafting_all, files, file):
+def test_one_draft_serves_all_productions_that_are_equal(hook, same_as_drafting_all, files, file):
     commit(files)
     edit(file, ": 6", ": 1")
     assert same_as_drafting_all() == (1, ["prod-eu"])
-    assert "(in prod-ap, prod-eu, prod-sa, prod-us)" in " ".join(archlint(*HOOK).out.split())
+    assert "(in prod-ap, prod-eu, prod-sa, prod-us)" in " ".join(hook.result.out.split())
 
 
 def test_an_equal_edit_in_the_file_of_each_production_is_judged_once(archlint, same_as_drafting_all):

@@ -58,8 +58,9 @@ SOUND = DATABASE.replace("= 0", "= 14")
 
 
 def git(*arguments: str) -> None:
-    identity = ("-c", "user.name=test", "-c", "user.email=test@example.org")
-    subprocess.run(["git", *identity, *arguments], check=True, capture_output=True)
+    # Maintenance would be a second process after each commit.
+    settings = ("-c", "user.name=test", "-c", "user.email=test@example.org", "-c", "maintenance.auto=false")
+    subprocess.run(["git", *settings, *arguments], check=True, capture_output=True)
 
 
 def write(files: dict[str, str]) -> None:
@@ -89,7 +90,7 @@ def repository(tmp_path, monkeypatch):
     (tmp_path / "shop").mkdir()
     monkeypatch.chdir(tmp_path / "shop")
     monkeypatch.delenv("PRE_COMMIT", raising=False)
-    git("init", "-b", "main")
+    git("init", "--template=", "-b", "main")
 
 
 @pytest.fixture

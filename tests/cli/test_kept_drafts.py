@@ -6,7 +6,6 @@ import json
 import os
 import random
 import re
-import subprocess
 from base64 import b64encode
 from pathlib import Path
 
@@ -18,6 +17,7 @@ from archlint.importers import importing
 from archlint.importers.expanders.hcl import expanding
 from archlint.importers.expanders.helm import budget
 from archlint.importers.expanders.helm.rendering import Rendering
+from tests.cli.test_gate import git, write
 
 GATE = ("--new-since", "HEAD")
 SOURCES = ("--from", "auto", "--objective", "99.9%")
@@ -99,7 +99,7 @@ resources: [../../../base]
 replicas: [{name: worker, count: 3}]
 configMapGenerator: [{name: settings, envs: [settings.env]}]
 """
-FILES |= {
+PARTS = {
     "base/kustomization.yaml": "resources: [worker.yaml]\n",
     "base/worker.yaml": WORKER,
     **{f"apps/{name}/production/kustomization.yaml": OVERLAY % name for name in ("mail", "billing")},
@@ -131,6 +131,7 @@ resource "aws_lambda_event_source_mapping" "reader" {
 }
 """,
 }
+"""Overlays, and root modules that read each other. They double the work of a run, so only some tests have them."""
 LIVE = f"archlint: 1\nfrom: auto\nsystem: {{name: shop, slo: 99.9%}}\n# {SECRET}\n"
 EDITS = [
     ("README.md", r"\Z", "More.\n"),
@@ -179,10 +180,6 @@ EDITS += [
 ]
 
 
-def git(*arguments: str) -> None:
-    subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.org", *arguments], check=True)
-
-
 def commit() -> None:
     git("add", "-A")
     git("commit", "-qm", "step", "--allow-empty")
@@ -197,24 +194,34 @@ def edit(name: str, pattern: str, text: str, chance: random.Random | None = None
 
 @pytest.fixture(autouse=True)
 def cache(tmp_path, monkeypatch) -> Path:
-    for name, text in FILES.items():
-        (tmp_path / "shop" / name).parent.mkdir(parents=True, exist_ok=True)
-        (tmp_path / "shop" / name).write_text(text)
+    (tmp_path / "shop").mkdir()
     monkeypatch.chdir(tmp_path / "shop")
+    write(FILES)
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     monkeypatch.delenv("ARCHLINT_NO_CACHE")
-    git("init", "-q")
+    git("init", "--template=")
     commit()
     return tmp_path / "cache" / "archlint"
 
 
 @pytest.fixture
+def parts(cache) -> None:
+    write(PARTS)
+    commit()
+
+
+@pytest.fixture
 def work(archlint, monkeypatch):
-    """Runs `check`, and counts its drafts and renderings. It must print what a run does that shares nothing."""
-    drafts, renderings = [], []
+    """Runs `check`, and counts its drafts and renderings. It must print what a run does that shares nothing.
+
+    `work.expanded` are the root modules that it has evaluated.
+    """
+    drafts, renderings, expanded = [], [], []
+    evaluate = expanding._outcome
     draft, draft_alone, render = importing._import, importing.import_sources, Rendering._rendered
     monkeypatch.setattr(importing, "_import", lambda *given: drafts.append(1) or draft(*given))
     monkeypatch.setattr(Rendering, "_rendered", lambda self: renderings.append(1) or render(self))
+    monkeypatch.setattr(expanding, "_outcome", lambda *given: expanded.append(given[0]) or evaluate(*given))
 
     def check(*options: str, format: str = "json") -> tuple[int, int]:
         arguments = ("check", "--today", "2026-11-15", "--format", format, *options)
@@ -224,10 +231,11 @@ def work(archlint, monkeypatch):
             plain.setattr(comparable, "import_sources", lambda *given, known, **named: draft_alone(*given, **named))
             expected = archlint(*arguments, "--no-cache")
         assert expected.code in (0, 1), expected.err
-        del drafts[:], renderings[:]
+        del drafts[:], renderings[:], expanded[:]
         assert archlint(*arguments) == expected
         return len(drafts), len(renderings)
 
+    check.expanded = expanded
     return check
 
 
@@ -238,6 +246,7 @@ def fill(archlint):
 
 
 @pytest.mark.parametrize("format", ["json", "text", "full", "sarif"])
+@pytest.mark.usefixtures("parts")
 def test_a_commit_that_touches_nothing_deployed_drafts_nothing(work, format):
     edit(*EDITS[0])
     assert work(*SOURCES, *GATE, "--no-cache", format=format) == (1, 3)
@@ -264,6 +273,7 @@ def add(name: str, text: str = "") -> None:
     Path(name).write_text(text)
 
 
+@pytest.mark.usefixtures("parts")
 def test_files_that_no_reader_looks_for_come_and_go_without_a_draft(work, fill):
     add("archlint.toml", 'roles = {"modules" = "examples"}\n')
     add("docs/old.md")
@@ -291,6 +301,8 @@ def test_files_that_no_reader_looks_for_come_and_go_without_a_draft(work, fill):
     ids=lambda value: value[:30],
 )
 def test_a_file_that_a_reader_looks_for_is_seen_when_it_comes_and_when_it_goes(work, fill, name, text):
+    if name.startswith("queues/"):
+        write(PARTS)
     edit("terraform/main.tf", r"= 7", "= 0")
     fill()
     add(name, text)
@@ -311,17 +323,15 @@ def test_an_edit_renders_only_its_release_though_the_others_move(work):
 
 
 @pytest.mark.parametrize("step", EDITS_OF_PARTS, ids=lambda step: step[0])
-def test_an_edit_expands_only_the_roots_that_read_it(work, fill, archlint, monkeypatch, step):
+@pytest.mark.usefixtures("parts")
+def test_an_edit_expands_only_the_roots_that_read_it(work, fill, step):
     fill()
     edit(*step)
-    expanded, evaluate = [], expanding._outcome
-    with monkeypatch.context() as counting:
-        counting.setattr(expanding, "_outcome", lambda *given: expanded.append(given[0]) or evaluate(*given))
-        archlint("check", *SOURCES, *GATE)
-    assert sorted(expanded) == EDITS_OF_PARTS[step]
     work(*SOURCES, *GATE)
+    assert sorted(work.expanded) == EDITS_OF_PARTS[step]
 
 
+@pytest.mark.usefixtures("parts")
 def test_a_kept_root_module_is_still_linked_to_one_that_is_evaluated_again(work, fill, archlint):
     fill()
     edit("functions/main.tf", r"= 5", "= 900")
@@ -350,6 +360,7 @@ def test_an_edit_behind_a_link_is_seen(work, fill):
     assert work(*SOURCES, *GATE) == (2, 0)
 
 
+@pytest.mark.usefixtures("parts")
 def test_a_file_that_two_root_modules_link_to_may_leave_one(work, fill):
     Path("shared.txt").write_text('resource "aws_db_instance" "shared" { backup_retention_period = 0 }\n')
     for root in ("functions", "terraform"):
@@ -386,6 +397,7 @@ def test_kept_releases_use_up_the_steps_of_the_repository(work, fill, archlint, 
 
 
 @pytest.mark.parametrize("seed", range(4))
+@pytest.mark.usefixtures("parts")
 def test_random_edits_give_the_same_bytes(work, seed):
     chance, options = random.Random(seed), SOURCES if seed % 2 else ()
     if not options:
@@ -424,6 +436,8 @@ PLANTED = {
 @pytest.mark.parametrize("how", PLANTED)
 def test_no_password_is_in_the_cache_or_the_log(work, archlint, cache, monkeypatch, how):
     Path("archlint.yaml").write_text(LIVE)
+    if how in ("under any name", "tried as a path"):
+        write(PARTS)
     for step in PLANTED[how]:
         edit(*step)
     with monkeypatch.context() as logged:
@@ -439,6 +453,7 @@ def test_no_password_is_in_the_cache_or_the_log(work, archlint, cache, monkeypat
     assert work() == (1, 3 if is_computed else 0)
 
 
+@pytest.mark.usefixtures("parts")
 def test_the_log_tells_production_revisions_cache_and_stages(archlint, fill, monkeypatch):
     fill()
     edit("terraform/main.tf", r"= 7", "= 0")
@@ -480,6 +495,7 @@ def test_who_shows_questions_does_not_take_the_report_of_a_gate(work):
     assert work(*SOURCES, format="text") == (1, 0)
 
 
+@pytest.mark.usefixtures("parts")
 def test_a_file_that_was_looked_for_in_vain_is_seen_when_it_comes(work, fill):
     edit("queues/main.tf", r"suffix.txt", "names/later.txt")
     fill()
@@ -487,6 +503,7 @@ def test_a_file_that_was_looked_for_in_vain_is_seen_when_it_comes(work, fill):
     assert work(*SOURCES)[0] == 1
 
 
+@pytest.mark.usefixtures("parts")
 def test_a_damaged_entry_is_a_miss(work, fill, cache):
     fill()
     for entry in cache.iterdir():

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 import stat
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -15,6 +16,7 @@ from archlint.report import FORMATS
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
+OLD_REPORTS = Path(__file__).with_name("old_reports")
 MANIFEST = "archlint: 1\nsystem: {name: shop}\nservices: {web: {replicas: 3}}\n"
 USERS_FILES = (
     "TOKEN=abc\n",
@@ -84,7 +86,7 @@ def test_the_reports_of_a_configuration_are_withdrawn_too(archlint: Run) -> None
 @pytest.mark.parametrize("text", USERS_FILES)
 def test_a_configured_report_replaces_no_other_file(format: str, text: str, archlint: Run) -> None:
     Path("old").write_text(text)
-    archlint("check", "-o", "json=second")
+    shutil.copy(OLD_REPORTS / "json.first.txt", "second")
     Path("archlint.toml").write_text(f'output = ["json=second", "{format}=old"]')
     result = archlint("check")
     assert result.code == 2
@@ -108,7 +110,7 @@ def test_a_configured_report_replaces_that_of_the_last_run(
     assert [archlint("check", "--exit-zero", *options.split()).code for _ in range(2)] == [0, 0]
 
 
-@pytest.mark.parametrize("old", sorted(Path(__file__).with_name("old_reports").iterdir()), ids=lambda path: path.name)
+@pytest.mark.parametrize("old", sorted(OLD_REPORTS.iterdir()), ids=lambda path: path.name)
 def test_reports_of_earlier_releases_are_known(old: Path) -> None:
     assert is_report(old.read_text(encoding="utf-8"), old.name.split(".")[0])
 

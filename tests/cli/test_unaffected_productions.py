@@ -50,7 +50,7 @@ WITH_ARGO = STANDALONE | {
 
 @pytest.fixture
 def hook(archlint, monkeypatch):
-    """Gives the exit code, and the further productions that were drafted."""
+    """Gives the exit code, and the further productions that were drafted. `hook.result` has the output."""
     drafted = set()
     original = comparable.import_sources
 
@@ -62,7 +62,8 @@ def hook(archlint, monkeypatch):
 
     def run(*options: str) -> tuple[int, list[str]]:
         drafted.clear()
-        return archlint(*HOOK, *options).code, sorted(drafted - {""})
+        run.result = archlint(*HOOK, *options)
+        return run.result.code, sorted(drafted - {""})
 
     return run
 
