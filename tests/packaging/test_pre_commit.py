@@ -19,8 +19,6 @@ from identify import identify
 
 from archlint.files.discovery import is_manifest
 
-pytestmark = pytest.mark.xdist_group("pre-commit")
-
 ROOT = Path(__file__).resolve().parents[2]
 GUIDE = ROOT / "docs" / "pre-commit.md"
 EXAMPLE = re.compile(r"<!-- example: (pre-commit[^>]*?) -->\n```yaml\n(.*?)```\n", re.DOTALL)

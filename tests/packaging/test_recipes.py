@@ -29,8 +29,6 @@ from junitparser import JUnitXml
 
 from archlint.version import VERSION
 
-pytestmark = pytest.mark.xdist_group("packaging")
-
 ROOT = Path(__file__).resolve().parents[2]
 GUIDE = (ROOT / "docs" / "ci.md").read_text(encoding="utf-8")
 RECIPE = re.compile(r"<!-- recipe: ([^>]*?) -->\n```(?:sh|yaml|groovy)\n(.*?)```\n", re.DOTALL)

@@ -21,8 +21,6 @@ from tests.packaging.test_pre_commit import new_repository
 if TYPE_CHECKING:
     from tests.packaging.conftest import Environment
 
-pytestmark = pytest.mark.xdist_group("packaging")
-
 ROOT = Path(__file__).resolve().parents[2]
 RELEASE = runpy.run_path(str(ROOT / "tools" / "release.py"))
 ReleaseError = RELEASE["ReleaseError"]

@@ -14,7 +14,7 @@ from archlint.version import VERSION
 if TYPE_CHECKING:
     from tests.plugins.conftest import Environment, Site
 
-pytestmark = [pytest.mark.long, pytest.mark.xdist_group("plugins")]
+pytestmark = pytest.mark.long
 
 EXAMPLE = Path(__file__).resolve().parents[2] / "examples" / "archlint-example-plugin"
 RULES = str(EXAMPLE / "rules.yaml")
