@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from archlint.cli.main import main
 from archlint.engine.session import Request, run
 from archlint.manifest.loading import load
 from benchmarks import productions
@@ -18,6 +19,7 @@ from benchmarks.gate import GATE, edit
 from benchmarks.generate import TODAY
 from benchmarks.run import ORDINARY, ORDINARY_SERVICES
 from benchmarks.shape_manifests import SHAPES
+from benchmarks.shapes import ALL_SHAPES, FORMATS
 from benchmarks.waiting import check
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -66,12 +68,22 @@ def test_the_generator_writes_a_shape() -> None:
     assert generated(10, "chain") == generated(10, "chain") == SHAPES["chain"](10)
 
 
-@pytest.mark.slow
-def test_the_growth_of_every_shape_is_measured() -> None:
-    command = [sys.executable, "-m", "benchmarks.shapes", "--services", "100", "--rounds", "1"]
+def test_the_growth_of_a_shape_is_measured() -> None:
+    command = [sys.executable, "-m", "benchmarks.shapes", "chain", "--services", "100", "--rounds", "1"]
     result = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
     assert result.returncode == 0, result.stderr
-    assert all(f"| {shape} | json |" in result.stdout for shape in SHAPES)
+    assert all(f"| chain | {format} |" in result.stdout for format in FORMATS)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("services", [10, 100])
+@pytest.mark.parametrize("shape", ALL_SHAPES)
+def test_every_shape_gets_the_reports_that_are_measured(shape: str, services: int, tmp_path: Path) -> None:
+    file = tmp_path / "archlint.yaml"
+    file.write_text(ALL_SHAPES[shape](services), encoding="utf-8")
+    outputs = [f"--output={format}={tmp_path / format}" for format in FORMATS]
+    assert main(["check", str(file), "--today", TODAY, "--exit-zero", *outputs]) == 0
+    assert all((tmp_path / format).read_text(encoding="utf-8") for format in FORMATS)
 
 
 @pytest.mark.slow
