@@ -126,7 +126,7 @@ def test_the_readme_and_the_guide_show_the_same_configuration() -> None:
 
 def environment(home: Path) -> dict[str, str]:
     """That of the tests, without what a hook, make or a user's own configuration would bring into it."""
-    foreign = re.compile("GIT_|PRE_COMMIT|ARCHLINT_|MAKE|MFLAGS|VIRTUAL_ENV|SKIP$|PYTHONPATH$|FORCE_COLOR$")
+    foreign = re.compile("GIT_|PRE_COMMIT|ARCHLINT_(?!TODAY)|MAKE|MFLAGS|VIRTUAL_ENV|SKIP$|PYTHONPATH$|FORCE_COLOR$")
     kept = {name: value for name, value in os.environ.items() if not foreign.match(name)}
     kept["PIP_COMPILE"] = "0"  # most of an installation is never imported
     names = {f"GIT_{who}_{what}": "test" for who in ("AUTHOR", "COMMITTER") for what in ("NAME", "EMAIL")}

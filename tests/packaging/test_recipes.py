@@ -80,7 +80,7 @@ def machine(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Machine:
     scripts = sysconfig.get_path("scripts", "venv", {"base": str(base / "python")})
     pip = [sys.executable, "-m", "pip", "--quiet", "--python", f"{scripts}/python"]
     subprocess.run([*pip, "install", "--no-compile", "pip"], check=True)
-    foreign = re.compile("GIT_|GITHUB_|ARCHLINT_|FORCE_COLOR$|VIRTUAL_ENV|PYTHONPATH$")
+    foreign = re.compile("GIT_|GITHUB_|ARCHLINT_(?!TODAY)|FORCE_COLOR$|VIRTUAL_ENV|PYTHONPATH$")
     kept = {name: value for name, value in os.environ.items() if not foreign.match(name)}
     (base / "temporary").mkdir()
     shutil.copytree(wheel.parent / "sources", base / "action", symlinks=True, ignore=shutil.ignore_patterns("fixtures"))

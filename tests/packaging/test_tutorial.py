@@ -24,7 +24,7 @@ def test_each_block_is_a_step_or_a_file() -> None:
 
 def test_the_tutorial_works(tmp_path: Path, host: Any) -> None:
     (tmp_path / "event.json").write_text('{"pull_request": {"number": 1}}', encoding="utf-8")
-    foreign = re.compile("GIT_|PRE_COMMIT|ARCHLINT_|VIRTUAL_ENV|PYTHONPATH$|COLUMNS$")
+    foreign = re.compile("GIT_|PRE_COMMIT|ARCHLINT_(?!TODAY)|VIRTUAL_ENV|PYTHONPATH$|COLUMNS$")
     environment = {name: value for name, value in os.environ.items() if not foreign.match(name)}
     environment |= {
         "HERE": str(tmp_path), "ARCHLINT": str(ROOT), "HOME": str(tmp_path), "PRE_COMMIT_HOME": str(tmp_path / "hooks"),

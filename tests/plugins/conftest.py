@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -26,7 +27,7 @@ class Environment:
 
     def run(self, *command: str, cwd: Path, site: Path | None = None) -> subprocess.CompletedProcess[str]:
         """`site` is a folder of further distributions."""
-        others = {name: value for name, value in os.environ.items() if not name.startswith(("ARCHLINT_", "PYTHON"))}
+        others = {name: value for name, value in os.environ.items() if not re.match("ARCHLINT_(?!TODAY)|PYTHON", name)}
         path = {} if site is None else {"PYTHONPATH": str(site)}
         return subprocess.run(command, cwd=cwd, env=others | path, capture_output=True, text=True, timeout=120)
 
