@@ -93,3 +93,31 @@ services:
     for finding in findings:
         assert finding.message.startswith("Losing zone a")
         assert "near" not in finding.message  # far replaces it
+
+
+def questions_for(field, manifest):
+    return [question for question in lint(whole(manifest)).questions if question.path.endswith(field)]
+
+
+@pytest.mark.parametrize(
+    ("consumers", "start"),
+    [
+        (8, "Above 14.3%, one partition is full"),  # (100 / 400 - 1 / 8) / (1 - 1 / 8)
+        (1, "Above 25%, log/sales has a hot partition"),  # twice the fair share of 8 partitions
+    ],
+)
+def test_the_pace_of_consumers_bounds_the_hottest_key_only_if_they_divide_the_keys(consumers, start):
+    manifest = f"""
+services: {{books: {{consumes: [{{from: log/sales, instances: {consumers}, per_instance: 100/s}}]}}}}
+brokers: {{log: {{topics: {{sales: {{load: 400/s, partitions: 8, partition_key: shop}}}}}}}}
+"""
+    (question,) = questions_for("partition_key.hottest", manifest)
+    assert question.at_stake.startswith(start)
+
+
+@pytest.mark.parametrize(
+    ("key", "is_asked"), [("name: shop", True), ("name: shop, largest: 1GB", False), ("grows: each-write", False)]
+)
+def test_the_largest_value_of_a_key_is_asked_unless_it_is_stated_or_one_record(key, is_asked):
+    manifest = f"datastores: {{orders: {{technology: cosmos-db, size: 100GB, partition_key: {{{key}}}}}}}"
+    assert bool(questions_for("partition_key.largest", manifest)) == is_asked
