@@ -24,6 +24,10 @@ class Layer:
     extend_select: tuple[str, ...] = ()
     ignore: tuple[str, ...] = ()
 
+    @property
+    def selectors(self) -> tuple[str, ...]:
+        return (*(self.select or ()), *self.extend_select, *self.ignore)
+
 
 def split_selectors(values: Iterable[str]) -> tuple[str, ...]:
     """Return the single selectors in the values of an option. Each value may be a list with commas."""
@@ -36,19 +40,23 @@ def selected(registry: Registry, layers: Iterable[Layer]) -> tuple[Check, ...]:
     Raises UsageError for a selector that matches no check, with a suggestion.
     """
     layers = tuple(layers)
-    for layer in layers:
-        for selector in (*(layer.select or ()), *layer.extend_select, *layer.ignore):
-            problem = selector_problem(selector, registry)
-            if problem:
-                raise UsageError(problem)
-    used_layers = [layer for layer in layers if layer != Layer()]
-    if not used_layers:
+    selectors = [selector for layer in layers for selector in layer.selectors]
+    for selector in selectors:
+        problem = selector_problem(selector, registry)
+        if problem:
+            raise UsageError(problem)
+    keeps_defaults = all(layer.select is None for layer in layers)
+    if keeps_defaults and not selectors:
         return tuple(check for check in registry.checks if check.default)
-    return tuple(
-        check
-        for check in registry.checks
-        if any(is_selected(check, used_layers, rule) for rule in check.rules or ("",))
-    )
+    # Selectors name few of the checks, and only these need the weights.
+    beginnings = tuple("" if selector == ALL else selector.partition("/")[0] for selector in selectors)
+
+    def runs(check: Check) -> bool:
+        if check.code.startswith(beginnings) or check.name in beginnings:
+            return any(is_selected(check, layers, rule) for rule in check.rules or ("",))
+        return keeps_defaults and check.default
+
+    return tuple(filter(runs, registry.checks))
 
 
 def rules_left_out(checks: Iterable[Check], layers: Sequence[Layer]) -> frozenset[tuple[str, str]]:
