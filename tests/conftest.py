@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from hypothesis import HealthCheck, settings
+from hypothesis.internal.conjecture import providers
 
 import archlint
 from archlint.engine import plugins
@@ -51,6 +52,8 @@ cli/test_gate.py and cli/test_right_stops.py for the gate, cli/test_repositories
 # No test has a clock: on a busy machine these two fail tests that are right. Each run draws the same examples.
 settings.register_profile("no-clock", deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow])
 settings.load_profile("no-clock")
+# Hypothesis mixes in the constants of local modules. The examples would depend on what earlier tests have imported.
+providers.is_local_module_file = lambda path: False
 
 
 def pytest_configure() -> None:
