@@ -8,7 +8,7 @@ from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_durations, round_up
 from archlint.analysis.memo import once
-from archlint.analysis.requests.kinds import first_of_its_kind, in_sequence, may_cause
+from archlint.analysis.requests.kinds import first_with_same_causes, in_sequence, may_cause
 from archlint.analysis.technology import MODEL_TIMEOUT, asks_a_model
 from archlint.analysis.timing.retry_policy import first_to_give_up, longest_try, request_limit, total_wait, try_limit
 from archlint.analysis.timing.slow_targets import rounds, tries_of_slow
@@ -150,7 +150,7 @@ class TimeoutAdvice:
         """Return the changes that let callers wait for the call with this timeout, or "" if they already do."""
         if not call.follows_request:
             return ""
-        return self._wait_for(first_of_its_kind(call), _total_time({call: timeout}, _FEWEST_TRIES))
+        return self._wait_for(first_with_same_causes(call), _total_time({call: timeout}, _FEWEST_TRIES))
 
     @once  # all calls of one service ask the same
     def _wait_for(self, call: Call, total: float) -> Remedy:
@@ -256,7 +256,7 @@ def with_margin(latency: float) -> float:
 
 
 def calls_that_wait_for(call: Call) -> list[Call]:
-    return _calls_that_wait_for(first_of_its_kind(call))
+    return _calls_that_wait_for(first_with_same_causes(call))
 
 
 @once

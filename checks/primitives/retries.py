@@ -12,7 +12,7 @@ from archlint.analysis.load.consumers import consumers
 from archlint.analysis.load.instances import scale
 from archlint.analysis.load.mitigations import confines_retries, is_shed
 from archlint.analysis.memo import once
-from archlint.analysis.requests.kinds import first_of_its_kind, may_cause
+from archlint.analysis.requests.kinds import first_with_same_causes, may_cause
 from archlint.analysis.technology import does
 from archlint.analysis.timing.proxies import longest_wait
 from archlint.analysis.timing.retry_policy import (
@@ -468,7 +468,7 @@ def _remedy_for_unlimited(call: Call, analyses: Analyses) -> Remedy:
 
 def _outlasting_retry_findings(call: Call, tries: float, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if all tries of the call together take longer than its callers wait."""
-    if not call.follows_request or _is_cancelled(first_of_its_kind(call)):
+    if not call.follows_request or _is_cancelled(first_with_same_causes(call)):
         raise NotApplicable
     limit = need(call, _deadline(call, analyses))
     if limit == math.inf:
@@ -518,7 +518,7 @@ def _remedy_for_outlasting(
     propagate = "Stop at the deadline of the caller (" + quoted_edit("deadline: propagated") + ")"
     reason = f"so that all tries fit into {show(limit, 's')}"
     outer_calls = calls_that_wait_for(call)
-    keeps_a_retry = fewer_attempts.text != "1" or _is_retried_above(first_of_its_kind(call))
+    keeps_a_retry = fewer_attempts.text != "1" or _is_retried_above(first_with_same_causes(call))
     if one_try <= limit and keeps_a_retry:
         return either(
             "Set `retries.attempts` to " + edit("retries.attempts", fewer_attempts.text) + f", {reason}", propagate

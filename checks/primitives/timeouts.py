@@ -12,7 +12,7 @@ from archlint.analysis.limits.run_limits import run_limit
 from archlint.analysis.load.breakers import FEW
 from archlint.analysis.load.callers import calls_to
 from archlint.analysis.memo import once
-from archlint.analysis.requests.kinds import first_of_its_kind, may_cause
+from archlint.analysis.requests.kinds import first_with_same_causes, may_cause
 from archlint.analysis.technology import stays_open, technology_of
 from archlint.analysis.timing.library_defaults import client_retries
 from archlint.analysis.timing.proxies import longest_wait
@@ -208,7 +208,7 @@ def _wait_limit_phrases(caller: Component, analyses: Analyses, *, in_request: bo
 
 def _hang_spreads(call: Call, analyses: Analyses) -> bool:
     """Return whether callers retry while the first try still waits, or the wait takes the slots of other requests."""
-    return _can_starve_others(call, analyses) or _is_retried_while_it_waits(first_of_its_kind(call))
+    return _can_starve_others(call, analyses) or _is_retried_while_it_waits(first_with_same_causes(call))
 
 
 @once

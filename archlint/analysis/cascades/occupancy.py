@@ -170,7 +170,7 @@ class _Pools:
 
 @once
 def _pools_of(service: Service) -> _Pools:
-    pools = _calls_by_pool(tuple(service.calls))
+    pools = _pools_with_a_size(tuple(service.calls))
     per_thread = [pool for pool in pools if any(stated(call.spec, "pool.per_thread") is True for call in pool)]
     return _Pools(
         position={call: index for index, call in enumerate(service.calls)},
@@ -269,7 +269,7 @@ def _full_pools(
     A pool that is too small on any day is not reported here.
     """
     slots = stated(demand.service.spec, "capacity.concurrency") or math.inf
-    for calls in _calls_by_pool(demand.calls):
+    for calls in _pools_with_a_size(demand.calls):
         per_instance = connections_of_one(calls[0], stated(calls[0].spec, "pool.size"))
         siblings = dict.fromkeys(sibling for call in calls for sibling in made_while_kept(call))
         held_for_others = math.fsum(waiting.get(sibling, 0.0) for sibling in siblings)
@@ -289,7 +289,7 @@ def _full_pools(
 
 
 @once
-def _calls_by_pool(calls_of_service: tuple[Call, ...]) -> list[list[Call]]:
+def _pools_with_a_size(calls_of_service: tuple[Call, ...]) -> list[list[Call]]:
     """Return the calls, grouped by shared pool. Only pools with a size count, and its call is first."""
     by_pool: dict[object, list[Call]] = {}
     for call in calls_of_service:

@@ -34,13 +34,13 @@ class Nearest(Generic[N]):
         self._found: dict[N, tuple[int, N] | None] = {}
 
     def behind(self, start: N) -> N | None:
-        start = self._first_of_its_kind(start)
+        start = self._representative(start)
         if start not in self._found:
             self._search(start)
         found = self._found[start]
         return None if found is None else found[1]
 
-    def _first_of_its_kind(self, node: N) -> N:
+    def _representative(self, node: N) -> N:
         return self._first_by_kind.setdefault(self._kind(node), node)
 
     def _search(self, start: N) -> None:
@@ -53,7 +53,7 @@ class Nearest(Generic[N]):
             goal = next(filter(self._is_goal, following), None)
             found[node] = None if goal is None else (1, goal)
             passed = filter(self._passes, following) if goal is None else ()
-            ways[node] = list(dict.fromkeys(map(self._first_of_its_kind, passed)))
+            ways[node] = list(dict.fromkeys(map(self._representative, passed)))
             return [later for later in ways[node] if later not in self._found]
 
         queue = deque(postorder([start], new_nodes_behind))

@@ -18,7 +18,7 @@ class Trail(NamedTuple):
     """A search behind a call, over any number of links.
 
     `following` gives what a call or publish causes next. The search ends at a call that `is_goal`, and continues behind
-    what it `passes`. Of a call, `following` may use only what `_kind_of` tells apart.
+    what it `passes`. Of a call, `following` may use only what `_work_key` tells apart.
     """
 
     following: Callable[[Sent], Iterable[Sent]]
@@ -33,11 +33,13 @@ class Trail(NamedTuple):
 
 @once
 def _search(trail: Trail) -> Nearest[Sent]:
-    return Nearest(trail.following, trail.passes, lambda sent: isinstance(sent, Call) and trail.is_goal(sent), _kind_of)
+    return Nearest(
+        trail.following, trail.passes, lambda sent: isinstance(sent, Call) and trail.is_goal(sent), _work_key
+    )
 
 
 @once
-def _kind_of(sent: Sent) -> Hashable:
+def _work_key(sent: Sent) -> Hashable:
     """Return a key that is equal for calls, or publishes, that cause the same work."""
     if isinstance(sent, Publish):
         return sent.topic

@@ -234,17 +234,17 @@ def _calls_by_targets(caller: Caller) -> dict[tuple[Component, ...], list[Call]]
     return by_targets
 
 
-def first_of_its_kind(call: Call) -> Call:
+def first_with_same_causes(call: Call) -> Call:
     """Return the first call of the same caller that exactly the same incoming calls may cause."""
-    return _first_calls_by_kind(call.caller).get(_kind_of(call), call)
+    return _first_calls_by_causes(call.caller).get(_cause_key(call), call)
 
 
 @once
-def _first_calls_by_kind(caller: Caller) -> dict[Hashable, Call]:
-    return {_kind_of(call): call for call in reversed(caller.calls)}
+def _first_calls_by_causes(caller: Caller) -> dict[Hashable, Call]:
+    return {_cause_key(call): call for call in reversed(caller.calls)}
 
 
-def _kind_of(call: Call) -> Hashable:
+def _cause_key(call: Call) -> Hashable:
     """Return all that `may_cause` asks of an inner call, apart from its caller."""
     return call.made_for, call.operation, call.writes
 

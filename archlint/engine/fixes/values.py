@@ -26,9 +26,10 @@ def fields_of(values: Iterable[AdvisedValue], data: object, read: ReadValues | N
     read = {} if read is None else read
     fields = {}
     for advised in values:
-        if (field := read.get(advised)) is None:
-            field = read[advised] = _field_of(advised, data)
-        fields[field[0]] = field[1]
+        if advised not in read:
+            read[advised] = _field_of(advised, data)
+        path, value = read[advised]
+        fields[path] = value
     return fields
 
 
