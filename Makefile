@@ -51,7 +51,7 @@ test-coverage: $(VENV)/.dev ## the quick tests, with a floor for the lines and b
 	$(BIN)/coverage report --include "checks/*" --fail-under 1
 	$(BIN)/coverage report --include "archlint/engine/*" --fail-under 1
 
-test-all: lint test-coverage ## lint, the quick tests with their coverage, then all others
+test-all: $(VENV)/.all lint test-coverage ## lint, the quick tests with their coverage, then all others
 	$(PYTEST) -n 2 -m "slow or real or long"
 
 lint: $(VENV)/.dev ## style, types and layers
@@ -111,3 +111,7 @@ $(VENV)/.release: pyproject.toml | $(BIN)/python
 $(VENV)/.browser: pyproject.toml | $(BIN)/python
 	$(PIP) install --no-compile --editable ".[dev,browser]"
 	@touch $@ $(VENV)/.dev $(VENV)/.run
+
+$(VENV)/.all: pyproject.toml | $(BIN)/python
+	$(PIP) install --no-compile --editable ".[dev,browser,docs]"
+	@touch $@ $(VENV)/.browser $(VENV)/.dev $(VENV)/.run
