@@ -25,6 +25,7 @@ import pytest
 
 import archlint
 from archlint.engine.running.time_limit import TimedOut, run_with_time_limit
+from archlint.speedups.process import without_garbage_collection
 
 ROOT = Path(__file__).parents[1]
 LENGTH = 100_000
@@ -150,7 +151,9 @@ def is_ended(pattern: re.Pattern[Any], method: str, start: str, pump: str, lengt
     text = start + pump * (length // len(pump)) + "\x01"
     given = text if isinstance(pattern.pattern, str) else text.encode("latin-1")
     try:
-        run_with_time_limit(seconds, partial(getattr(pattern, method), given))
+        # A collection can outlast the limit, and a callback of the collector would then swallow TimedOut.
+        with without_garbage_collection():
+            run_with_time_limit(seconds, partial(getattr(pattern, method), given))
     except TimedOut:
         return True
     return False
