@@ -28,7 +28,7 @@ PUBLIC = {
     "Change": "before after",
     "Revisions": "before after",
     "Production": "workloads resources objects.of objects.find unread",
-    "FileFinding": "at message summary remedy key rule severity",
+    "FileFinding": "at message summary remedy key rule severity traits quoted",
 }
 
 
