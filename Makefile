@@ -47,9 +47,9 @@ test-real: $(VENV)/.browser ## the tests that need a database, promtool, Chromiu
 # Tracing doubles the time of a test, so the quick tests alone have to hold the floors.
 test-coverage: $(VENV)/.dev ## the quick tests, with a floor for the lines and branches that they cover
 	$(PYTEST) -n 2 -m "$(QUICK)" --cov --cov-report=
-	$(BIN)/coverage report --include "archlint/analysis/*" --fail-under 1
-	$(BIN)/coverage report --include "checks/*" --fail-under 1
-	$(BIN)/coverage report --include "archlint/engine/*" --fail-under 1
+	$(BIN)/coverage report --include "archlint/analysis/*" --fail-under 98.4
+	$(BIN)/coverage report --include "checks/*" --fail-under 96.9
+	$(BIN)/coverage report --include "archlint/engine/*" --fail-under 92.1
 
 test-all: $(VENV)/.all lint test-coverage ## lint, the quick tests with their coverage, then all others
 	$(PYTEST) -n 2 -m "slow or real or long"
