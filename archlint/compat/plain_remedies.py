@@ -45,7 +45,7 @@ def with_named_edits(fix: Fix) -> Fix:
     alternatives = []
     for alternative in fix.alternatives:
         edits = (replace(edit, is_named=f"`{edit.field}`" in text) for edit in alternative.edits)
-        alternatives.append(Alternative(alternative.text, tuple(edits)))
+        alternatives.append(replace(alternative, edits=tuple(edits)))
     return Fix(tuple(alternatives))
 
 
