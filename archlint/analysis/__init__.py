@@ -18,7 +18,7 @@ Checks reach all of it through `Analyses`. docs/figures.md says what each figure
 - `unhandled_messages.py`: where messages go while their consumer is down or fails, and after how long.
 - `spending.py`: what uses the error budget of a flow. `uncounted_risks.py`: what its availability leaves out.
 - `no_effect/`: the stated facts that nothing uses.
-- `protections/`: the lists of stated facts that take a finding of the three risks away. They hold only words.
+- `protections/`: the lists of stated facts that take a finding of the three risks away. They judge nothing.
 - `capabilities/`, `primitives/`: what each hop of a flow guarantees; what caches, keys and joint writes guarantee.
 - `limits/`: the figures of a manifest against documented limits.
 - `costs/`, `geography/`: prices, regions, round trips and transfer.
