@@ -15,11 +15,12 @@ from __future__ import annotations
 
 import copy
 import datetime
+import json
 import random
 import re
 import zlib
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -71,10 +72,14 @@ class Mutation(NamedTuple):
     def text(self) -> str:
         tree = TreeCopy({"": _manifest(self.sample)})
         tree.put(("", *self.route), self.value)
-        return yaml.dump(tree.data[""], Dumper=yaml.CSafeDumper, sort_keys=False)
+        return json.dumps(tree.data[""])
+
+    @property
+    def field(self) -> str:
+        return ".".join(map(str, self.route))
 
     def __str__(self) -> str:
-        return f"{self.sample.name}: {'.'.join(map(str, self.route))}: {self.value}"
+        return f"{self.sample.name}: {self.field}: {self.value}"
 
 
 def _generated(seed: int) -> Sample:
@@ -200,9 +205,9 @@ def _report(sample: Sample, text: str, *overrides: str, checks: Sequence[Check] 
     return report
 
 
-def _lint(sample: Sample, text: str, *overrides: str) -> Findings | None:
+def _lint(sample: Sample, text: str, *overrides: str, checks: Sequence[Check] = CHECKS) -> Findings | None:
     """None where a field does not take the value."""
-    report = _report(sample, text, *overrides)
+    report = _report(sample, text, *overrides, checks=checks)
     return None if any(finding.code in MANIFEST_ERRORS for finding in report.findings) else tuple(report.findings)
 
 
@@ -226,55 +231,65 @@ def _worst(findings: Findings) -> dict[str, int]:
     return {finding.code: int(finding.severity) for finding in sorted(findings, key=lambda finding: finding.severity)}
 
 
-def _milder(mutation: Mutation) -> dict[str, int]:
-    """By how many grades checks say less now, unless another check now says more, and is as severe as they were."""
-    findings = _lint(mutation.sample, mutation.text())
-    if findings is None:
-        return {}
-    before, after = _before(mutation.sample), _worst(findings)
+def _with_subsuming(findings: Findings) -> list[Check]:
+    """Return the checks of these findings, and those that may replace them. No other check can take one away."""
+    codes = {finding.code for finding in findings}
+    return [check for check in CHECKS if check.code in codes or not codes.isdisjoint(check.subsumes)]
+
+
+def _milder(mutation: Mutation) -> set[str]:
+    """Return the checks that say less now, unless another check now says more, and is as severe as they were."""
+    before, text = _before(mutation.sample), mutation.text()
+    # Nearly no change makes a finding milder. The few checks that have findings show that in half the time.
+    findings = _lint(mutation.sample, text, checks=_with_subsuming(before))
+    if findings is None or not _lowered(before, findings):
+        return set()
+    findings = _lint(mutation.sample, text)
     old = {(finding.code, finding.path): finding.severity for finding in before}
     more = {(f.code, f.severity) for f in findings if f.severity > old.get((f.code, f.path), 0)}
     return {
-        code: severity - after.get(code, 0)
-        for code, severity in _worst(before).items()
-        if after.get(code, 0) < severity and not code.startswith("MAN")
+        code
+        for code, severity in _lowered(before, findings).items()
         if not any(other != code and grade >= severity for other, grade in more)
     }
 
 
-class Excuse(NamedTuple):
-    most_grades: int
+def _lowered(before: Findings, after: Findings) -> dict[str, int]:
+    """Return the earlier severity of each check whose worst finding is milder now."""
+    now = _worst(after)
+    lowered = {code: severity for code, severity in _worst(before).items() if now.get(code, 0) < severity}
+    return {code: severity for code, severity in lowered.items() if not code.startswith("MAN")}
+
+
+class Fault(NamedTuple):
+    """One change of one field in one sample, and the check whose verdict moves the wrong way."""
+
+    change: str
+    code: str
     sample: str
+    field: str
 
 
-def _read_exceptions() -> dict[tuple[str, str], Excuse]:
-    """Return the rows by change and check."""
-    exceptions = {}
-    for line in EXCEPTIONS_FILE.read_text("utf-8").splitlines():
-        if not line.startswith("#"):
-            change, code, how_far, sample, reason = line.split("\t")
-            assert reason, line
-            assert (change, code) not in exceptions, line
-            exceptions[change, code] = Excuse({"one grade": 1, "any": Severity.ERROR}[how_far], sample)
-    return exceptions
+def _read_exceptions() -> dict[Fault, str]:
+    """Return the reason for each fault that is allowed."""
+    rows = [line.split("\t") for line in EXCEPTIONS_FILE.read_text("utf-8").splitlines() if not line.startswith("#")]
+    reasons = {Fault(*fault): reason for *fault, reason in rows}
+    assert len(reasons) == len(rows)
+    assert all(reasons.values())
+    return reasons
 
 
 EXCEPTIONS = _read_exceptions()
 
 
-def _is_excused(change: str, code: str, grades: int) -> bool:
-    return (change, code) in EXCEPTIONS and grades <= EXCEPTIONS[change, code].most_grades
+def _faults(change: str, mutations: Iterable[Mutation], broken: Callable[[Mutation], set[str]]) -> Iterator[Fault]:
+    for mutation in mutations:
+        for code in sorted(broken(mutation)):
+            yield Fault(change, code, mutation.sample.name, mutation.field)
 
 
-def _faults(
-    name: str, mutations: list[Mutation], draw: range, broken: Callable[[Mutation], dict[str, int]]
-) -> list[str]:
-    return [
-        f"{code} in {mutation}"
-        for mutation in _drawn(mutations, draw)
-        for code, grades in broken(mutation).items()
-        if not _is_excused(name, code, grades)
-    ]
+def _unexcused(faults: Iterable[Fault]) -> list[Fault]:
+    return [fault for fault in faults if fault not in EXCEPTIONS]
 
 
 def _times(factor: float) -> Callable[[object], object]:
@@ -395,58 +410,56 @@ EQUAL: dict[str, tuple[str, Callable[[Any], object]]] = {
 }
 
 
-def _different(mutation: Mutation) -> dict[str, int]:
+def _different(mutation: Mutation) -> set[str]:
     findings = _lint(mutation.sample, mutation.text())
     assert findings is not None, str(mutation)
     before, after = (Counter((f.code, f.severity) for f in found) for found in (_before(mutation.sample), findings))
-    return {code: 1 for code, _ in (before - after) + (after - before)}
+    return {code for code, _ in (before - after) + (after - before)}
 
 
 @pytest.mark.parametrize("draw", DRAWS)
 @pytest.mark.parametrize("change", WORSE)
 def test_worse_is_never_milder(change: str, draw: range) -> None:
-    assert _faults(change, _mutations(*WORSE[change]), draw, _milder) == []
+    mutations = _drawn(_mutations(*WORSE[change]), draw)
+    assert _unexcused(_faults(change, mutations, _milder)) == []
 
 
 @pytest.mark.parametrize("draw", DRAWS)
 @pytest.mark.parametrize("change", EQUAL)
 def test_equal_facts_get_equal_findings(change: str, draw: range) -> None:
-    assert _faults(change, _mutations(*EQUAL[change]), draw, _different) == []
+    mutations = _drawn(_mutations(*EQUAL[change]), draw)
+    assert _unexcused(_faults(change, mutations, _different)) == []
 
 
 @pytest.mark.parametrize("draw", DRAWS)
 @pytest.mark.parametrize("change", NEUTRAL)
 def test_saying_more_never_hides(change: str, draw: range) -> None:
-    assert _faults(change, _mutations(*NEUTRAL[change]), draw, _milder) == []
+    mutations = _drawn(_mutations(*NEUTRAL[change]), draw)
+    assert _unexcused(_faults(change, mutations, _milder)) == []
 
 
-def _bad_advice(sample: Sample) -> Iterator[tuple[str, str, str]]:
-    """Yield the check that advises a value, the check that then reports as much or more, and the advice."""
+def _bad_advice(sample: Sample) -> Iterator[Fault]:
+    """Yield a fault for each advised value, and each check that reports as much or more with it."""
     report = _unchanged(sample)
     # What another finding replaced was there before: advice does not add it.
     before = _worst((*report.findings, *report.subsumed))
     for finding in report.findings:
         for clear in finding.clears_when:
-            advice = f"{finding.code} in {sample.name}: {clear.path}={clear.value}"
-            after = _lint(sample, sample.text, f"{clear.path}={clear.value}")
+            advice = f"{clear.path}={clear.value}"
+            after = _lint(sample, sample.text, advice)
             assert after is not None, advice
             for other in after:
                 is_new = other.severity > before.get(other.code, 0) and not other.code.startswith("MAN")
                 is_same = other.fingerprint == finding.fingerprint
                 is_left = is_same and other.severity >= Severity[clear.severity.upper()]
                 if is_left or (is_new and other.severity >= finding.severity):
-                    yield finding.code, other.code, advice
+                    yield Fault(f"advice of {finding.code}", other.code, sample.name, advice)
 
 
 @pytest.mark.parametrize("draw", DRAWS)
 def test_advice_adds_nothing_as_bad(draw: range) -> None:
-    faults = [
-        f"{reporting} after {advice}"
-        for sample in _drawn(_samples(), draw, times=5)
-        for advising, reporting, advice in _bad_advice(sample)
-        if (f"advice of {advising}", reporting) not in EXCEPTIONS
-    ]
-    assert faults == []
+    samples = _drawn(_samples(), draw, times=5)
+    assert _unexcused(fault for sample in samples for fault in _bad_advice(sample)) == []
 
 
 def _unannounced(sample: Sample) -> Iterator[str]:
@@ -496,15 +509,17 @@ def _still_hidden(sample: Sample) -> Iterator[str]:
     before = _unchanged(sample)
     shown = {finding.fingerprint for finding in distinct_findings(before.findings)}
     codes = {finding.code for finding in before.findings}
-    for check in (check for check in CHECKS if check.code in codes):
+    # A waiver changes no fact, so the other checks stay silent.
+    checks = _with_subsuming((*before.findings, *before.subsumed))
+    for check in (check for check in checks if check.code in codes):
         own = [finding for finding in before.findings if finding.code == check.code]
         if not (check.subsumes or any(finding.repeats for finding in distinct_findings(before.findings))):
             continue
         terms = {"reason": "decided", "owner": "team", "until": str(sample.today + datetime.timedelta(days=30))}
         waivers = [{"check": check.code, "path": one.path, **terms} for one in own]
-        accepted = _report(sample, Mutation(sample, ("waivers",), waivers).text())
+        accepted = _report(sample, Mutation(sample, ("waivers",), waivers).text(), checks=checks)
         assert all(one.suppressed for one in accepted.findings if one.fingerprint in {f.fingerprint for f in own})
-        without = _report(sample, sample.text, checks=[other for other in CHECKS if other is not check])
+        without = _report(sample, sample.text, checks=[other for other in checks if other is not check])
         reported = {one.fingerprint for one in accepted.findings if not one.suppressed}
         for other in without.findings:
             is_same_risk = other.code in check.subsumes and other.code not in check.hides
@@ -547,15 +562,15 @@ BETTER: dict[str, tuple[str, Callable[[Any], object]]] = {
 }
 
 
-def _louder(mutation: Mutation) -> dict[str, int]:
-    """By how many grades new findings are worse than those of the single one; without any, than information."""
+def _louder(mutation: Mutation) -> set[str]:
+    """Return the checks whose new findings are worse than those of the single one; without any, than information."""
     findings = _lint(mutation.sample, mutation.text())
     report = _unchanged(mutation.sample)
     before = (*report.findings, *report.subsumed)
     single = max((f.severity for f in before if f.code in SINGLE_POINTS), default=Severity.INFO)
     worst = _worst(before)
     new = (f for f in findings or () if f.severity > worst.get(f.code, 0) and not f.code.startswith("MAN"))
-    return {finding.code: finding.severity - single for finding in new if finding.severity > single}
+    return {finding.code for finding in new if finding.severity > single}
 
 
 SINGLE_POINTS = ("LAW120", "LAW121", "LAW122", "LAW124", "LAW102")
@@ -564,24 +579,26 @@ SINGLE_POINTS = ("LAW120", "LAW121", "LAW122", "LAW124", "LAW102")
 @pytest.mark.parametrize("draw", DRAWS)
 @pytest.mark.parametrize("change", BETTER)
 def test_better_is_never_louder(change: str, draw: range) -> None:
-    assert _faults(change, _mutations(*BETTER[change]), draw, _louder) == []
+    mutations = _drawn(_mutations(*BETTER[change]), draw)
+    assert _unexcused(_faults(change, mutations, _louder)) == []
 
 
 @pytest.mark.parametrize("draw", DRAWS)
 def test_a_second_provider_is_never_louder(draw: range) -> None:
     changed = ((sample, _with_second_provider(_manifest(sample))) for sample in _samples())
     mutations = [Mutation(sample, (), manifest) for sample, manifest in changed if manifest != _manifest(sample)]
-    assert _faults("second provider", mutations, draw, _louder) == []
+    assert _unexcused(_faults("second provider", _drawn(mutations, draw), _louder)) == []
 
 
-@pytest.mark.parametrize(("change", "code"), EXCEPTIONS)
-def test_each_exception_is_needed(change: str, code: str) -> None:
-    excuse = EXCEPTIONS[change, code]
-    (sample,) = (sample for sample in _samples() if sample.name == excuse.sample)
+@pytest.mark.parametrize("change", sorted({fault.change for fault in EXCEPTIONS}))
+def test_each_exception_is_needed(change: str) -> None:
+    excused = {fault for fault in EXCEPTIONS if fault.change == change}
+    places = {(fault.sample, fault.field) for fault in excused}
     if change.startswith("advice of "):
-        assert (change, code) in {(f"advice of {advising}", other) for advising, other, _ in _bad_advice(sample)}
-        return
-    broken = _louder if change in BETTER else _milder
-    mutations = _mutations(*(WORSE | NEUTRAL | BETTER)[change])
-    grades = [broken(mutation).get(code, 0) for mutation in mutations if mutation.sample == sample]
-    assert max(grades) >= min(2, excuse.most_grades), "remove the row, or let it excuse one grade"
+        names = {name for name, _ in places}
+        faults = (fault for sample in _samples() if sample.name in names for fault in _bad_advice(sample))
+    else:
+        mutations = _mutations(*(WORSE | NEUTRAL | BETTER)[change])
+        named = (mutation for mutation in mutations if (mutation.sample.name, mutation.field) in places)
+        faults = _faults(change, named, _louder if change in BETTER else _milder)
+    assert excused - set(faults) == set(), "remove these rows"
