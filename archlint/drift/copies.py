@@ -31,7 +31,7 @@ def no_longer_stated(
     """
     # Compare base names, because an origin is spelt from the folder in which it was written.
     read_files = {os.path.basename(file) for file in files}
-    origins = {path: origin.file for path, origin in origins_of(manifest).items() if origin.text.startswith("read")}
+    origins = {path: origin.file for path, origin in origins_of(manifest).items() if origin.is_read}
     drafted = {normal(name): (section, name) for section, name, _ in components_of(draft.data)}
     for section, name, fields in components_of(manifest.data or {}):
         if (twin := drafted.get(normal(names.get(name, name)))) is None:

@@ -26,12 +26,16 @@ Cause = tuple[str | int, ...]
 
 @dataclass(frozen=True, slots=True)
 class EvidenceRow:
-    """A named figure: its canonical value and unit, and the text that a person reads."""
+    """A named figure: its canonical value and unit, and the text that a person reads.
+
+    `is_refusal` marks the row that says why an ignore or a waiver does not count.
+    """
 
     name: str
     value: float | str
     unit: str
     text: str
+    is_refusal: bool = False
 
 
 @dataclass(frozen=True, slots=True)

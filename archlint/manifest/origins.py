@@ -19,7 +19,6 @@ ORIGINS = "origins"
 COMMON = " (commonly kept)"
 """Marks a default that nearly every system leaves as it is."""
 ESTIMATED = "estimated"
-_ASSUMED_PREFIXES = ("default", ESTIMATED)
 _EDGE_TARGETS = (("calls", "to"), ("depends_on", "on"), ("publishes", "to"))
 _IMPORT_COMMENT = re.compile(r"\s# from ([^\s:][^\r\n]{0,300}?:[0-9]+)(?:,|\s*$)")
 _FILE = re.compile(r"(?:^read|, by) (\S.{0,300}?):[0-9]+")
@@ -35,19 +34,35 @@ class FigureOrigin:
     text: str
 
     @property
+    def is_read(self) -> bool:
+        return self.text.startswith("read")
+
+    @property
+    def is_default(self) -> bool:
+        return self.text.startswith("default")
+
+    @property
+    def is_measured(self) -> bool:
+        return self.text.startswith("measured")
+
+    @property
+    def is_estimate(self) -> bool:
+        return self.text.startswith(ESTIMATED)
+
+    @property
     def is_assumed(self) -> bool:
         """Return whether the figure is a default or an estimate, other than a guessed target."""
-        return self.text.startswith(_ASSUMED_PREFIXES) and not self.is_guess
+        return (self.is_default or self.is_estimate) and not self.is_guess
 
     @property
     def is_guess(self) -> bool:
         """Return whether the target of a call, dependency or publish is estimated, so the edge may not exist."""
-        return self.text.startswith(ESTIMATED) and self.path[-3::2] in _EDGE_TARGETS
+        return self.is_estimate and self.path[-3::2] in _EDGE_TARGETS
 
     @property
     def is_imported(self) -> bool:
         """Return whether the figure was read or derived from a file, or is a default that anybody can look up."""
-        return self.text.startswith(("read", "default")) or (not self.text.startswith("measured") and bool(self.file))
+        return self.is_read or self.is_default or (not self.is_measured and bool(self.file))
 
     @property
     def file(self) -> str:
@@ -59,6 +74,11 @@ class FigureOrigin:
     def is_common(self) -> bool:
         """Return whether the figure is a default that nearly every system keeps."""
         return COMMON in self.text
+
+    @property
+    def title(self) -> str:
+        """Return the text without what follows its first comma: `default of HikariCP`."""
+        return self.text.partition(", ")[0].removesuffix(COMMON)
 
 
 def origins_of(document: Document) -> dict[Path, FigureOrigin]:

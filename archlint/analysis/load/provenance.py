@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 def was_measured(element: Element, field: str) -> bool:
     origin = _origins(element.system).get((*element.path, *field.split(".")))
-    return origin is not None and origin.text.startswith("measured")
+    return origin is not None and origin.is_measured
 
 
 def is_typed(element: Element, field: str) -> bool:

@@ -49,12 +49,9 @@ class Admission:
         return "new" if identity[-1] == EXACT else "not-exact"
 
 
-NOT_COUNTED = "only by this change, which does not count"
-
-
 def not_counted_row(label: str, standing: Standing) -> EvidenceRow:
     """Return the evidence row that says why a new ignore or waiver does not suppress a finding."""
-    text = NOT_COUNTED
+    text = "only by this change, which does not count"
     if standing == "not-exact":
         text += f": name one check and one thing, and give a reason in place of {PLACEHOLDER}"
-    return EvidenceRow(label, text, "", text)
+    return EvidenceRow(label, text, "", text, is_refusal=True)

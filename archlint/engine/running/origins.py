@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.formulas.graph import postorder
 from archlint.engine.places import concrete_path, route_of
 from archlint.engine.running.outcomes import Outcomes, Raised
-from archlint.manifest.origins import COMMON, FigureOrigin, imported_origin, origins_of
+from archlint.manifest.origins import FigureOrigin, imported_origin, origins_of
 from archlint.manifest.routes import format_route
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import value_at
@@ -102,7 +102,7 @@ class Origins:
             read_paths = [figure[1].path for figure in figures if not figure[1].is_assumed]
             needs = {need for need in second_run.needs(raised) if not any(_is_field(path, need) for path in read_paths)}
             assumed = self._decisive_figures(raised, assumed, needs)
-            if finding.assumes.startswith("the default") and any(_is_estimate(origin) for _, origin in assumed):
+            if finding.assumes.startswith("the default") and any(origin.is_estimate for _, origin in assumed):
                 finding = replace(finding, severity=INFO)  # an estimate against a default: neither side is known
         elif second_run is not None:
             finding_path = concrete_path(raised.finding.at, raised.finding.field)
@@ -203,7 +203,7 @@ def _default_retry_policies(origins: list[FigureOrigin], system: System) -> Iter
 
     They must be removed whole: an empty policy would still say that the call is retried.
     """
-    defaults = [origin.path for origin in origins if origin.text.startswith("default")]
+    defaults = [origin.path for origin in origins if origin.is_default]
     for policy in (path[:-1] for path in defaults if path[-2:] == ("retries", "attempts")):
         policy_data = value_at(system.document.data, policy)
         if isinstance(policy_data, dict) and all((*policy, key) in defaults for key in policy_data):
@@ -219,10 +219,6 @@ def _add_related(raised: Raised, other: Finding) -> Raised:
 def _identity(code: str, subject: Element) -> Identity:
     """Return the key that finds the same check and subject in both runs."""
     return code, subject.system.name, route_of(subject)
-
-
-def _is_estimate(origin: FigureOrigin) -> bool:
-    return origin.text.startswith("estimated")
 
 
 def _holder_path(path: Path) -> Path:
@@ -293,8 +289,8 @@ def _describe_assumptions(assumed: list[Figure], finding: Finding) -> str:
     assumed = [figure for figure in assumed if not _short_route(figure, finding).endswith(fields)]
     phrases = [
         f"an estimate of {_short_route(figure, finding)}"
-        if _is_estimate(figure[1])
-        else f"the {figure[1].text.partition(', ')[0].removesuffix(COMMON)} for {_short_route(figure, finding)}"
+        if figure[1].is_estimate
+        else f"the {figure[1].title} for {_short_route(figure, finding)}"
         for figure in assumed[:_MAX_NAMED_FIGURES]
     ]
     if len(assumed) > _MAX_NAMED_FIGURES:

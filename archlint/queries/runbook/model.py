@@ -4,23 +4,20 @@ from __future__ import annotations
 
 from archlint.records import dataclass
 
-UNTESTED = "Never tested"
-"""How the line of a drill without a date begins."""
-NOT_SAFE = 'not safe here, see "Do not"'
-"""How a step begins that a finding forbids."""
-
 
 @dataclass(frozen=True, slots=True)
 class Line:
     """A sentence. `field` is one to state where the manifest does not say it yet: then the sentence asks.
 
     `answers` is "who", "time" or "cause" for the lines that a page begins with.
+    `is_untested` marks a drill without a date.
     """
 
     text: str
     known: bool = False
     field: str = ""
     answers: str = ""
+    is_untested: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,7 +46,7 @@ class Step:
     `kind` is `rollback` or `failover` for the steps that findings can forbid, and `logs` for reading the log.
     `target` is what the command acts on.
     Where there is no command, `needs` may say what the manifest must state to get one.
-    `is_first`: it is the first thing to do when the component is down.
+    `is_first`: it is the first thing to do when the component is down. `is_forbidden`: a finding forbids it.
     """
 
     do: str
@@ -62,6 +59,7 @@ class Step:
     target: str = ""
     needs: str = ""
     is_first: bool = False
+    is_forbidden: bool = False
 
 
 @dataclass(frozen=True, slots=True)

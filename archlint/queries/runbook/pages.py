@@ -25,7 +25,7 @@ from archlint.queries.ranking import ranking
 from archlint.queries.runbook.advice import NO_HASTE, actions_to_avoid
 from archlint.queries.runbook.impact import impact, impact_of_losing, user_symptoms
 from archlint.queries.runbook.meaning import meaning
-from archlint.queries.runbook.model import UNTESTED, Line, RunbookPage
+from archlint.queries.runbook.model import Line, RunbookPage
 from archlint.queries.runbook.scaling import Growth, growth
 from archlint.queries.runbook.signals import looks
 from archlint.queries.runbook.steps import steps
@@ -108,7 +108,7 @@ def _drill_line(row: Row) -> Line:
     """Return a line that says whether and when a claim was tested, and with which result."""
     last = row.obligation.evidence.last
     if last is None:
-        return Line(f"{UNTESTED}: {row.obligation.claim}.")
+        return Line(f"Never tested: {row.obligation.claim}.", is_untested=True)
     result = "Failed" if row.state is State.FAILED else "Worked"
     age = ", which is out of date" if row.state is State.STALE else ""
     return Line(f"{result} on {last}{age}: {row.obligation.claim}.")

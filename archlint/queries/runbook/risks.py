@@ -8,7 +8,7 @@ from archlint.engine.request import Request
 from archlint.engine.results import ReportedFinding
 from archlint.plugin import ERROR
 from archlint.queries.graph import part_of
-from archlint.queries.runbook.model import NOT_SAFE, Line, RunbookPage
+from archlint.queries.runbook.model import Line, RunbookPage
 from archlint.queries.trials import findings_of
 from archlint.records import replace
 
@@ -48,7 +48,8 @@ def _with_findings(page: RunbookPage, findings: list[ReportedFinding]) -> Runboo
             steps.append(step)
         else:
             avoid.append(Line(f"{words}. {objection.message} ({objection.code})."))
-            steps.append(replace(step, do=f"{NOT_SAFE}; {step.do}", is_first=False))
+            do = f'not safe here, see "Do not"; {step.do}'
+            steps.append(replace(step, do=do, is_first=False, is_forbidden=True))
     steps.sort(key=lambda step: step not in page.steps)
     rest = [line for line in page.avoid if not (avoid and line.field)]
     risks = [Line(f"{finding.message} ({finding.code}).") for finding in findings[:RISKS]]

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.acceptance.admission import NOT_COUNTED
 from archlint.engine.causes import ALSO_IN
 from archlint.manifest.text.problems import Place
 from archlint.plugin import INFO
@@ -43,7 +42,7 @@ def block(row: Row, sources: Sources, options: RenderOptions) -> list[str]:
     for label, text in grounds(finding):
         lines += _paragraph(f"{label.capitalize()}: {text}.", options, "faint")
     for evidence in finding.evidence:
-        if evidence.text.startswith(NOT_COUNTED):
+        if evidence.is_refusal:
             lines += _paragraph(f"It is {evidence.name} {evidence.text}.", options)
     if row.others:
         lines += _paragraph(f"Also at {_places_text(row.others)}.", options)

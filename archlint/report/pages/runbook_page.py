@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Iterator, Sequence
 
 from archlint.queries.runbook.advice import NO_HASTE
-from archlint.queries.runbook.model import NOT_SAFE, UNTESTED, Line, Look, RunbookPage, Step
+from archlint.queries.runbook.model import Line, Look, RunbookPage, Step
 from archlint.queries.runbook.steps import LOGS, NOT_NEEDED, ON_CALL
 from archlint.records import replace
 from archlint.report.pages.markdown_text import (
@@ -28,7 +28,7 @@ _NO_DATA = "A query that returns no data does not mean healthy."
 def page_blocks(page: RunbookPage) -> list[str]:
     """Return the paragraphs of a whole page, without the parts that are empty."""
     shown = {*affected_lines(page)[:HEAD_LINES], *time_lines(page)[:HEAD_LINES]}
-    drills = (line for line in page.drills if not line.text.startswith(UNTESTED))
+    drills = (line for line in page.drills if not line.is_untested)
     about = [*(line for line in page.meaning if not line.answers), *(line for line in page.impact if line not in shown)]
     return [
         *_head_blocks(page, first_steps(page), warnings_of(page)),
@@ -66,7 +66,7 @@ def time_lines(page: RunbookPage) -> list[Line]:
 
 def first_steps(page: RunbookPage) -> list[Step]:
     """Return what to do first when the component is down. Where no step is for that, its first safe one."""
-    safe = [step for step in _useful_steps(page) if not step.do.startswith(NOT_SAFE)]
+    safe = [step for step in _useful_steps(page) if not step.is_forbidden]
     return [step for step in safe if step.is_first] or safe[:1]
 
 
