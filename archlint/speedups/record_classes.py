@@ -35,10 +35,11 @@ class _Field:
 class _Record:
     """The fields and options of a record class."""
 
-    __slots__ = ("fields", "frozen", "kw_only", "values")
+    __slots__ = ("fields", "frozen", "kw_only", "positions", "values")
 
     def __init__(self, fields: dict[str, _Field], frozen: bool, kw_only: bool) -> None:
         self.fields, self.frozen, self.kw_only = fields, frozen, kw_only
+        self.positions = {name: position for position, name in enumerate(fields)}
         self.values = _tuple_getter(list(fields))
 
 
@@ -75,10 +76,13 @@ def replace(record: T, /, **changes: Any) -> T:
     """Return a copy of the record with the given fields changed."""
     cls: Any = type(record)
     declared: _Record = cls.__record__
-    values = dict(zip(declared.fields, declared.values(record), strict=True), **changes)
-    has_unknown_name = len(values) > len(declared.fields)
-    # Python matches each keyword against each parameter, which is slow for the forty fields of a finding.
-    copy: T = cls(**values) if declared.kw_only or has_unknown_name else cls(*values.values())
+    values = list(declared.values(record))
+    for name, value in changes.items():
+        if name not in declared.positions:
+            raise TypeError(f"{cls.__qualname__} has no field {name!r}")
+        values[declared.positions[name]] = value
+    # Python matches each keyword against each parameter, which is slow for the sixty fields of a finding.
+    copy: T = cls(**dict(zip(declared.fields, values, strict=True))) if declared.kw_only else cls(*values)
     return copy
 
 
