@@ -6,14 +6,15 @@ import time
 
 import pytest
 
-from archlint.engine.running.time_limit import WALL_TIME_FACTOR, TimedOut, run_with_time_limit
+from archlint.engine.running.time_limit import WALL_TIME_FACTOR, TimedOut, Timers, run_with_time_limit
+
+
+def forever():
+    while True:
+        pass
 
 
 def test_a_limit_that_passes_before_the_action_begins_leaves_no_timer_on():
-    def forever():
-        while True:
-            pass
-
     for _ in range(50):
         with pytest.raises(TimedOut):
             run_with_time_limit(1e-7, forever)
@@ -45,3 +46,17 @@ def test_a_pause_of_the_process_is_no_timeout(thread):
         time.sleep(limit * (WALL_TIME_FACTOR + 1))
         process.send_signal(signal.SIGCONT)
     assert process.returncode == 0
+
+
+def test_actions_that_share_the_timers_each_have_their_own_limit():
+    handlers = signal.getsignal(signal.SIGALRM), signal.getsignal(signal.SIGPROF)
+    left = []
+    with Timers() as timers:
+        with pytest.raises(TimedOut):
+            timers.run(0.01, forever)
+        assert signal.getitimer(signal.ITIMER_REAL)[0] == signal.getitimer(signal.ITIMER_PROF)[0] == 0
+        timers.run(500, lambda: left.append(signal.getitimer(signal.ITIMER_PROF)[0]))
+        with pytest.raises(TimedOut):
+            timers.run(0.01, forever)
+    assert left[0] > 400
+    assert (signal.getsignal(signal.SIGALRM), signal.getsignal(signal.SIGPROF)) == handlers

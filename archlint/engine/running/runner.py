@@ -17,7 +17,7 @@ from archlint.analysis.memo import remembering
 from archlint.engine.results import Fault
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.running.subjects import is_file_subject, is_subject, mentioned_near, subjects_of
-from archlint.engine.running.time_limit import TimedOut, run_with_time_limit
+from archlint.engine.running.time_limit import TimedOut, Timers
 from archlint.engine.running.visiting import SubjectGroups, Visit, is_built_in
 from archlint.plugin import Check, Element, Evaluation, Options
 
@@ -92,6 +92,7 @@ class _CheckRunner:
         self._plugin_analyses: dict[str, Analyses] = {}
         self._snapshot: Snapshot | None = None
         self._mentions: set[str] = set()
+        self._timers = Timers()
 
     def of(self, checks: Iterable[Check]) -> Outcomes:
         """Run the checks and return the outcomes. Checks of `Evaluation` run last; an unknown subject is a fault."""
@@ -111,10 +112,14 @@ class _CheckRunner:
 
     def _run_all(self, checks: list[Check]) -> None:
         """Run the built-in checks, then each check of a plug-in."""
-        with remembering():
-            self._run_built_in_checks(filter(is_built_in, checks))
+        built_in: list[Check] = []
+        of_plugins: list[Check] = []
         for check in checks:
-            if not is_built_in(check):
+            (built_in if is_built_in(check) else of_plugins).append(check)
+        with remembering(), self._timers:
+            self._run_built_in_checks(built_in)
+        for check in of_plugins:
+            with self._timers:  # it may set signal handlers of its own
                 self._run_plugin_check(check)
 
     def _run_built_in_checks(self, checks: Iterable[Check]) -> None:
@@ -127,17 +132,13 @@ class _CheckRunner:
                 continue
             groups = SubjectGroups(subjects, kind_checks)
             for check in kind_checks:
-                irrelevant = self._irrelevant_systems(check)
+                irrelevant = self._irrelevant_systems(check) if check.mentions else frozenset()
                 if len(irrelevant) < len(self._analyses.systems):
                     self._run_with_timeout(check, groups, self._analyses, self.outcomes, irrelevant)
 
     def _irrelevant_systems(self, check: Check) -> set[System]:
-        """Return the systems that mention none of the words in the check's `mentions`.
-
-        The check finds nothing without them. The set is empty if the check has no `mentions`.
-        """
-        mentioned = self._mentions_by_system.items() if check.mentions else ()
-        return {system for system, words in mentioned if words.isdisjoint(check.mentions)}
+        """Return the systems that mention none of the words in the check's `mentions`. It finds nothing in them."""
+        return {system for system, words in self._mentions_by_system.items() if words.isdisjoint(check.mentions)}
 
     @cached_property
     def _mentions_by_system(self) -> dict[System, set[str]]:
@@ -168,7 +169,7 @@ class _CheckRunner:
         visit = Visit(check, analyses, self.options.get(check.code), outcomes)
         timeout = self.timeout * (self._timeout_factor if is_built_in(check) else 1)
         try:
-            run_with_time_limit(timeout, lambda: visit.all(groups, irrelevant))
+            self._timers.run(timeout, lambda: visit.all(groups, irrelevant))
         except TimedOut:
             visit.failure = f"took longer than {timeout:g} s and was stopped"
             self._discard_analyses(check)

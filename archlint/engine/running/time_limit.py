@@ -44,19 +44,8 @@ def has_timed_out() -> bool:
 
 def run_with_time_limit(seconds: float, action: Callable[[], None]) -> None:
     """Run the action. Raises TimedOut if it uses more than `seconds` of CPU time; 0 sets no limit."""
-    if not seconds:
-        action()
-        return
-    alarm = _Alarm(seconds)
-    try:
-        if alarm.try_start():
-            alarm.run(action)
-        else:
-            _run_with_watchdog(seconds, action)
-        if has_timed_out():  # the action has swallowed the exception
-            raise TimedOut
-    finally:
-        _timed_out_threads.discard(get_ident())
+    with Timers() as timers:
+        timers.run(seconds, action)
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,59 +61,84 @@ class _SavedTimer:
     interval: float
 
     def put_back(self) -> None:
-        """Stop our timer, and restore the earlier handler and the earlier timer with the time that it has left."""
-        signal.setitimer(self.timer, 0)
+        """Restore the earlier handler, and the earlier timer with the time that it has left."""
         signal.signal(self.signal, signal.SIG_DFL if self.handler is None else self.handler)
         if self.left:
             remaining = self.left - (self.clock() - self.begun)
             signal.setitimer(self.timer, max(remaining, 1e-3), self.interval)
 
 
-class _Alarm:
-    """Two interval timers of the process (real time and CPU time), borrowed for one action."""
+class Timers:
+    """The two interval timers of the process (real time and CPU time), borrowed until the end of a `with` block.
 
-    def __init__(self, seconds: float) -> None:
-        self._has_begun = False
-        self._is_active = True
+    To borrow them takes longer than most checks, so checks that leave signals alone share one block.
+    """
+
+    def __init__(self) -> None:
         self._saved_timers: list[_SavedTimer] = []
-        self._seconds = seconds
-        self._waits_left = WALL_TIME_FACTOR
+        self._is_active = False
+        self._seconds = 0.0
+        self._waits_left = 0
 
-    def try_start(self) -> bool:
-        """Start both timers and return True. Return False if the platform has none, or this is not the main thread."""
+    def __enter__(self) -> Timers:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        while self._saved_timers:
+            self._saved_timers.pop().put_back()
+
+    def run(self, seconds: float, action: Callable[[], None]) -> None:
+        """Run the action as `run_with_time_limit` does. Each action has the whole time."""
+        if not seconds:
+            action()
+            return
+        try:
+            if self._saved_timers or self._try_borrow():
+                self._run_with_signals(seconds, action)
+            else:
+                _run_with_watchdog(seconds, action)
+            if has_timed_out():  # the action has swallowed the exception
+                raise TimedOut
+        finally:
+            _timed_out_threads.discard(get_ident())
+
+    def _try_borrow(self) -> bool:
+        """Take both timers and return True. Return False if the platform has none, or this is not the main thread."""
         if not hasattr(signal, "setitimer"):
             return False
         try:
-            self._start_timer(signal.ITIMER_REAL, signal.SIGALRM, time.monotonic)
+            self._borrow(signal.ITIMER_REAL, signal.SIGALRM, time.monotonic)
         except ValueError:
             return False
-        self._start_timer(signal.ITIMER_PROF, signal.SIGPROF, time.process_time)
+        self._borrow(signal.ITIMER_PROF, signal.SIGPROF, time.process_time)
         return True
 
-    def _start_timer(self, timer: int, signal_number: int, clock: Callable[[], float]) -> None:
-        """Start one interval timer with our signal handler, and save its earlier state."""
+    def _borrow(self, timer: int, signal_number: int, clock: Callable[[], float]) -> None:
+        """Stop one interval timer, give it our signal handler, and save its earlier state."""
         handler = signal.signal(signal_number, self._on_signal)
-        remaining, interval = signal.setitimer(timer, self._seconds, _REPEAT_SECONDS)
+        remaining, interval = signal.setitimer(timer, 0)
         self._saved_timers.append(
             _SavedTimer(timer, signal_number, clock, clock() if remaining else 0.0, handler, remaining, interval)
         )
 
-    def run(self, action: Callable[[], None]) -> None:
-        """Run the action unless the limit has already passed, then restore the earlier timers."""
+    def _run_with_signals(self, seconds: float, action: Callable[[], None]) -> None:
+        self._seconds = seconds
+        self._waits_left = WALL_TIME_FACTOR
         try:
             try:
-                self._has_begun = True
-                if not has_timed_out():
-                    action()
+                self._is_active = True
+                signal.setitimer(signal.ITIMER_REAL, seconds, _REPEAT_SECONDS)
+                signal.setitimer(signal.ITIMER_PROF, seconds, _REPEAT_SECONDS)
+                action()
             finally:
                 self._is_active = False
         finally:  # separate, so that a signal in the inner `finally` cannot leave the timers on
             self._is_active = False
-            for saved in self._saved_timers:
-                saved.put_back()
+            signal.setitimer(signal.ITIMER_REAL, 0)
+            signal.setitimer(signal.ITIMER_PROF, 0)
 
     def _on_signal(self, signal_number: int, frame: FrameType | None) -> None:
-        """Count a wait, or mark this thread as timed out and raise TimedOut if the action is running."""
+        """Count a wait, or mark this thread as timed out and raise TimedOut."""
         if not self._is_active:  # the last signal may come after the action has ended
             return
         if signal_number == signal.SIGALRM and self._waits_left > 1:
@@ -132,8 +146,7 @@ class _Alarm:
             signal.setitimer(signal.ITIMER_REAL, self._seconds, _REPEAT_SECONDS)
             return
         _timed_out_threads.add(get_ident())
-        if self._has_begun:  # before that, nothing would put the timers back
-            raise TimedOut
+        raise TimedOut
 
 
 def _run_with_watchdog(seconds: float, action: Callable[[], None]) -> None:
