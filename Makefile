@@ -37,9 +37,9 @@ test-quick: $(VENV)/.dev ## the same without lint
 test-long: $(VENV)/.dev ## the tests that install archlint or start many processes, and the properties at their full size
 	$(PYTEST) -n 2 -m "long and not slow"
 
-# Three workers for two cores, because some tests wait for pip or for a time limit. In the order of the files, short ones come last.
+# A third worker would collect and warm its caches too. In the order of the files, short ones come last.
 test-ci: $(VENV)/.dev ## the quick and the long tests in one run
-	$(PYTEST) -n 3 -m "not slow and not real"
+	$(PYTEST) -n 2 -m "not slow and not real"
 
 test-real: $(VENV)/.browser ## the tests that need a database, promtool, Chromium or yaml-language-server; each says if it is skipped
 	$(PYTEST) -n 2 -rsfE tests/real tests/report/test_review_in_browser.py
