@@ -438,6 +438,13 @@ def test_saying_more_never_hides(change: str, draw: range) -> None:
     assert _unexcused(_faults(change, mutations, _milder)) == []
 
 
+@pytest.mark.parametrize("change", WORSE | NEUTRAL)
+def test_no_check_fails_on_a_changed_sample(change: str) -> None:
+    """`_milder` mostly runs only the checks that have findings."""
+    for mutation in _drawn(_mutations(*(WORSE | NEUTRAL)[change]), range(4)):
+        assert not _report(mutation.sample, mutation.text()).faults
+
+
 def _bad_advice(sample: Sample) -> Iterator[Fault]:
     """Yield a fault for each advised value, and each check that reports as much or more with it."""
     report = _unchanged(sample)
