@@ -24,8 +24,9 @@ from typing import Any
 import pytest
 
 import archlint
-from archlint.engine.running.time_limit import TimedOut, run_with_time_limit
+from archlint.engine.running.time_limit import TimedOut
 from archlint.speedups.process import without_garbage_collection
+from tests.time_limits import run_with_time_limit
 
 ROOT = Path(__file__).parents[1]
 LENGTH = 100_000

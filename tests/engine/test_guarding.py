@@ -15,13 +15,14 @@ from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.registration import registry_of
 from archlint.engine.results import Report
 from archlint.engine.running.snapshot import Snapshot
-from archlint.engine.running.time_limit import TimedOut, run_with_time_limit
+from archlint.engine.running.time_limit import TimedOut
 from archlint.engine.session import Request, check_sources, exit_code
 from archlint.files.discovery import Source
 from archlint.manifest.loading import load
 from archlint.speedups.process import without_garbage_collection
 from archlint.system.workspace import link
 from archlint.testing import TODAY
+from tests.time_limits import run_with_time_limit
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

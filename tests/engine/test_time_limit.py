@@ -6,7 +6,8 @@ import time
 
 import pytest
 
-from archlint.engine.running.time_limit import WALL_TIME_FACTOR, TimedOut, Timers, run_with_time_limit
+from archlint.engine.running.time_limit import WALL_TIME_FACTOR, TimedOut, Timers
+from tests.time_limits import run_with_time_limit
 
 
 def forever():
@@ -24,16 +25,20 @@ def test_a_limit_that_passes_before_the_action_begins_leaves_no_timer_on():
 PAUSED = """
 import signal, sys, time
 from concurrent.futures import ThreadPoolExecutor
-from archlint.engine.running.time_limit import run_with_time_limit
+from archlint.engine.running.time_limit import Timers
+
+def run(action):
+    with Timers() as timers:
+        timers.run(float(sys.argv[1]), action)
 
 def paused():
     signal.raise_signal(signal.SIGSTOP)
     time.sleep(0.1)  # the timers have their turn
 
 if sys.argv[2] == "main":
-    run_with_time_limit(float(sys.argv[1]), paused)
+    run(paused)
 else:
-    ThreadPoolExecutor().submit(run_with_time_limit, float(sys.argv[1]), paused).result()
+    ThreadPoolExecutor().submit(run, paused).result()
 """
 
 

@@ -42,12 +42,6 @@ def has_timed_out() -> bool:
     return get_ident() in _timed_out_threads
 
 
-def run_with_time_limit(seconds: float, action: Callable[[], None]) -> None:
-    """Run the action. Raises TimedOut if it uses more than `seconds` of CPU time; 0 sets no limit."""
-    with Timers() as timers:
-        timers.run(seconds, action)
-
-
 @dataclass(frozen=True, slots=True)
 class _SavedTimer:
     """The earlier state of a timer and its signal handler. A timer that other code had set counts on meanwhile."""
@@ -88,7 +82,7 @@ class Timers:
             self._saved_timers.pop().put_back()
 
     def run(self, seconds: float, action: Callable[[], None]) -> None:
-        """Run the action as `run_with_time_limit` does. Each action has the whole time."""
+        """Run the action. Raises TimedOut if it uses more than `seconds` of CPU time; 0 sets no limit."""
         if not seconds:
             action()
             return
