@@ -237,18 +237,19 @@ def _with_subsuming(findings: Findings) -> list[Check]:
     return [check for check in CHECKS if check.code in codes or not codes.isdisjoint(check.subsumes)]
 
 
-def _milder(mutation: Mutation) -> set[str]:
-    """Return the checks that say less now, unless another check now says more, and is as severe as they were."""
+def _milder(mutation: Mutation) -> dict[str, int]:
+    """By how many grades checks say less now, unless another check now says more, and is as severe as they were."""
     before, text = _before(mutation.sample), mutation.text()
     # Nearly no change makes a finding milder. The few checks that have findings show that in half the time.
     findings = _lint(mutation.sample, text, checks=_with_subsuming(before))
     if findings is None or not _lowered(before, findings):
-        return set()
+        return {}
     findings = _lint(mutation.sample, text)
+    after = _worst(findings)
     old = {(finding.code, finding.path): finding.severity for finding in before}
     more = {(f.code, f.severity) for f in findings if f.severity > old.get((f.code, f.path), 0)}
     return {
-        code
+        code: severity - after.get(code, 0)
         for code, severity in _lowered(before, findings).items()
         if not any(other != code and grade >= severity for other, grade in more)
     }
@@ -262,18 +263,19 @@ def _lowered(before: Findings, after: Findings) -> dict[str, int]:
 
 
 class Fault(NamedTuple):
-    """One change of one field in one sample, and the check whose verdict moves the wrong way."""
+    """One change of one field in one sample, and the check whose verdict moves the wrong way by `grades`."""
 
     change: str
     code: str
     sample: str
     field: str
+    grades: int
 
 
 def _read_exceptions() -> dict[Fault, str]:
     """Return the reason for each fault that is allowed."""
     rows = [line.split("\t") for line in EXCEPTIONS_FILE.read_text("utf-8").splitlines() if not line.startswith("#")]
-    reasons = {Fault(*fault): reason for *fault, reason in rows}
+    reasons = {Fault(*case, int(grades)): reason for *case, grades, reason in rows}
     assert len(reasons) == len(rows)
     assert all(reasons.values())
     return reasons
@@ -282,10 +284,12 @@ def _read_exceptions() -> dict[Fault, str]:
 EXCEPTIONS = _read_exceptions()
 
 
-def _faults(change: str, mutations: Iterable[Mutation], broken: Callable[[Mutation], set[str]]) -> Iterator[Fault]:
+def _faults(
+    change: str, mutations: Iterable[Mutation], broken: Callable[[Mutation], dict[str, int]]
+) -> Iterator[Fault]:
     for mutation in mutations:
-        for code in sorted(broken(mutation)):
-            yield Fault(change, code, mutation.sample.name, mutation.field)
+        for code, grades in broken(mutation).items():
+            yield Fault(change, code, mutation.sample.name, mutation.field, grades)
 
 
 def _unexcused(faults: Iterable[Fault]) -> list[Fault]:
@@ -410,11 +414,11 @@ EQUAL: dict[str, tuple[str, Callable[[Any], object]]] = {
 }
 
 
-def _different(mutation: Mutation) -> set[str]:
+def _different(mutation: Mutation) -> dict[str, int]:
     findings = _lint(mutation.sample, mutation.text())
     assert findings is not None, str(mutation)
     before, after = (Counter((f.code, f.severity) for f in found) for found in (_before(mutation.sample), findings))
-    return {code for code, _ in (before - after) + (after - before)}
+    return {code: 1 for code, _ in (before - after) + (after - before)}
 
 
 @pytest.mark.parametrize("draw", DRAWS)
@@ -460,7 +464,8 @@ def _bad_advice(sample: Sample) -> Iterator[Fault]:
                 is_same = other.fingerprint == finding.fingerprint
                 is_left = is_same and other.severity >= Severity[clear.severity.upper()]
                 if is_left or (is_new and other.severity >= finding.severity):
-                    yield Fault(f"advice of {finding.code}", other.code, sample.name, advice)
+                    grades = other.severity - before.get(other.code, 0)
+                    yield Fault(f"advice of {finding.code}", other.code, sample.name, advice, grades)
 
 
 @pytest.mark.parametrize("draw", DRAWS)
@@ -569,15 +574,15 @@ BETTER: dict[str, tuple[str, Callable[[Any], object]]] = {
 }
 
 
-def _louder(mutation: Mutation) -> set[str]:
-    """Return the checks whose new findings are worse than those of the single one; without any, than information."""
+def _louder(mutation: Mutation) -> dict[str, int]:
+    """By how many grades new findings are worse than those of the single one; without any, than information."""
     findings = _lint(mutation.sample, mutation.text())
     report = _unchanged(mutation.sample)
     before = (*report.findings, *report.subsumed)
     single = max((f.severity for f in before if f.code in SINGLE_POINTS), default=Severity.INFO)
     worst = _worst(before)
     new = (f for f in findings or () if f.severity > worst.get(f.code, 0) and not f.code.startswith("MAN"))
-    return {finding.code for finding in new if finding.severity > single}
+    return {finding.code: finding.severity - single for finding in new if finding.severity > single}
 
 
 SINGLE_POINTS = ("LAW120", "LAW121", "LAW122", "LAW124", "LAW102")
