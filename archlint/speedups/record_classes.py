@@ -35,11 +35,10 @@ class _Field:
 class _Record:
     """The fields and options of a record class."""
 
-    __slots__ = ("fields", "frozen", "kw_only", "positions", "values")
+    __slots__ = ("fields", "frozen", "kw_only", "values")
 
     def __init__(self, fields: dict[str, _Field], frozen: bool, kw_only: bool) -> None:
         self.fields, self.frozen, self.kw_only = fields, frozen, kw_only
-        self.positions = {name: position for position, name in enumerate(fields)}
         self.values = _tuple_getter(list(fields))
 
 
@@ -77,13 +76,19 @@ def replace(record: T, /, **changes: Any) -> T:
     cls: Any = type(record)
     declared: _Record = cls.__record__
     values = list(declared.values(record))
+    positions = _positions(declared)
     for name, value in changes.items():
-        if name not in declared.positions:
+        if name not in positions:
             raise TypeError(f"{cls.__qualname__} has no field {name!r}")
-        values[declared.positions[name]] = value
+        values[positions[name]] = value
     # Python matches each keyword against each parameter, which is slow for the sixty fields of a finding.
     copy: T = cls(**dict(zip(declared.fields, values, strict=True))) if declared.kw_only else cls(*values)
     return copy
+
+
+@cache
+def _positions(record: _Record) -> dict[str, int]:
+    return {name: position for position, name in enumerate(record.fields)}
 
 
 def _build_record_class(cls: type[T], frozen: bool, kw_only: bool, order: bool, eq: bool) -> type[T]:
