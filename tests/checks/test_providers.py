@@ -5,10 +5,11 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-import yaml
 
-from archlint.engine.results import Report
+from archlint.engine.results import Report, ReportedFinding
+from archlint.plugin import WARNING
 from archlint.testing import lint
+from tests.knowledge.expected_findings import expected_of, report_of
 
 LIMITS = ("LIM001", "LIM002", "LIM003", "LIM009")
 REPEATS = ("PRM070", "PRM071", "PRM072", "PRM075")
@@ -130,16 +131,23 @@ def test_a_setting_turns_early_acknowledgement_off(library):
     assert found(lint(working(library), select=["PRM075"])) == []
 
 
+def risks_of(manifest: Path) -> list[ReportedFinding]:
+    """Return what the default checks report on repeated work, and all their other warnings and errors."""
+    report = report_of(manifest)
+    assert report.faults == ()
+    return [finding for finding in report.findings if finding.code in REPEATS or finding.severity >= WARNING]
+
+
 @pytest.mark.parametrize("slug", sorted(path.parent.name for path in FIXTURES.glob("*/repeated.yaml")))
 def test_a_default_that_repeats_or_loses_work_is_found_and_its_near_miss_is_not(slug):
     folder = FIXTURES / slug
-    (expected,) = yaml.safe_load((folder / "repeated.expected.yaml").read_text("utf-8"))["findings"]
-    (finding,) = lint((folder / "repeated.yaml").read_bytes(), select=REPEATS).findings
+    (expected,) = expected_of(folder / "repeated.yaml")
+    (finding,) = risks_of(folder / "repeated.yaml")
     place = finding.code, finding.path, finding.place.line, finding.severity.label
     assert place == (expected["code"], expected["route"], expected["line"], expected["severity"])
     assert (finding.exposure or 0) == pytest.approx(expected.get("exposure", 0), rel=0.01)
     assert expected["message"] in finding.full_message
-    assert found(lint((folder / "done-once.yaml").read_bytes(), select=REPEATS)) == []
+    assert risks_of(folder / "done-once.yaml") == []
 
 
 @pytest.mark.parametrize(

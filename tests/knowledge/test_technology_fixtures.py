@@ -2,26 +2,27 @@
 
     fixtures/technologies/<slug>/risky.yaml, risky.expected.yaml, safe.yaml
 
-The expectation lists every finding on limits, each with its `code`, as those of checks do beside it.
+`findings` of the expected file lists every finding on limits that `archlint check FILE` reports, in its order.
+Where a specific check reports other figures than the general check that it replaces, `replaced` may keep those.
 """
 
 from __future__ import annotations
 
+import json
 import math
-from functools import cache
 from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 
 from archlint.analysis.analyses import Analyses
-from archlint.engine.results import Report, ReportedFinding
+from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.results import ReportedFinding
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
-from archlint.plugin import WARNING
 from archlint.system.workspace import link
-from archlint.testing import TODAY, lint
+from archlint.testing import TODAY, Mismatch, lint
+from tests.knowledge.expected_findings import NEEDED, expected_of, report_of
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "technologies"
 CATALOGUE = Catalogue()
@@ -41,25 +42,33 @@ NAMED = (
 RISKY = sorted(FIXTURES.glob("*/risky*.yaml"), key=str)
 RISKY = [path for path in RISKY if not path.name.endswith(".expected.yaml")]
 SAFE = sorted(FIXTURES.glob("*/safe*.yaml"), key=str)
+WITH_REPLACED = [
+    file.with_name(file.name.replace(".expected", ""))
+    for file in sorted(FIXTURES.glob("*/risky*.expected.yaml"), key=str)
+    if "\nreplaced:" in file.read_text("utf-8")
+]
 
-CHECKS = tuple(f"LIM00{number}" for number in (1, 2, 3, 4, 5, 7, 8, 9))
-"""Those of limits; how old a document is (LIM006) is nothing that a breach turns on."""
-
-_COMPARED = {"code", "route", "line", "column", "severity", "message", "exposure", "evidence"}
+GENERAL_CHECKS = tuple(f"LIM00{number}" for number in (1, 2, 3, 4, 5, 7, 8, 9))
+OLD_DOCUMENT = "LIM006"
 
 
 def name_of(path: Path) -> str:
     return f"{path.parent.name}-{path.stem}"
 
 
-def expected_of(risky: Path) -> list[dict[str, Any]]:
-    content = yaml.load(risky.with_name(f"{risky.stem}.expected.yaml").read_text("utf-8"), Loader=yaml.CSafeLoader)
-    return [finding for finding in content["findings"] if finding["code"] in CHECKS]
+def is_compared(finding: ReportedFinding) -> bool:
+    """Return whether a finding is about a limit, or is an error of the manifest."""
+    if finding.code == OLD_DOCUMENT:  # it reports the age of a source, and no breach
+        return False
+    names_a_limit = finding.source is not None and bool(finding.source.limit)
+    return names_a_limit or finding.code.startswith("LIM") or finding.code in MANIFEST_ERRORS
 
 
-@cache
-def report_of(path: Path) -> Report:
-    return lint(path.read_bytes(), name=path.name, select=CHECKS)
+def general_findings(path: Path) -> tuple[ReportedFinding, ...]:
+    """Return the findings of the general checks of limits, when no specific check runs that replaces them."""
+    report = lint(path.read_bytes(), name=path.name, select=GENERAL_CHECKS)
+    assert report.faults == ()
+    return report.findings
 
 
 def close(have: object, want: object) -> bool:
@@ -68,15 +77,28 @@ def close(have: object, want: object) -> bool:
     return have == want
 
 
-def says_what_is_expected(finding: ReportedFinding, want: dict[str, Any]) -> bool:
+def assert_findings(found: list[ReportedFinding], wanted: list[dict[str, Any]]) -> None:
+    assert [(f.code, f.path, f.place.line, f.severity.label) for f in found] == [
+        (want["code"], want["route"], want["line"], want["severity"]) for want in wanted
+    ]
+    for finding, want in zip(found, wanted, strict=True):
+        assert_details(finding, want)
+
+
+def assert_details(finding: ReportedFinding, want: dict[str, Any]) -> None:
+    assert want["message"] in finding.full_message
+    assert finding.place.column == want.get("column", finding.place.column)
+    assert close(finding.exposure, want.get("exposure")), f"the `exposure` of {finding.code} is {finding.exposure}"
     evidence = {row.name: row.value for row in finding.evidence}
     wanted = want.get("evidence", evidence)
-    return (
-        close(finding.exposure, want.get("exposure"))
-        and evidence.keys() == wanted.keys()
-        and all(close(evidence[name], wanted[name]) for name in wanted)
-        and want["message"] in finding.full_message
-    )
+    assert evidence.keys() == wanted.keys()
+    assert all(close(evidence[name], wanted[name]) for name in wanted), evidence
+
+
+def cites_a_limit(finding: ReportedFinding, slug: str) -> bool:
+    """Return whether the message names a limit of the technology, with its source and year."""
+    citations = (f"({limit.name}; {limit.source.title}, {limit.source.year})" for limit in CATALOGUE.limits(slug))
+    return any(citation in finding.full_message for citation in citations)
 
 
 def breached(slug: str) -> set[str]:
@@ -87,34 +109,37 @@ def breached(slug: str) -> set[str]:
 
 @pytest.mark.parametrize("path", RISKY, ids=name_of)
 def test_a_breached_limit_gets_its_finding(path: Path) -> None:
-    report, wanted = report_of(path), expected_of(path)
+    wanted = expected_of(path)
+    report = report_of(path)
     assert report.faults == ()
-    assert all(want.keys() <= _COMPARED for want in wanted)
-    found = list(report.findings)
-    assert [(f.code, f.path, f.place.line, f.severity.label) for f in found] == [
-        (want["code"], want["route"], want["line"], want["severity"]) for want in wanted
-    ]
-    for finding, want in zip(found, wanted, strict=True):
-        assert says_what_is_expected(finding, want), (finding, want)
+    codes = {want["code"] for want in wanted}
+    assert_findings([finding for finding in report.findings if is_compared(finding) or finding.code in codes], wanted)
+
+
+@pytest.mark.parametrize("path", WITH_REPLACED, ids=name_of)
+def test_a_replaced_finding_is_reported_when_only_the_general_checks_run(path: Path) -> None:
+    wanted = expected_of(path, "replaced")
+    assert wanted
+    found = [f for f in general_findings(path) if any(want["message"] in f.full_message for want in wanted)]
+    assert_findings(found, wanted)
+    assert not {f.full_message for f in found} & {f.full_message for f in report_of(path).findings}
 
 
 @pytest.mark.parametrize("path", RISKY, ids=name_of)
 def test_a_finding_names_the_limit_with_its_value_source_and_year(path: Path) -> None:
     slug = path.parent.name
-    told = [
-        limit
-        for limit in CATALOGUE.limits(slug)
-        for finding in report_of(path).findings
-        if f"({limit.name}; {limit.source.title}, {limit.source.year})" in finding.full_message
-        and any(row.name in ("limit", "limit (default)") for row in finding.evidence)
-    ]
-    assert told
+    assert any(cites_a_limit(finding, slug) for finding in report_of(path).findings)
+    # A specific check may have its own word for the value, such as `lease`.
+    rows = {row.name for finding in general_findings(path) if cites_a_limit(finding, slug) for row in finding.evidence}
+    assert rows & {"limit", "limit (default)"}
 
 
 @pytest.mark.parametrize("path", SAFE, ids=name_of)
 def test_a_near_miss_is_judged_and_silent(path: Path) -> None:
     report = report_of(path)
-    assert [f"{f.code} {f.message}" for f in report.findings if f.severity >= WARNING or f.code[:3] == "MAN"] == []
+    assert report.faults == ()
+    assert [f"{f.code} {f.message}" for f in report.findings if is_compared(f)] == []
+    assert [f"{f.code} {f.message}" for f in general_findings(path)] == []
     loaded = load(path.read_bytes(), path.name)
     systems = link([loaded]).systems
     analyses = Analyses(systems, CATALOGUE, TODAY)
@@ -122,6 +147,30 @@ def test_a_near_miss_is_judged_and_silent(path: Path) -> None:
     judged = [found for component in components if (found := analyses.measures.compare(component)) is not None]
     held = {breach.bound.limit.name for found in judged for breach in found.compared}
     assert held & breached(path.parent.name), "none of the limits that the risky manifest breaches is judged here"
+
+
+FINDING = {"code": "LIM001", "route": "caches.a", "line": 3, "severity": "error", "message": "allows"}
+MALFORMED = {
+    **{f"has no `{key}`": {"findings": [{k: v for k, v in FINDING.items() if k != key}]} for key in NEEDED},
+    "has no `findings`": {},
+    "has the unknown key `select`": {"select": ["LIM"], "findings": [FINDING]},
+    "has the unknown key `exposur`": {"findings": [{**FINDING, "exposur": 2}]},
+}
+
+
+@pytest.mark.parametrize("error", MALFORMED)
+def test_an_error_names_the_expected_file_and_the_key(tmp_path: Path, error: str) -> None:
+    (tmp_path / "risky.expected.yaml").write_text(json.dumps(MALFORMED[error]), "utf-8")
+    with pytest.raises(Mismatch, match=rf"risky\.expected\.yaml: .*{error}"):
+        expected_of(tmp_path / "risky.yaml")
+
+
+def test_an_error_names_an_expected_file_that_is_missing_or_no_yaml(tmp_path: Path) -> None:
+    with pytest.raises(Mismatch, match=r"risky\.expected\.yaml: is missing"):
+        expected_of(tmp_path / "risky.yaml")
+    (tmp_path / "risky.expected.yaml").write_text("findings:\n- message: too large: refused\n", "utf-8")
+    with pytest.raises(Mismatch, match=r"risky\.expected\.yaml: is not valid YAML"):
+        expected_of(tmp_path / "risky.yaml")
 
 
 def test_each_technology_that_is_named_has_a_file_a_breach_and_a_near_miss() -> None:
