@@ -140,7 +140,7 @@ def _load_case(manifest: Path, registry: Registry | None) -> Case:
         code=manifest.parent.name,
         manifest=manifest,
         fires=fires,
-        findings=tuple(expected.get("findings", ())),
+        findings=tuple(expected.get("findings") or ()),
         today=expected.get("today", TODAY),
         profile=expected.get("profile", "standard"),
         select=tuple(expected.get("select", ("ALL",))),
@@ -157,10 +157,22 @@ def _read_expectation(file: Path) -> dict[str, Any]:
     # Refuse unknown fields: a misspelt one would be a figure that nobody compares.
     if not isinstance(content, dict) or not content.keys() <= {"today", "profile", "select", "findings"}:
         raise Mismatch(f"{file}: has something other than `today`, `profile`, `select` and `findings`")
-    for finding in content.get("findings") or ():
-        if not isinstance(finding, dict) or not _REQUIRED <= finding.keys() <= _COMPARED:
-            raise Mismatch(f"{file}: a finding states {sorted(_REQUIRED)}, and of {sorted(_COMPARED)} what it has")
+    for number, finding in enumerate(content.get("findings") or (), start=1):
+        if problem := _problem_with_keys(finding):
+            allowed = f"a finding states {sorted(_REQUIRED)}, and of {sorted(_COMPARED)} what it has"
+            raise Mismatch(f"{file}: finding {number} {problem}; {allowed}")
     return content
+
+
+def _problem_with_keys(finding: object) -> str:
+    """Return which key an expected finding misses or must not have, or "" if its keys are right."""
+    if not isinstance(finding, dict):
+        return "is not a mapping"
+    if missing := sorted(_REQUIRED - finding.keys()):
+        return f"has no `{missing[0]}`"
+    if unknown := [key for key in finding if key not in _COMPARED]:
+        return f"has the unknown key `{unknown[0]}`"
+    return ""
 
 
 def lint(
