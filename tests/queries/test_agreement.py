@@ -45,16 +45,42 @@ def test_a_flow_misses_its_objective_where_the_check_warns_of_it(file: Path) -> 
     assert named_by_path <= set(missed)
 
 
+def limits_reached_in_a_year(file: Path) -> list[tuple[str, str | None]]:
+    """Return the code and month of each limit that `headroom` reaches in a year. Asserts that LIM005 agrees."""
+    request = Request(today=TODAY, paths=(str(file),))
+    findings = run(Request(today=TODAY, paths=(str(file),), select=("LIM005",))).findings
+    walls = headroom(load_workspace(request).analyses, request, 10).walls
+    limits = [wall for wall in walls if wall.code in ("LIM001", "LIM002", "LIM170")]
+    reached = [wall for wall in limits if wall.month is not None and wall.month < "2027-11"]
+    for wall in reached:
+        (finding,) = (finding for finding in findings if finding.component == wall.component)
+        assert f"in {wall.month} it reaches" in finding.message
+        if wall.code != "LIM170":  # its resource is "partition rate", whatever the limit
+            assert wall.resource.partition(" ")[0] == finding.key
+    return [(wall.code, wall.month) for wall in reached]
+
+
 @pytest.mark.parametrize("file", [*SYSTEMS, *of_check("LIM005")], ids=named)
 def test_growth_reaches_a_limit_in_the_same_month(file: Path) -> None:
     """LIM005 looks a year ahead, and also at what grows with the data and not with the load."""
-    request = Request(today=TODAY, paths=(str(file),))
-    report = run(Request(today=TODAY, paths=(str(file),), select=("LIM005",)))
-    known = {(one.component, one.key): one.message for one in report.findings}
-    for wall in headroom(load_workspace(request).analyses, request, 10).walls:
-        limit = wall.resource.partition(" ")[0]
-        if wall.code in ("LIM001", "LIM002") and wall.month is not None and wall.month < "2027-11":
-            assert f"in {wall.month} it reaches" in known[wall.component, limit]
+    expected = [("LIM170", "2027-05")] if named(file) == "LIM005-risky" else []
+    assert limits_reached_in_a_year(file) == expected
+
+
+GROWING = """
+archlint: 1
+as_of: 2026-11-15
+system: {name: shop, growth: 5%/month}
+flows: {buy: {entry: web, peak: 70/s}}
+services: {web: {calls: [{to: payments}]}}
+externals: {payments: {technology: stripe}}
+"""
+
+
+def test_growth_reaches_a_quota_in_the_same_month(tmp_path: Path) -> None:
+    file = tmp_path / "archlint.yaml"
+    file.write_text(GROWING)
+    assert limits_reached_in_a_year(file) == [("LIM002", "2027-06")]  # ln(100 / 70) / ln(1.05) = 7.3 months
 
 
 @pytest.mark.parametrize("file", of_check("LAW137"), ids=named)

@@ -13,6 +13,7 @@ from archlint.cli.main import main
 from archlint.manifest.routes import parse_route, resolve
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.report import TEXT_FORMATS, RenderOptions, render
+from archlint.report.findings.questions import first_questions
 from archlint.testing import lint
 
 SCREENS = Path(__file__).parent / "screens"
@@ -165,14 +166,30 @@ def test_a_missing_field_is_named_at_the_component_that_has_to_state_it(text, co
     assert lacking(text, select=(code,)) == expected
 
 
+@cache
+def crowded_report():
+    """Return a report with more errors than fit on a screen, and with warnings, information and questions."""
+    text = (SCREENS / "tickets.archlint.yaml").read_text()
+    consumers = (
+        f"  worker-{number}: {{consumes: [{{from: jobs/work, lease: 1s, processing: {{p99: {number}m}}}}]}}\n"
+        for number in range(1, 21)
+    )
+    text = text.replace("\nservices:\n", "\nservices:\n" + "".join(consumers))
+    return lint(text + "brokers: {jobs: {technology: sqs, topics: {work: {}}}}\n", today=TODAY, name="archlint.yaml")
+
+
 @pytest.mark.parametrize("fail_on", ["error", "warning", "info"])
-@pytest.mark.parametrize("name", NAMES)
+@pytest.mark.parametrize("name", [*NAMES, "crowded"])
 def test_what_fails_the_run_is_not_left_out_for_a_question_or_information(name, fail_on):
     failing = ("error", "warning", "info")[: ("error", "warning", "info").index(fail_on) + 1]
+    is_crowded = name == "crowded"
+    report = crowded_report() if is_crowded else report_of(name)
     for columns in (60, 100):
-        text = screen(report_of(name), fail_on=fail_on, columns=columns)
+        text = screen(report, fail_on=fail_on, columns=columns)
         not_shown = "".join(re.findall(r"Not shown:[^(]*", text))
-        if any(severity in not_shown for severity in failing):
+        assert any(severity in not_shown for severity in failing) == is_crowded
+        if is_crowded:
+            assert first_questions(report.questions, report.findings)
             assert "Worth stating next" not in text
             assert set(re.findall(r"(?m)^\S+:\d+:\d+: (\w+)", text)) <= set(failing)
 
