@@ -141,6 +141,8 @@ def test_patterns_match_records() -> None:
     match Point(1, 2):
         case Point(x, y):
             assert (x, y) == (1, 2)
+        case _:
+            pytest.fail("the pattern does not match")
 
 
 def test_the_functions_of_dataclasses_take_records() -> None:

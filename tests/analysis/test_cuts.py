@@ -7,7 +7,7 @@ import json
 from typing import Any
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
 from archlint.analysis.analyses import Analyses
@@ -159,8 +159,7 @@ def test_more_replicas_never_add_a_single_point(data: Data, draw: st.DataObject)
 @settings(max_examples=100, deadline=None)
 def test_a_fallback_never_adds_an_element(data: Data, draw: st.DataObject) -> None:
     plain = [call for spec in data["services"].values() for call in spec["calls"] if set(call) == {"to"}]
-    if not plain:
-        return
+    assume(plain)
     before = elements(data)
     others = sorted({*data["services"], *data["datastores"]})
     draw.draw(st.sampled_from(plain))["fallback"] = {"use": "alternate", "to": draw.draw(st.sampled_from(others))}

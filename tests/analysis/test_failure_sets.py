@@ -26,6 +26,7 @@ from archlint.system.workspace import link
 
 ROOT = Path(__file__).resolve().parents[2]
 SYSTEMS = sorted((ROOT / "fixtures" / "systems").glob("*.archlint.yaml"))
+NO_DOMAIN_STOPS_A_FLOW = ("online-boutique.archlint.yaml", "sock-shop.archlint.yaml")
 KNOWLEDGE = Catalogue()
 TODAY = datetime.date(2026, 11, 15)
 
@@ -147,12 +148,13 @@ def test_single_losses_are_those_that_the_checks_know(file: Path) -> None:
 def test_answers_after_one_loss_agree_with_single_failures(file: Path) -> None:
     run = opened(file)
     figures = run.outages
-    for element in run.single_failures.elements:
-        if isinstance(element, Domain):
-            answers = FailureRates(figures.losses, figures.parts, frozenset((element,)), {})
-            stopped = {flow for flow in run.promises.flows if answers.failing(flow) > 0}
-            expected = {hit.flow for hit in run.single_failures._hits[element] if hit.flow in run.promises.flows}
-            assert stopped == expected, element
+    domains = [element for element in run.single_failures.elements if isinstance(element, Domain)]
+    assert bool(domains) == (file.name not in NO_DOMAIN_STOPS_A_FLOW)
+    for domain in domains:
+        answers = FailureRates(figures.losses, figures.parts, frozenset((domain,)), {})
+        stopped = {flow for flow in run.promises.flows if answers.failing(flow) > 0}
+        expected = {hit.flow for hit in run.single_failures._hits[domain] if hit.flow in run.promises.flows}
+        assert stopped == expected, domain
 
 
 SLOTS = """

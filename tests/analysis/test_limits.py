@@ -370,12 +370,12 @@ def test_the_mildest_candidate_speaks() -> None:
     assert not breach.bound.certain
 
 
-@pytest.mark.parametrize("technology", ["abacus", "redis@7", "jvm"])
-def test_a_technology_that_is_not_described_is_not_judged(technology: str) -> None:
+@pytest.mark.parametrize(("technology", "is_described"), [("abacus", False), ("redis@7", True), ("jvm", True)])
+def test_a_technology_that_is_not_described_is_not_judged(technology: str, is_described: bool) -> None:
     analyses = analyses_of(f"datastores: {{db: {{technology: {technology}, nodes: 3}}}}\n", Catalogue())
     component = analyses.systems["shop"].components["db"]
-    if analyses.knowledge.technology(technology) is None:
-        assert analyses.measures.compare(component) is None
+    assert (analyses.knowledge.technology(technology) is not None) == is_described
+    assert (analyses.measures.compare(component) is not None) == is_described
 
 
 def test_a_quota_of_an_own_catalogue_is_judged(tmp_path: Path) -> None:

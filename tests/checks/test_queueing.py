@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
 from archlint.engine.results import ReportedFinding
@@ -133,8 +133,8 @@ def test_the_lag_is_passed_within_a_busy_hour(peak: int, lag: int) -> None:
         rates=f", rate: {peak}/s, mean: 100/s", consume=f", instances: 6, per_instance: 90/s, max_lag: {lag}s", topic=""
     )
     late = backlog_after(peak, 540, 3600) / 540
-    if abs(late - lag) > 1:
-        assert bool(found("LAW133", text)) == (late > lag)
+    assume(abs(late - lag) > 1)
+    assert bool(found("LAW133", text)) == (late > lag)
 
 
 def test_a_store_that_carries_no_writes_is_written_to() -> None:

@@ -25,7 +25,8 @@ def needs(report: Report) -> set[str]:
 
 def test_all_names_of_the_catalogue_are_judged() -> None:
     technologies = [Catalogue().technology(slug) for slug in ("elasticsearch", "opensearch")]
-    for name in [name for t in technologies if t is not None for name in (t.slug, *t.aliases)]:
+    assert None not in technologies
+    for name in [name for t in technologies for name in (t.slug, *t.aliases)]:
         assert needs(of("", name)) == {"shards"}, name
 
 

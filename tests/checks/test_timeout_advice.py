@@ -39,6 +39,8 @@ externals:
   supplier: {latency: {p50: 300ms, p99: 2s}}
 """
 MOST_ROUNDS = 6
+CLEAN_TIMEOUTS = ("30s", "8s", "2s")
+"""The only timeouts that need no advice."""
 
 
 @pytest.mark.parametrize(
@@ -56,6 +58,7 @@ def test_following_each_first_advice_ends_clean(outer: str, middle: str, inner: 
         )
         findings = [finding for finding in report.findings if finding.severity > Severity.INFO]
         if not findings:
+            assert bool(edits) == ((outer, middle, inner) != CLEAN_TIMEOUTS)
             return
         assert findings[0].advised, findings[0].remedy
         edits |= {advised.path: advised.value for advised in alternative_to_try(findings[0]).values}

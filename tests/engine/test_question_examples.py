@@ -61,12 +61,16 @@ def test_each_choice_is_a_value_of_its_field():
             assert all(slot.accepts(parse_value(value)) for value in values), route
 
 
+def asks_yes_or_no(text):
+    offers_a_choice = re.search(", or | or (KRaft|a (quorum|64))", text)
+    return re.match("(does|do|can|is|are|must|may|if) ", text) and not offers_a_choice
+
+
 def test_a_question_for_yes_or_no_says_what_to_type_for_both():
-    for route, words in field_questions().items():
-        if re.match("(does|do|can|is|are|must|may|if) ", words.text) and not re.search(
-            ", or | or (KRaft|a (quorum|64))", words.text
-        ):
-            assert re.fullmatch("`.+ if yes.*, `.+` if no", words.choices), route
+    questions = {route: words for route, words in field_questions().items() if asks_yes_or_no(words.text)}
+    assert questions
+    for route, words in questions.items():
+        assert re.fullmatch("`.+ if yes.*, `.+` if no", words.choices), route
 
 
 def test_no_sentence_quotes_the_answer_of_a_trial():

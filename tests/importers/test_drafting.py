@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from hypothesis import given
+from hypothesis import assume, given
 from hypothesis import strategies as st
 
 from archlint.importers.drafting.data import Finished
@@ -151,8 +151,7 @@ def test_the_origin_of_what_is_not_stated_is_that_of_what_holds_it() -> None:
 def test_a_scalar_is_read_back_as_it_was(value: Any) -> None:
     text = f"x-a: [{scalar(value)}, {scalar('k')}]\na: 1\n"
     document = read(text.encode("utf-8", "surrogatepass"), "a")
-    if isinstance(value, str) and not all(map(_is_yaml, value)):
-        return
+    assume(not isinstance(value, str) or all(map(_is_yaml, value)))
     assert document.extensions[("x-a",)] == [value, "k"]
 
 

@@ -88,10 +88,12 @@ def test_each_element_has_one_rate_at_most() -> None:
 
 
 def test_estimates_rise_and_carry_a_source() -> None:
-    for rate in Catalogue().failure_rates():
-        for estimate in filter(None, (rate.failures_per_year, rate.recovery)):
-            assert 0 < estimate.low <= estimate.typical <= estimate.high, rate.element
-            assert estimate.source.url or estimate.provenance == "framework", rate.element
+    rates = Catalogue().failure_rates()
+    estimates = [(rate, estimate) for rate in rates for estimate in (rate.failures_per_year, rate.recovery) if estimate]
+    assert estimates
+    for rate, estimate in estimates:
+        assert 0 < estimate.low <= estimate.typical <= estimate.high, rate.element
+        assert estimate.source.url or estimate.provenance == "framework", rate.element
 
 
 def test_larger_domains_fail_more_rarely() -> None:

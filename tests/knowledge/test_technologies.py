@@ -65,9 +65,10 @@ def test_no_limit_is_written_twice_under_one_condition(slug: str) -> None:
 
 @pytest.mark.parametrize("slug", SLUGS)
 def test_units_fit_their_measures(slug: str) -> None:
-    for limit in known(slug).limits:
-        if limit.measure is not None:
-            assert UNITS[limit.unit].dimension == MEASURES[limit.measure].dimension, limit.name
+    measured = [limit for limit in known(slug).limits if limit.measure is not None]
+    assert bool(measured) == any("measure" in limit for limit in written(slug).get("limits", ()))
+    for limit in measured:
+        assert UNITS[limit.unit].dimension == MEASURES[limit.measure].dimension, limit.name
 
 
 @pytest.mark.parametrize("slug", SLUGS)

@@ -40,6 +40,8 @@ from archlint.manifest.validation import validate
 ROOT = Path(__file__).resolve().parents[2]
 STOREFRONT = ROOT / "fixtures" / "systems" / "storefront.archlint.yaml"
 MANIFESTS = sorted(file for file in (ROOT / "fixtures").rglob("*.yaml") if "expected" not in file.name)
+UNREADABLE = ("MAN001", "MAN006")
+"""The checks whose fixtures are manifests that the reader refuses."""
 
 
 def document(data: dict[str, Any]) -> Document:
@@ -118,9 +120,13 @@ def test_the_plans_are_those_of_the_models() -> None:
 @pytest.mark.parametrize("file", MANIFESTS, ids=lambda file: str(file.relative_to(ROOT / "fixtures")))
 @pytest.mark.sampled
 def test_every_fixture_gives_the_same(file: Path) -> None:
-    found = read(file.read_bytes(), file.name)
+    text = file.read_bytes().partition(b"\n--- # ")[0]  # deployment files may follow the manifest
+    found = read(text, file.name)
     if isinstance(found.data, dict):
         assert_same(found.data)
+    else:
+        is_manifest = re.search(rb"(?m)^archlint:", text)
+        assert not is_manifest or file.parent.name in UNREADABLE
 
 
 @pytest.mark.parametrize(

@@ -186,11 +186,14 @@ def test_each_line_in_a_note_of_the_table_is_valid_in_a_manifest_with_named_zone
 
 
 def test_each_line_in_a_list_of_fields_is_valid_there():
-    for path in (path for path in mappings() if path[:2] in (("services", "s"), ("datastores", "d"))):
-        if path[-1] in ("backup", "replication", "failover", "autoscaling", "retries", "pool", "circuit_breaker"):
-            (hint,) = (problem.hint.partition("If none")[0] for problem in zoned_with(path, "zzzz: 1"))
-            assert lines_of(hint)
-            assert [line for line in lines_of(hint) if not is_valid_at(path, line)] == []
+    elements = (("services", "s"), ("datastores", "d"))
+    fields = ("backup", "replication", "failover", "autoscaling", "retries", "pool", "circuit_breaker")
+    paths = [path for path in mappings() if path[:2] in elements and path[-1] in fields]
+    assert {path[-1] for path in paths} == set(fields)
+    for path in paths:
+        (hint,) = (problem.hint.partition("If none")[0] for problem in zoned_with(path, "zzzz: 1"))
+        assert lines_of(hint)
+        assert [line for line in lines_of(hint) if not is_valid_at(path, line)] == []
 
 
 @pytest.mark.parametrize(

@@ -93,10 +93,11 @@ def test_no_two_definitions_are_the_same() -> None:
 
 
 def test_every_object_is_closed_but_for_extensions() -> None:
-    for under in subschemas(generated()):
-        if under.get("type") == "object":
-            assert "additionalProperties" in under
-            assert under["patternProperties"] == {"^x-": {}}
+    objects = [under for under in subschemas(generated()) if under.get("type") == "object"]
+    assert objects
+    for under in objects:
+        assert "additionalProperties" in under
+        assert under["patternProperties"] == {"^x-": {}}
 
 
 def test_every_field_is_described_where_it_stands_or_by_its_definition() -> None:

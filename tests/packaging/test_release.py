@@ -85,9 +85,10 @@ def test_ci_pins_each_requirement_within_its_range() -> None:
     extras = pyproject["project"]["optional-dependencies"]
     needed = [*pyproject["build-system"]["requires"], *pyproject["project"]["dependencies"]]
     needed += (line for name in extras.keys() - {"docs", "lab"} for line in extras[name])
-    for requirement in map(Requirement, needed):
-        if requirement.name != "archlint":
-            assert pins[canonicalize_name(requirement.name)] in requirement.specifier, requirement
+    others = [requirement for requirement in map(Requirement, needed) if requirement.name != "archlint"]
+    assert others
+    for requirement in others:
+        assert pins[canonicalize_name(requirement.name)] in requirement.specifier, requirement
 
 
 def test_the_workflows_are_valid() -> None:

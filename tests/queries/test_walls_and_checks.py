@@ -145,9 +145,11 @@ def test_whole_systems(file):
 @pytest.mark.slow
 @pytest.mark.parametrize("code", CODES)
 def test_the_fixtures_of_each_check(code):
-    for file in sorted((FIXTURES / "checks" / code).glob("*.yaml")):
-        if not file.name.endswith(".expected.yaml"):
-            assert not unconfirmed(file.read_text()), file
+    files = sorted((FIXTURES / "checks" / code).glob("*.yaml"))
+    manifests = [file for file in files if not file.name.endswith(".expected.yaml")]
+    assert manifests
+    for file in manifests:
+        assert not unconfirmed(file.read_text()), file
 
 
 @pytest.mark.parametrize("seed", [0, 1, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(2, 60))])

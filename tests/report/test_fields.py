@@ -152,12 +152,13 @@ def test_an_unknown_field_leads_to_the_page_of_what_holds_it(text, route):
 
 
 def test_the_usual_fields_of_an_element_come_first_and_none_is_lost():
-    for name, keys in rows_of("field_order.tsv"):
-        element = field_at(name) if name.islower() else None
-        if element is not None:
-            groups = group_fields(element, parts_of(element))
-            assert [field.key for field in groups[USUAL]] == keys.split()
-            assert sum(map(len, groups.values())) == len(parts_of(element))
+    rows = [(field_at(name), keys) for name, keys in rows_of("field_order.tsv") if name.islower()]
+    elements = [(element, keys) for element, keys in rows if element is not None]
+    assert elements
+    for element, keys in elements:
+        groups = group_fields(element, parts_of(element))
+        assert [field.key for field in groups[USUAL]] == keys.split()
+        assert sum(map(len, groups.values())) == len(parts_of(element))
 
 
 def test_each_word_of_the_trade_has_a_page():

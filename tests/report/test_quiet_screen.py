@@ -69,6 +69,7 @@ RAISED = {
         web("{to: db, access: write}", flow=ONCE),
     ),
 }
+YES_OR_NO = ("flows.buy.retries", "].retries.attempts")
 
 
 @pytest.mark.parametrize("path", RAISED)
@@ -79,19 +80,20 @@ def test_a_question_is_shown_only_where_the_system_raises_it(path):
 
 
 @pytest.mark.parametrize(
-    "text",
+    ("text", "has_example"),
     [
-        *(raising for raising, _ in RAISED.values()),
-        web("{to: sms, access: write, duplicates: harmless}", rest="externals: {sms: {technology: twilio}}"),
+        *((raising, path not in YES_OR_NO) for path, (raising, _) in RAISED.items()),
+        (web("{to: sms, access: write, duplicates: harmless}", rest="externals: {sms: {technology: twilio}}"), True),
     ],
 )
-def test_an_example_is_not_the_answer_that_gives_the_finding(text):
+def test_an_example_is_not_the_answer_that_gives_the_finding(text, has_example):
     def risks(*overrides):
         return {(one.code, one.path) for one in report(text, *overrides).findings if one.severity > INFO}
 
-    for question in shown(text):
-        if "for example" in question.answer_lines[0]:
-            assert risks(f"{question.path}={question.example}") <= risks()
+    with_example = [question for question in shown(text) if "for example" in question.answer_lines[0]]
+    assert bool(with_example) == has_example
+    for question in with_example:
+        assert risks(f"{question.path}={question.example}") <= risks()
 
 
 def test_not_checked_names_what_matters_and_counts_nothing():
