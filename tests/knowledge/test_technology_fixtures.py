@@ -3,6 +3,7 @@
     fixtures/technologies/<slug>/risky.yaml, risky.expected.yaml, safe.yaml
 
 `findings` of the expected file lists every finding on limits that `archlint check FILE` reports, in its order.
+LIM006 is compared only where the file lists it, and so is a finding that names no limit.
 Where a specific check reports other figures than the general check that it replaces, `replaced` may keep those.
 """
 
@@ -147,6 +148,11 @@ def test_a_near_miss_is_judged_and_silent(path: Path) -> None:
     judged = [found for component in components if (found := analyses.measures.compare(component)) is not None]
     held = {breach.bound.limit.name for found in judged for breach in found.compared}
     assert held & breached(path.parent.name), "none of the limits that the risky manifest breaches is judged here"
+
+
+@pytest.mark.parametrize("slug", sorted({path.parent.name for path in RISKY}))
+def test_a_technology_with_a_breach_has_a_near_miss(slug: str) -> None:
+    assert any(path.parent.name == slug for path in SAFE), f"fixtures/technologies/{slug}/safe.yaml is missing"
 
 
 FINDING = {"code": "LIM001", "route": "caches.a", "line": 3, "severity": "error", "message": "allows"}
