@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shutil
@@ -10,6 +11,7 @@ import sys
 from pathlib import Path
 
 import pytest
+import yaml
 
 ROOT = Path(__file__).parents[2]
 COPIED = (
@@ -59,6 +61,12 @@ def test_the_text_names_each_file_and_command():
         assert named in TEXT
 
 
+def test_the_paths_that_the_text_and_the_measures_name_exist():
+    measures = (ROOT / "archlint" / "knowledge" / "measures.py").read_text("utf-8")
+    paths = re.findall(r"`((?:archlint|checks|schemas|share|tests)/[^`]*)`", TEXT + measures)
+    assert [path for path in paths if not (ROOT / path).exists()] == ["archlint/knowledge/technologies/tidepool.yaml"]
+
+
 def test_only_the_tables_change_and_only_by_the_new_technology(copy):
     before = {path.relative_to(ROOT): path for name in COPIED for path in (ROOT / name).rglob("*.*") if path.is_file()}
     changed = [
@@ -71,12 +79,40 @@ def test_only_the_tables_change_and_only_by_the_new_technology(copy):
         added = set((copy / name).read_text("utf-8").splitlines()) - set(before[name].read_text("utf-8").splitlines())
         assert added
         assert all("tidepool" in line for line in added)
+    assert (copy / "archlint" / "knowledge" / "compiled" / "tidepool.json").exists()
+    assert all(f"`{name}`" in TEXT for name in ("known_names.py", "known_signs.py", "compiled/tidepool.json"))
 
 
 def test_the_page_shows_what_the_file_says(copy):
     page = run(copy, "-m", "archlint", "explain", "tidepool-server")
     assert "Tidepool (tidepool)" in page
     assert "at most 20,000 connections per server (default of `max-clients`)" in page
+
+
+def arguments_after(program):
+    """Return the arguments of the command that the text shows on a line of its own."""
+    (arguments,) = re.findall(rf"(?m)^    \.venv/bin/{program} (.+)$", TEXT)
+    return arguments.split()
+
+
+def test_the_command_shows_what_the_expected_file_needs(copy):
+    report = json.loads(run(copy, "-m", "archlint", *arguments_after("archlint")))
+    (finding,) = (finding for finding in report["findings"] if finding["severity"] != "info")
+    (expected,) = yaml.safe_load(EXPECTED)["findings"]
+    assert finding["path"] == expected["route"]
+    assert all(finding[key] == expected[key] for key in ("code", "line", "severity"))
+    assert expected["message"] in finding["message"]
+
+
+def test_the_quick_command_tests_the_file_its_limit_and_both_examples(copy):
+    output = run(copy, *arguments_after("python"), "-rp", "-p", "no:cacheprovider")
+    assert set(re.findall(r"(?m)^PASSED \S+::(\w+)", output)) >= {
+        "test_a_technology_validates",
+        "test_a_compiled_file_holds_what_the_yaml_says",
+        "test_a_manifest_that_passes_a_limit_gets_its_finding",
+        "test_a_breached_limit_gets_its_finding",
+        "test_a_near_miss_is_judged_and_silent",
+    }
 
 
 def test_the_tests_of_technologies_pass_with_it(copy):
