@@ -4,8 +4,10 @@ PYTHON ?= python3
 VENV := .venv
 BIN := $(VENV)/bin
 PIP := $(BIN)/python -m pip --quiet --disable-pip-version-check
-PYTEST := $(BIN)/python -m pytest --dist loadfile --no-loadscope-reorder
-QUICK := not slow and not real and not long
+SEED ?= 0
+PYTEST := $(BIN)/python -m pytest -n 2 --dist loadfile --no-loadscope-reorder --durations 10 --seed "$(SEED)"
+REAL := tests/real tests/report/test_review_in_browser.py
+NOT_REAL := $(addprefix --ignore ,$(REAL))
 DEMO := fixtures/systems/opentelemetry-demo.archlint.yaml
 
 # Tests start archlint hundreds of times; without bytecode each start compiles it again.
@@ -13,7 +15,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo test test-quick test-long test-ci test-real test-coverage test-all lint schemas docs release bench lab clean
+.PHONY: help demo test test-quick test-long test-ci test-real test-coverage test-all style lint schemas docs release bench lab clean
 
 help: ## show the targets
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  \1\t\2/p' Makefile | expand -t 14
@@ -28,35 +30,35 @@ demo: $(VENV)/.run ## check a manifest, a repository and a real system, explain 
 	@sh tools/demo_gate.sh $(BIN)/archlint
 	@sh tools/demo_teams.sh $(BIN)/archlint
 
-test: $(VENV)/.dev ## lint, and the tests but the long and the slow ones
-	@$(MAKE) --no-print-directory -j 2 lint test-quick
+test: style test-quick ## the first tier: ruff, the fixtures of all checks and the cheap tests
 
-test-quick: $(VENV)/.dev ## the same without lint
-	$(PYTEST) -n 2 -m "$(QUICK)"
+test-quick: $(VENV)/.dev ## the same without ruff
+	$(PYTEST) --tier test $(NOT_REAL)
 
-test-long: $(VENV)/.dev ## the tests that install archlint or start many processes, and the properties at their full size
-	$(PYTEST) -n 2 -m "long and not slow"
+test-long: $(VENV)/.dev ## what CI adds, but for real programs; SEED=7 draws other samples of the sweeps
+	$(PYTEST) --tier ci $(NOT_REAL)
 
-# A third worker would collect and warm its caches too. In the order of the files, short ones come last.
 test-ci: $(VENV)/.dev ## the quick and the long tests in one run
-	$(PYTEST) -n 2 -m "not slow and not real"
+	$(PYTEST) --tier test --tier ci $(NOT_REAL)
 
-test-real: $(VENV)/.browser ## the tests that need a database, promtool, Chromium or yaml-language-server; each says if it is skipped
-	$(PYTEST) -n 2 -rsfE tests/real tests/report/test_review_in_browser.py
+test-real: $(VENV)/.browser ## CI's tests with a database, promtool, Chromium or yaml-language-server; each says if it is skipped
+	$(PYTEST) --tier test --tier ci -rsfE $(REAL)
 
-# Tracing doubles the time of a test, so the quick tests alone have to hold the floors.
-test-coverage: $(VENV)/.dev ## the quick tests, with a floor for the lines and branches that they cover
-	$(PYTEST) -n 2 -m "$(QUICK)" --cov --cov-report=
+# Tracing doubles the time of a test, so the first two tiers alone have to hold the floors.
+test-coverage: $(VENV)/.dev ## the quick and the long tests, with a floor for the lines and branches that they cover
+	$(PYTEST) --tier test --tier ci $(NOT_REAL) --cov --cov-report=
 	$(BIN)/coverage report --include "archlint/analysis/*" --fail-under 98.4
 	$(BIN)/coverage report --include "checks/*" --fail-under 96.9
 	$(BIN)/coverage report --include "archlint/engine/*" --fail-under 92.1
 
-test-all: $(VENV)/.all lint test-coverage ## lint, the quick tests with their coverage, then all others
-	$(PYTEST) -n 2 -m "slow or real or long"
+test-all: $(VENV)/.all lint test-coverage test-real ## lint, each case of each test, and the floors of coverage
+	$(PYTEST) --tier all -rsfE
 
-lint: $(VENV)/.dev ## style, types and layers
+style: $(VENV)/.dev ## ruff alone
 	$(BIN)/ruff check
 	$(BIN)/ruff format --check
+
+lint: style ## style, types and layers
 	$(BIN)/mypy
 	$(BIN)/lint-imports --no-logo
 

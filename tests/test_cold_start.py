@@ -16,6 +16,8 @@ from archlint.checks import index
 from archlint.engine.registration import registry_of
 from archlint.engine.running.deferral import index_row
 
+pytestmark = pytest.mark.tier("ci")
+
 MANIFEST = """\
 archlint: 1
 as_of: 2026-11-15
@@ -68,6 +70,7 @@ def test_a_run_on_a_valid_manifest_imports_nothing_needless(tmp_path: Path, form
     assert needless_imports(tmp_path, MANIFEST, format) == set()
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: file.name)
 def test_a_run_on_a_whole_system_imports_nothing_needless(tmp_path: Path, file: Path) -> None:
     assert needless_imports(tmp_path, file.read_text("utf-8"), "text") <= set(FOR_SOME_FINDINGS)

@@ -12,6 +12,7 @@ from typing import Any
 
 import grimp
 import networkx
+import pytest
 
 ROOT = Path(__file__).resolve().parent.parent
 INSTALLED = ("archlint", "checks", "schemas")
@@ -34,6 +35,7 @@ def setuptools_table() -> dict[str, Any]:
     return table
 
 
+@pytest.mark.tier("ci")
 def test_no_two_files_import_each_other() -> None:
     """Neither directly nor through others, nor for types alone."""
     graph = grimp.build_graph("archlint", cache_dir=None)
@@ -55,6 +57,7 @@ def test_checks_and_schemas_are_links_inside_the_package() -> None:
         assert (ROOT / "archlint" / name).resolve() == ROOT / name
 
 
+@pytest.mark.tier("ci")
 def test_no_tracked_file_names_a_path_of_a_machine() -> None:
     named = [f"{file}: {found.group()}" for file in tracked() for found in MACHINE_PATH.finditer(text_of(file))]
     assert named == []

@@ -28,6 +28,8 @@ from archlint.engine.running.time_limit import TimedOut
 from archlint.speedups.process import without_garbage_collection
 from tests.time_limits import run_with_time_limit
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).parents[1]
 LENGTH = 100_000
 SECONDS = 2.0

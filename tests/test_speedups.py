@@ -124,6 +124,7 @@ def test_pyyaml_reads_and_writes_the_same_with_late_patterns() -> None:
     assert python(f"from archlint.speedups.yaml_import import yaml{USES_OF_YAML}") == plain
 
 
+@pytest.mark.tier("ci")
 def test_a_run_imports_pyyaml_with_late_patterns() -> None:
     """A plain `import yaml` that comes first would take the saving away."""
     script = (
@@ -133,6 +134,7 @@ def test_a_run_imports_pyyaml_with_late_patterns() -> None:
     assert python(script, *CHECK)[2] == "_LazyPattern\n"
 
 
+@pytest.mark.tier("ci")
 def test_a_process_that_frees_nothing_gives_the_same_output_and_exit_code() -> None:
     arguments = [*CHECK, "--fail-on", "info"]
     plain = python("import sys; from archlint.cli.main import main; sys.exit(main(sys.argv[1:]))", *arguments)

@@ -124,6 +124,7 @@ def commands(path: str, command: click.Command, context: click.Context) -> Itera
             yield from commands(f"{path} {name}", inner, click.Context(inner, info_name=name, parent=context))
 
 
+@pytest.mark.tier("ci")
 def test_messages_remedies_and_descriptions_use_plain_words() -> None:
     trees = ((path, ast.parse(path.read_text("utf-8"))) for path in SOURCES)
     found = {
@@ -134,6 +135,7 @@ def test_messages_remedies_and_descriptions_use_plain_words() -> None:
     assert found == {}
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("path", [*PAGES, *DATA], ids=lambda path: path.name)
 def test_pages_knowledge_and_schemas_use_plain_words(path: Path) -> None:
     assert badly_said(path.read_text("utf-8")) == []

@@ -66,4 +66,4 @@ jobs:
           cache: pip
           cache-dependency-path: .ci/constraints.txt
       - run: python -m pip install --constraint .ci/constraints.txt -e ".[dev]"
-      - run: python -m pytest -n auto --dist loadfile -m "not slow and not real and not long"
+      - run: python -m pytest -n auto --dist loadfile --tier test

@@ -263,6 +263,7 @@ def test_circles_end() -> None:
     assert amplification.storm(call_to(system, "c")).tries >= 2
 
 
+@pytest.mark.tier("ci")
 def test_each_call_of_a_long_chain_has_its_storm() -> None:
     length = 3000
     text = "archlint: 1\nsystem: {name: shop}\nservices:\n" + "".join(
@@ -275,6 +276,7 @@ def test_each_call_of_a_long_chain_has_its_storm() -> None:
     assert len(storms) == length
 
 
+@pytest.mark.tier("ci")
 def test_many_callers_of_one_store_take_linear_time() -> None:
     """Each of the storms is judged at the store: what all of them share is computed once."""
     callers = "".join(

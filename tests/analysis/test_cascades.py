@@ -18,6 +18,8 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.system.workspace import link
 
+pytestmark = pytest.mark.tier("ci")
+
 Data = dict[str, Any]
 KNOWLEDGE = Catalogue()
 ZONES = ("a", "b", "c")

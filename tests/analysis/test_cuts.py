@@ -20,6 +20,8 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.system.workspace import link
 
+pytestmark = pytest.mark.tier("ci")
+
 KNOWLEDGE = Catalogue()
 ZONES = ["a", "b", "c"]
 Data = dict[str, Any]

@@ -18,6 +18,8 @@ from archlint.analysis.formulas.requirements import Group, Requirements
 from archlint.analysis.formulas.structure import BUDGET, StructureFunction
 from tests.counting import counted_calls
 
+pytestmark = pytest.mark.tier("ci")
+
 Groups = dict[int, list[Group[int]]]
 
 
@@ -53,7 +55,6 @@ def evaluated(function: StructureFunction[int], works: Sequence[float]) -> Inter
 
 
 @pytest.mark.parametrize("seed", range(500))
-@pytest.mark.sampled
 def test_availability_equals_enumeration(seed: int) -> None:
     rng = random.Random(seed)
     nodes = rng.randint(2, 16 if seed % 25 == 0 else 10)
@@ -138,7 +139,6 @@ def test_a_diagram_stops_at_its_budget() -> None:
 
 
 @pytest.mark.parametrize("seed", range(40))
-@pytest.mark.sampled
 def test_diagrams_agree_with_another_implementation(seed: int) -> None:
     """Sizes and probabilities against `dd`, in one order of variables."""
     autoref = pytest.importorskip("dd.autoref")
@@ -211,8 +211,8 @@ def test_three_hundred_components_are_exact_and_fast(share: float) -> None:
         assert 0.9 < found.low == found.high < 1.0
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("seed", [0, 2, 7, 13])
-@pytest.mark.sampled
 def test_what_is_too_large_to_be_exact_is_bounded_closely(seed: int) -> None:
     """The states in which two parts fail at most are known; the truth is sampled, where no diagram gives it."""
     groups = layered(random.Random(seed), 300, 0.3, window=80)

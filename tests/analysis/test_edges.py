@@ -103,6 +103,7 @@ def test_what_is_found_for_a_blocking_or_a_wait_is_a_number(servers: int) -> Non
     assert servers_for_wait(servers / 0.05, 0.05, 1e-9, 0.99) > servers
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("keys", [0, 1, 256, 257, 10**6, 10**9, 10**15])
 @pytest.mark.parametrize("exponent", [0.0, 1e-300, 0.5, 1.0, 1.0 + 1e-15, 2.0, 50.0, 1e300])
 def test_any_number_of_keys_at_any_skew(keys: int, exponent: float) -> None:

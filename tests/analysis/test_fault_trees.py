@@ -168,6 +168,7 @@ def fails_with(tree: dict[str, Any], lost: tuple[str, ...]) -> bool:
     return fails(tree["top"])
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("name", "chance"), [one for one in CHANCES if one[0] != "baobab1"])
 def test_manifests_of_the_trees(name: str, chance: float) -> None:
     """`slo` and `impact` of four trees without a gate of k inputs, which no call states."""

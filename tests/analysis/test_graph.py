@@ -156,6 +156,7 @@ def test_removing_a_dominator_cuts_the_node_off(graph: Graph[int], entry: int, l
     assert {node for node in tree if lost in path_in(tree, node)} == tree.keys() - still.keys()
 
 
+@pytest.mark.tier("ci")
 def test_long_chains_need_no_recursion() -> None:
     graph = chain(LONG)
     assert len(path_in(reachable(graph, [0]), LONG - 1)) == LONG
@@ -164,6 +165,7 @@ def test_long_chains_need_no_recursion() -> None:
     assert path_in(immediate_dominators(graph, 0), LONG - 1) == list(range(LONG))
 
 
+@pytest.mark.tier("ci")
 def test_long_rings_are_searched_in_linear_time() -> None:
     graph = chain(LONG // 10)
     graph.add_edge(LONG // 10 - 1, 0)
@@ -172,6 +174,7 @@ def test_long_rings_are_searched_in_linear_time() -> None:
     assert shortest_cycle(graph, component) == component
 
 
+@pytest.mark.tier("ci")
 def test_dominators_of_a_long_ladder_stay_near_linear() -> None:
     rungs = LONG // 4
     down, up = chain(rungs), [(rungs + i + 1, rungs + i) for i in range(rungs - 1)]

@@ -127,7 +127,8 @@ def assert_same(text, multiples=(0.37, 2.3, 9.1)):
         assert findings(grown, checks) == pytest.approx(findings(real, checks), rel=1e-5)
 
 
-@pytest.mark.parametrize("seed", [0, 1, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(2, 40))])
+@pytest.mark.tier("ci", one_in=14)
+@pytest.mark.parametrize("seed", range(40))
 def test_random_systems_grow_as_with_scale_load(seed):
     assert_same(busy(40, seed, cycles=bool(seed % 2)))
 
@@ -146,7 +147,7 @@ def test_cycles_and_unknown_loads(services):
     assert_same(f"{HEAD}services: {{{services}, c: {{}}}}\nflows: {{f: {{entry: a, peak: 100/s}}}}")
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci", one_in=10)
 @pytest.mark.parametrize("folder", ["systems", "answers", *(f"checks/{code}" for code in CODES)])
 def test_fixtures_grow_as_with_scale_load(folder):
     files = [file for file in sorted((FIXTURES / folder).glob("*.yaml")) if "expected" not in file.name]

@@ -526,7 +526,7 @@ def layered(size: int) -> dict[str, System]:
     return {system.name: system}
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci")
 def test_work_grows_with_size_and_not_faster() -> None:
     small, large = work_of_load(layered(1000)), work_of_load(layered(10_000))
     assert large < 15 * small

@@ -361,6 +361,7 @@ def of(name: str, measure: str) -> list[Figure | Unknown]:
     return analyses.measures.of(analyses.systems["shop"].components[name], measure)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("name", "measure"), FIGURES, ids=lambda part: part)
 def test_a_measure_is_what_its_description_says(name: str, measure: str) -> None:
     wanted = FIGURES[name, measure]

@@ -10,6 +10,8 @@ import random
 from collections import deque
 from dataclasses import dataclass
 
+import pytest
+
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.cascade import Loss, cascade
 from archlint.knowledge.catalogue import Catalogue
@@ -126,6 +128,7 @@ def predicted(shop: Shop, times: float = 1.0) -> dict[str, float]:
     return {name: end.answers.failing(flow) for name, flow in system.flows.items()}
 
 
+@pytest.mark.tier("ci")
 def test_flows_fail_as_in_the_simulation() -> None:
     """Within 20% of the load at which the slots fill, two minutes and random arrivals do not decide."""
     down = working = starved = 0

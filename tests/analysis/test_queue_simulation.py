@@ -18,6 +18,8 @@ from archlint.analysis.formulas.queueing import MMc
 from archlint.compat.finite_queue import MMcK
 from archlint.compat.formulas import mg1_mean_wait
 
+pytestmark = pytest.mark.tier("ci")
+
 T = 3.725
 """Two-sided 99.9% quantile of Student's t with 24 degrees of freedom."""
 BATCHES = 25
@@ -77,13 +79,13 @@ def waits_agree(servers: int, rho: float) -> None:
     assert_within([float(wait > usual) for wait in waits], queue.wait_exceeds(usual))
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize(("servers", "rho"), SOME)
-@pytest.mark.sampled
 def test_waits_are_those_of_a_simulation(servers: int, rho: float) -> None:
     waits_agree(servers, rho)
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci", one_in=14)
 @pytest.mark.parametrize(("servers", "rho"), [item for item in ALL if item not in SOME])
 def test_waits_are_those_of_a_simulation_everywhere(servers: int, rho: float) -> None:
     waits_agree(servers, rho)
@@ -99,7 +101,6 @@ def test_waits_are_those_of_a_simulation_everywhere(servers: int, rho: float) ->
     ],
     ids=["constant", "gamma", "hyperexponential"],
 )
-@pytest.mark.sampled
 def test_one_server_with_any_service_time(service: Callable[[], Any], squared_variation: float, rho: float) -> None:
     """Pollaczek and Khinchine. The hyperexponential mixes means 2 and 1/2: E[S²] = 2 (4/3 + 1/6) = 3, so c² is 2."""
     waits = [r.waiting_time for r in records(rho, 1, seed=17, service=service())]
@@ -107,7 +108,6 @@ def test_one_server_with_any_service_time(service: Callable[[], Any], squared_va
 
 
 @pytest.mark.parametrize(("servers", "room", "rho"), [(1, 4, 0.9), (2, 2, 0.8), (4, 10, 1.0), (8, 20, 1.3)])
-@pytest.mark.sampled
 def test_a_finite_queue_refuses_as_many(servers: int, room: int, rho: float) -> None:
     queue = MMcK(rho * servers, 1.0, servers, room)
     found = records(rho * servers, servers, seed=23, room=room)

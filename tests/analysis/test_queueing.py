@@ -80,6 +80,7 @@ def response_tail(servers: int, load: float, time: float) -> float:
     return tail
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("servers", "load"), [(1, 0.7), (2, 1.0), (3, 2.5), (4, 3.0), (6, 2.0)])
 @pytest.mark.parametrize("time", [0.1, 1.0, 4.0])
 def test_response_times_agree_with_the_solved_markov_chain(servers: int, load: float, time: float) -> None:

@@ -12,6 +12,8 @@ import pytest
 
 from archlint.analysis.load.amplification import Overload, tries_under_failure
 
+pytestmark = pytest.mark.tier("ci")
+
 SERVERS = 10
 SERVICE = 0.1
 CAPACITY = SERVERS / SERVICE
@@ -120,10 +122,10 @@ def comes_back(load: float, attempts: int, places: float, budget: float = math.i
     return all(share > 0.9 for share in shares)
 
 
+@pytest.mark.tier("ci", one_in=6)
 @pytest.mark.parametrize("places", PLACES)
 @pytest.mark.parametrize("attempts", ATTEMPTS)
 @pytest.mark.parametrize("load", LOADS)
-@pytest.mark.sampled
 def test_the_rule_says_what_the_simulation_shows(load: float, attempts: int, places: float) -> None:
     """Away from the very boundary, where chance decides."""
     rule = overload(load, attempts, places)

@@ -96,6 +96,7 @@ def answers(store):
     return findings - {("MAN020", 1)}, objectives(analyses).flows, kept(system.datastores["db"]).value
 
 
+@pytest.mark.tier("ci")
 @settings(max_examples=40, deadline=None)
 @given(
     st.sampled_from(["", "technology: postgresql, ", "technology: mongodb, ", "technology: redis, "]),

@@ -107,6 +107,7 @@ def test_critical_elements_are_those_whose_loss_stops_the_entry(
         assert Requirements(system).critical_elements(entry, range(9)) == expected
 
 
+@pytest.mark.tier("ci")
 def test_long_chains_are_linear() -> None:
     system = Requirements({i: all_of([i + 1]) for i in range(LONG)})
     assert len(system.failed_after([LONG])) == LONG + 1

@@ -124,8 +124,8 @@ def test_a_fit_returns_the_law_that_made_the_points(alpha: float, beta: float, r
     assert found.error < 1e-4
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("seed", range(20))
-@pytest.mark.sampled
 def test_no_point_of_a_grid_is_better_than_the_fit(seed: int) -> None:
     rng = random.Random(seed)
     law = Usl(rng.uniform(0, 0.3), rng.uniform(0, 0.005))
@@ -159,6 +159,7 @@ def test_too_few_sizes_are_not_fitted(points: list[tuple[float, float]]) -> None
     assert fit(points) is None
 
 
+@pytest.mark.tier("ci")
 @settings(deadline=None)
 @given(st.floats(1e-3, 1e6))
 def test_a_fit_does_not_depend_on_the_unit(scale: float) -> None:

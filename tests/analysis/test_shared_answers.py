@@ -96,6 +96,7 @@ def test_calls_with_the_same_causes_are_caused_by_the_same_calls(seed):
                 assert may_cause(outer, call) == may_cause(outer, first_with_same_causes(call))
 
 
+@pytest.mark.tier("ci")
 def test_the_calls_that_a_hanging_one_holds_up_give_the_occupancy_of_all():
     full_pools = 0
     for analyses in map(generated, SEEDS):

@@ -24,6 +24,8 @@ from archlint.analysis.formulas.skew import (
     ttl_hit_ratio,
 )
 
+pytestmark = pytest.mark.tier("ci")
+
 KEYS = st.integers(1, 20_000)
 EXPONENTS = st.floats(0, 4)
 MILLION = 10**6
@@ -104,7 +106,6 @@ def test_hit_ratios_agree_with_a_simulated_cache(entries: int, keys: int, expone
 
 
 @pytest.mark.parametrize(("entries", "exponent"), [(100, 0.5), (1000, 0.8), (20_000, 1.0), (90_000, 1.4)])
-@pytest.mark.sampled
 def test_grouped_ranks_agree_with_all_of_them(entries: int, exponent: float) -> None:
     keys = 100_000
     total = summed(keys, exponent)

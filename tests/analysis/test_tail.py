@@ -77,9 +77,9 @@ def measured(draw: Draw, seed: int) -> Quantiles:
     return Quantiles(tuple((q, values[math.ceil(q * len(values)) - 1]) for q in points))
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", DISTRIBUTIONS)
 @pytest.mark.parametrize(("leaves", "q"), [(1, 0.99), (5, 0.95), (10, 0.99), (20, 0.9)])
-@pytest.mark.sampled
 def test_a_fan_out_lies_between_its_bounds(name: str, leaves: int, q: float) -> None:
     draw, rng = DISTRIBUTIONS[name], random.Random(5)
     slowest = quantile([max(draw(rng) for _ in range(leaves)) for _ in range(RUNS)], q)
@@ -88,9 +88,9 @@ def test_a_fan_out_lies_between_its_bounds(name: str, leaves: int, q: float) -> 
     assert slowest <= part.latency.most(leaf_quantile(q, leaves)) * 1.1
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("dependence", ["independent", "together", "opposed"])
 @pytest.mark.parametrize("q", [0.9, 0.99])
-@pytest.mark.sampled
 def test_a_sum_lies_between_its_bounds_whatever_depends_on_what(dependence: str, q: float) -> None:
     """Three parts by inverse transform of uniforms that are independent, the same, or opposed to each other."""
     rng = random.Random(7)

@@ -19,6 +19,8 @@ from archlint.plugin import Finding, Unknown
 from archlint.system.workspace import link
 from archlint.testing import TODAY
 
+pytestmark = pytest.mark.tier("ci")
+
 Data = dict[str, Any]
 NAMES = ["a", "b", "c", "d"]
 ROUNDING = 1e-12

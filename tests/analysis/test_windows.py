@@ -31,6 +31,7 @@ def test_an_average_that_equals_the_objective_breaks_it_often(
     assert found == pytest.approx(simulated, abs=5e-3)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     "kinds",
     [

@@ -190,6 +190,7 @@ def test_from_each_entry(entry):
     assert not any(arrivals(entry, ["call"], is_sent=False))
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", LINKS)
 def test_along_each_link(name):
     assert all(arrivals("topic", [name] * 6))
@@ -204,6 +205,7 @@ def test_into_a_store_behind_another(name):
     assert key_arrives(system, last, call=LAST_LINKS[name](system, last)) is (name != "miss")
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("seed", range(12))
 def test_along_mixed_links(seed):
     draw = random.Random(seed)
@@ -219,6 +221,7 @@ def test_through_a_cycle(name, back_edge):
     assert all(arrivals("topic", [name] * 5, back_edge=back_edge))
 
 
+@pytest.mark.tier("ci")
 def test_no_chain_is_too_long():
     assert all(arrivals("topic", ["call that is said to be repeatable"] * 1100))
 

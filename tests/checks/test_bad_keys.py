@@ -290,6 +290,7 @@ def repaired(body, alternative):
     return json.dumps(with_values(file, alternative.edits).document.data)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("body", "code", "exposure", "repair"), BAD_KEYS.values(), ids=BAD_KEYS)
 def test_a_bad_key_gets_one_finding_and_each_printed_repair_passes(body, code, exposure, repair):
     (finding,) = risks(body)
@@ -518,6 +519,7 @@ def test_each_technology_with_a_limit_on_the_load_of_a_partition_has_a_case():
     assert limited <= set(WITH_ROOM)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("body", WITH_ROOM.values(), ids=WITH_ROOM)
 def test_headroom_calls_a_partition_full_where_check_begins_to_report(body):
     request = request_for(body)

@@ -67,6 +67,7 @@ def test_the_same_block_where_it_is_right_is_silent(block: str) -> None:
     assert [found.message for found in said(FIXTURES / "blocks" / f"{block}-silent.archlint.yaml")] == []
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("file", OWN_PAIRS, ids=lambda file: f"{file.parent.name}-{file.stem}")
 def test_one_cause_makes_one_finding_and_its_repair_none(file: Path) -> None:
     codes = {found.code for found in said(file) if found.code.startswith(FAMILIES)}
@@ -83,6 +84,7 @@ def written(pair: dict[str, Any], side: str) -> str:
     return HEAD + pair["system"].replace("...", str(value).lower() if isinstance(value, bool) else str(value))
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("pair", PAIRS, ids=name_of)
 def test_a_block_speaks_where_two_facts_do_damage(pair: dict[str, Any]) -> None:
     found = reported(written(pair, "speaks"))
@@ -91,6 +93,7 @@ def test_a_block_speaks_where_two_facts_do_damage(pair: dict[str, Any]) -> None:
     assert [words for words in pair["says"] if words not in message] == []
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("pair", PAIRS, ids=name_of)
 def test_the_block_is_silent_where_it_is_right(pair: dict[str, Any]) -> None:
     assert [one.message for one in reported(written(pair, "silent"))] == []

@@ -73,6 +73,7 @@ def verify_clear(case: Case, finding: ReportedFinding, clear: ClearRow) -> None:
         assert is_least or any(tight(case, clear, value) > tight(case, clear, clear.value) for value in short), clear
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("case", [case for case in all_cases() if case.fires], ids=str)
 def test_a_clear_takes_the_finding_away_and_the_value_short_of_it_does_not(case: Case) -> None:
     findings = report_of(case).findings

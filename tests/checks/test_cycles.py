@@ -9,6 +9,8 @@ import pytest
 
 from archlint.testing import lint
 
+pytestmark = pytest.mark.tier("ci")
+
 FIGURES = {
     "clients": {"concurrent": 100},
     "services": {"replicas": 2, "capacity": {"concurrency": 10, "service_time": "10ms"}, "slo": "99.9%"},

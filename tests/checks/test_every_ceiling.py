@@ -19,6 +19,8 @@ from archlint.queries.headroom import headroom
 from archlint.testing import TODAY
 from tests.checks.additions import merged
 
+pytestmark = pytest.mark.tier("ci")
+
 ROWS = yaml.load((Path(__file__).parents[2] / "fixtures" / "sweeps" / "ceilings.yaml").read_bytes(), yaml.CSafeLoader)
 FORMATS = ("manifest", "terraform", "cloudformation")
 CASES = [pytest.param(row, form, id=f"{row['name']}-{form}") for row in ROWS for form in FORMATS if form in row]
@@ -49,11 +51,13 @@ def verdicts(request: Request) -> tuple[list[str], bool]:
     return [f"{finding.code} {finding.severity.name.lower()}" for finding in report.findings], is_over
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize(("row", "form"), CASES)
 def test_a_ceiling_that_is_too_low_is_reported(row: dict, form: str, tmp_path: Path) -> None:
     assert verdicts(written(row, form, row["low"], tmp_path)) == ([row["fires"]], True)
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize(("row", "form"), CASES)
 def test_an_ample_ceiling_is_not(row: dict, form: str, tmp_path: Path) -> None:
     assert verdicts(written(row, form, row["ample"], tmp_path)) == ([], False)

@@ -14,6 +14,8 @@ import pytest
 from archlint.analysis.no_effect.rows import all_rows
 from tests.checks.field_effects import FIELDS, changes_result, shows_an_effect, uses_of
 
+pytestmark = pytest.mark.tier("ci")
+
 NOTES = {
     ". A note for people.": re.compile(r""),
     ". On a call, a note for people.": re.compile(r"\.calls\."),
@@ -47,6 +49,7 @@ def is_explained(field: str) -> bool:
     return is_note or has_row(field) or bool(OF_THE_RUN.fullmatch(field))
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("section", SECTIONS)
 def test_each_field_has_an_effect_a_row_or_is_a_note(section):
     fields = [field for field in FIELDS if field.partition(".")[0] == section]

@@ -45,6 +45,8 @@ from archlint.plugin import INFO, WARNING
 from archlint.records import replace
 from archlint.testing import EXPECTED, TODAY, _InMemoryDifference, _load_case, _split_off_files, whole
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).parents[2]
 FIXTURES = ROOT / "fixtures"
 CHECKS = FIXTURES / "checks"
@@ -365,6 +367,7 @@ def share_without_edits(groups: Iterable[tuple[Path, bool]]) -> float:
     return list(has_edits.values()).count(False) / len(has_edits)
 
 
+@pytest.mark.tier("ci", one_in=8)
 @pytest.mark.parametrize("folder", FOLDERS, ids=attrgetter("name"))
 def test_each_fix_is_short_removes_its_finding_and_adds_none(folder) -> None:
     results = results_of(folder, slow=False)
@@ -372,17 +375,18 @@ def test_each_fix_is_short_removes_its_finding_and_adds_none(folder) -> None:
     assert results.wording == []
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci", one_in=40)
 @pytest.mark.parametrize("folder", CHECK_FOLDERS, ids=attrgetter("name"))
 def test_each_fix_of_near_misses_and_audits_removes_its_finding_and_adds_none(folder) -> None:
     assert_only_the_exceptions_fail(results_of(folder, slow=True))
 
 
+@pytest.mark.tier("all")
 def test_at_most_one_in_twenty_fixes_with_a_figure_is_not_tried() -> None:
     assert share_without_edits(product(FOLDERS, [False])) <= 1 / 20
 
 
-@pytest.mark.slow
+@pytest.mark.tier("all")
 def test_that_share_holds_with_near_misses_and_audits() -> None:
     assert share_without_edits(product(FOLDERS, [False, True])) <= 1 / 20
 

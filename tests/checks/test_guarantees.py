@@ -11,6 +11,8 @@ import pytest
 from archlint.engine.results import ReportedFinding
 from archlint.testing import lint
 
+pytestmark = pytest.mark.tier("ci")
+
 STORES = """
 archlint: 1
 system: {{name: shop}}

@@ -49,6 +49,8 @@ from tests.checks.additions import (
 )
 from tests.fixture_cases import all_cases
 
+pytestmark = pytest.mark.tier("ci")
+
 SWEEPS = Path(__file__).parents[2] / "fixtures" / "sweeps"
 CHECKS = {check.code: check for check in load_registry().checks}
 CATALOGUE = Catalogue()
@@ -235,6 +237,7 @@ def _is_needed(codes: tuple[str, ...], fact: str, left: int) -> bool:
     return False
 
 
+@pytest.mark.tier("ci", one_in=6)
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 def test_no_addition_hides_a_finding(case: Case) -> None:
     sweep = Sweep(case)

@@ -39,6 +39,7 @@ SYSTEMS = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("system", SYSTEMS)
 def test_all_ways_to_say_that_one_key_gets_everything(system):
     for key in ("{hottest: 100%}", "{cardinality: 1}", "{grows: each-period}"):

@@ -56,6 +56,7 @@ def measured(text, names, availability):
     return manifest
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("names", ["web", "stock tax index psp"])
 @pytest.mark.parametrize("text", [SHOP, SHOP.replace("slo: 99.9%, ", "")], ids=["objective", "capability"])
 def test_no_failure_adds_no_warning(run, text, names):

@@ -250,6 +250,7 @@ CASES = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("code", "body", "expected"), CASES.values(), ids=CASES)
 def test_one_fact_grades_a_finding(code, body, expected):
     assert severities(code, body) == expected

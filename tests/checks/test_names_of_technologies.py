@@ -43,6 +43,7 @@ def overloaded(named):
     return "archlint: 1\nsystem: {name: shop}\n" + "".join(texts)
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("which", range(MOST_NAMES))
 def test_every_alias_of_every_technology_gets_the_findings_of_its_slug(which):
     """A name that includes a mode or an engine gets those of the slug in that mode."""

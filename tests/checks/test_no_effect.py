@@ -91,6 +91,7 @@ def findings(text: str) -> list:
     return list(report.findings)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("route", "text", "without_effect", "used"), CASES, ids=[case[0] for case in CASES])
 def test_a_fact_without_effect_is_reported_and_its_near_miss_is_not(route, text, without_effect, used):
     (finding,) = findings(text.replace("X", without_effect))

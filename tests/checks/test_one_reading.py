@@ -58,6 +58,7 @@ WAYS_TO_STATE_27 = [
 ]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("store", WAYS_TO_STATE_27)
 def test_a_limit_on_connections(store):
     stores = f"datastores: {{db: {{{store}}}}}\n"
@@ -82,6 +83,7 @@ def test_callers_without_a_pool_count_against_the_default_of_the_technology():
     assert (code, "150 connections" in message) == ("LIM002", True)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("logical", ["", "technology: mysql, "])
 @pytest.mark.parametrize("server", ["connections: {max: 27}", "technology: rds-mysql, settings: {max_connections: 27}"])
 @pytest.mark.parametrize("replicas", [4, 6, 30])
@@ -129,6 +131,7 @@ def test_a_logical_store_may_have_a_limit_of_its_own():
     assert message.endswith("30 connections to orders (web 6 x 5); it accepts 20")
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     "pooler",
     [
@@ -156,6 +159,7 @@ def test_a_pooler_opens_and_accepts_different_numbers(pooler, opens, accepts, en
     assert findings(text, *CONNECTIONS) == (held if ending else [])
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("where", ["networks", "services"])
 @pytest.mark.parametrize(
     ("limit", "admitted"),
@@ -221,6 +225,7 @@ DEFAULTS = [
 ]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("slug", "default"), DEFAULTS, ids=lambda value: getattr(value, "key", value))
 def test_each_key_whose_default_has_a_field_fills_that_field(slug, default):
     """Else the technology's default would count for a manifest that has changed it."""

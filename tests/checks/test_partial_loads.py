@@ -135,6 +135,7 @@ THRESHOLDS = [
 ]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("text", "words", "asked"), THRESHOLDS, ids=[case[1] for case in THRESHOLDS])
 def test_the_first_questions_and_headroom_say_where_it_breaks(text: str, words: str, asked: str) -> None:
     assert asked in " ".join(question.at_stake for question in first_questions(report(text).questions))

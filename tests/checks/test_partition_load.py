@@ -62,6 +62,7 @@ WITH_OPEN_KEY = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", WITH_OPEN_KEY)
 def test_the_question_for_the_hottest_key_keeps_its_word(name):
     body = WITH_OPEN_KEY[name]

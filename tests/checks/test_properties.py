@@ -44,11 +44,19 @@ from archlint.records import replace
 from archlint.testing import TODAY
 from tests.fixture_cases import all_cases
 
+pytestmark = pytest.mark.tier("ci")
+
 EXCEPTIONS_FILE = Path(__file__).parents[2] / "fixtures" / "sweeps" / "properties.tsv"
 REGISTRY = load_registry()
 CHECKS = [check for check in REGISTRY.checks if check.default]
 GENERATED = 60
-DRAWS = [pytest.param(range(4), id="first"), pytest.param(range(4, 60), id="more", marks=pytest.mark.long)]
+DRAWS = [
+    pytest.param(range(4), id="first"),
+    *(
+        pytest.param(range(start, start + 8), id=f"from-{start}", marks=pytest.mark.tier("ci", one_in=7))
+        for start in range(4, 60, 8)
+    ),
+]
 """Which of the cases of each kind of change are tried, in the order of `_drawn`."""
 
 Route = tuple[str | int, ...]
@@ -442,6 +450,7 @@ def test_saying_more_never_hides(change: str, draw: range) -> None:
     assert _unexcused(_faults(change, mutations, _milder)) == []
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("change", WORSE | NEUTRAL)
 def test_no_check_fails_on_a_changed_sample(change: str) -> None:
     """`_milder` mostly runs only the checks that have findings."""

@@ -95,12 +95,14 @@ def test_all_that_the_code_can_name_is_listed(risk):
     assert {value for value in defined if isinstance(value, Protection | Gap)} == listed
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("protection", "row"), ROW_CASES)
 def test_a_protection_that_suffices_takes_the_finding_away(protection, row):
     assert risks(protection, edited(row["risky"]))
     assert risks(protection, edited(row["risky"], row["suffices"])) == []
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("protection", "row", "name"), GAP_CASES)
 def test_a_protection_that_falls_short_leaves_the_finding_and_it_says_why(protection, row, name):
     gap = next(gap for gap in protection.gaps if gap.name == name)

@@ -42,6 +42,7 @@ def verdict(manifest):
     return {(finding.code, finding.severity) for finding in report.findings if finding.severity >= WARNING}
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("technology", PROXIES)
 def test_one_instance_before_a_slow_service_gets_one_verdict(technology):
     first, *others = map(verdict, spellings(technology, instances=1))

@@ -126,6 +126,7 @@ def backlog_after(peak: float, capacity: float, seconds: int) -> float:
     return waiting
 
 
+@pytest.mark.tier("ci")
 @given(st.integers(541, 3000), st.integers(1, 7200))
 @settings(max_examples=40, deadline=None)
 def test_the_lag_is_passed_within_a_busy_hour(peak: int, lag: int) -> None:

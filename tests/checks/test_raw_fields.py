@@ -58,6 +58,7 @@ def fields_read(source: str) -> Iterator[str]:
                 yield from route.value.split(".")
 
 
+@pytest.mark.tier("ci")
 def test_only_the_exceptions_read_a_field_that_a_model_owns() -> None:
     files = [file for folder in ("checks", "archlint/queries") for file in (ROOT / folder).rglob("*.py")]
     found = {

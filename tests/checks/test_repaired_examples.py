@@ -12,6 +12,7 @@ from archlint.testing import lint
 REGISTRY = load_registry()
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("check", REGISTRY.checks, ids=lambda check: check.code)
 def test_safe_example_passes_all_checks(check: Check) -> None:
     report = lint(page_of(check).safe, registry=REGISTRY)

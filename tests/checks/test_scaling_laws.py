@@ -139,6 +139,7 @@ def test_profiles_weigh_what_is_not_stated(
     assert severities_of(report_of(text, profile), code) == severities[profile]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     "capacity",
     [

@@ -196,6 +196,7 @@ def verdicts(text: str) -> list[str]:
     return [f"{finding.severity.label} {finding.code}" for finding in findings]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("verdict", "text", "risky", "safe"), CASES.values(), ids=CASES)
 def test_one_fact_decides(verdict: str, text: str, risky: str, safe: str) -> None:
     assert verdict in verdicts(text.replace("FACT", risky))

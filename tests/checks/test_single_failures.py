@@ -44,6 +44,7 @@ def test_the_seeded_risks_are_found_and_nothing_else_of_their_kind() -> None:
     assert [(f.code, f.path, f.place.line) for f in found(report)] == expected
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", ["payments-repaired", "parcels", "storefront"])
 def test_healthy_systems_are_silent(name: str) -> None:
     path = SYSTEMS / f"{name}.archlint.yaml"

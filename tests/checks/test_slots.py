@@ -62,6 +62,7 @@ def test_a_call_without_end_is_the_timeouts_finding() -> None:
     assert len(found("PRM092", text)) == 1
 
 
+@pytest.mark.tier("ci")
 @given(st.integers(1, 2000), st.integers(0, 500), st.integers(1, 30))
 @settings(max_examples=25, deadline=None)
 def test_more_load_never_frees_slots(peak: int, more: int, replicas: int) -> None:

@@ -34,6 +34,7 @@ def answers(name):
     return yaml.safe_load(DESIGNS[name].read_bytes()).get("x-answers", {})
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", DESIGNS)
 def test_true_answers_add_no_warning_and_end_the_questions(name):
     given = []

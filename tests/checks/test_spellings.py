@@ -122,6 +122,7 @@ def findings_by_meaning(kind, fields_by_meaning):
     return {meaning: {row for row in rows if name in row[1]} for meaning, name in names.items()}
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("kind", ROLES)
 def test_each_spelling_gets_the_same_findings(kind):
     spellings = {
@@ -138,6 +139,7 @@ def test_each_spelling_gets_the_same_findings(kind):
     assert differences == {}
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("fields", [*SPELLINGS["sqs", "fifo"], *SPELLINGS["sqs", "fifo-high-throughput"]], ids=str)
 def test_the_groups_of_each_fifo_queue_are_a_ceiling(fields):
     standard, fifo = (

@@ -26,12 +26,13 @@ from archlint.records import replace
 from archlint.testing import TODAY
 from tests.fixture_cases import all_cases
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).parents[2]
 REGISTRY = load_registry()
 OF_MANIFESTS = [check for check in REGISTRY.checks if check.code[:3] != "MAN" and is_subject(check.subject)]
 NOTHING = import_sources([])
 CASES = [case for case in all_cases() if case.fires and case.code not in MANIFEST_ERRORS and not case.has_files]
-QUICK = 25
 """`make test` takes one of so many cases."""
 
 NO_DEFAULT = "the configuration of a managed Kafka is kept elsewhere, so of a drafted one no default is assumed"
@@ -77,11 +78,8 @@ def halves(fields, random):
     return files, manifest
 
 
-@pytest.mark.parametrize(
-    "case",
-    [pytest.param(case, marks=pytest.mark.long if number % QUICK else ()) for number, case in enumerate(CASES)],
-    ids=str,
-)
+@pytest.mark.tier("ci", one_in=10)
+@pytest.mark.parametrize("case", CASES, ids=str)
 def test_a_fixture_cut_in_two(case):
     whole, random = read(case.manifest.read_bytes(), "whole").data, Random(str(case))
     live, draft = whole | {"from": "auto"}, {"archlint": 1, "system": {"name": "files"}}
@@ -107,6 +105,7 @@ IMPORTS = ("compose/bookshop", "kubernetes/shop", "terraform", "cloudformation",
 FOLDERS = [ROOT / "examples" / "bookshop", *(ROOT / "fixtures" / "imports" / name for name in IMPORTS)]
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("folder", FOLDERS, ids=lambda path: f"{path.parent.name}/{path.name}")
 def test_real_files_with_the_load_and_some_of_their_fields_in_the_manifest(folder):
     whole, random = (

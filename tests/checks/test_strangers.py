@@ -91,7 +91,8 @@ flows: {buy: {entry: web, peak: 10/s, slo: 99.9999%}, use: {entry: web, peak: 10
 """
 
 
-@pytest.mark.parametrize("size", [40, pytest.param(None, marks=pytest.mark.long)])
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("size", [40, pytest.param(None, marks=pytest.mark.tier("all"))])
 def test_fixtures_get_the_same_findings_alone_and_side_by_side(size: int | None) -> None:
     without_topology = sorted(name for name, text in fixtures().items() if "topology:" not in text)
     names = random.Random(1).sample(without_topology, size or len(without_topology))
@@ -99,7 +100,8 @@ def test_fixtures_get_the_same_findings_alone_and_side_by_side(size: int | None)
     assert [name for name in names if together[name] != said_of(name, lint(fixtures()[name], NOBODY))] == []
 
 
-@pytest.mark.parametrize("size", [15, pytest.param(None, marks=pytest.mark.long)])
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("size", [15, pytest.param(None, marks=pytest.mark.tier("all"))])
 def test_fixtures_with_a_topology_get_the_same_findings_beside_other_places(size: int | None) -> None:
     with_topology = sorted(name for name, text in fixtures().items() if "topology:" in text)
     for name in random.Random(1).sample(with_topology, size or len(with_topology)):
@@ -130,6 +132,7 @@ def wiki(flows: int) -> str:
     )
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("flows", [1, 130])
 def test_a_large_flow_keeps_its_error_beside_a_stranger(flows: int) -> None:
     alone = said_of("shop", lint(shop(200), NOBODY))
@@ -195,6 +198,7 @@ def answers_of(system: str, folder: Path, *texts: str) -> dict[str, list[object]
     }
 
 
+@pytest.mark.tier("ci")
 def test_answers_do_not_change_beside_a_large_stranger(tmp_path: Path, monkeypatch) -> None:
     """The budgets are enough for the small system, and far too small for both."""
     small = {"slo.LARGE": 10, "slo.WORK_OF_ONE": 0, "slo.NEAREST": 0, "slo.SHARES": 100, "review.WORK": 16}

@@ -31,6 +31,7 @@ def test_the_storefront_lints_clean() -> None:
     assert report.faults == ()
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("path", sorted(SYSTEMS.glob("*.archlint.yaml")), ids=lambda path: path.name)
 def test_every_system_is_a_valid_manifest(path: Path) -> None:
     report = report_of(path.name)
@@ -80,6 +81,7 @@ PLANTED = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("is_stated", [True, False], ids=["stated", "left out"])
 @pytest.mark.parametrize("route", PLANTED)
 def test_a_risk_that_is_planted_alone_is_found_or_asked_for_on_the_first_screen(route: str, is_stated: bool) -> None:

@@ -55,6 +55,7 @@ def test_a_slow_dependency_of_an_entry_is_told_once() -> None:
     assert [len(found(code, text)) for code in ("LAW061", "LAW063")] == [1, 0]
 
 
+@pytest.mark.tier("ci")
 @given(st.integers(2, 200), st.integers(0, 200))
 @settings(max_examples=25, deadline=None)
 def test_more_leaves_never_clear_a_fan_out(leaves: int, more: int) -> None:
@@ -150,6 +151,7 @@ def test_retries_count_only_where_timeouts_are_retried() -> None:
     assert [len(found("LAW065", text)) for text in texts] == [0, 1]
 
 
+@pytest.mark.tier("ci")
 @given(st.integers(1, 400), st.integers(0, 400))
 @settings(max_examples=25, deadline=None)
 def test_a_longer_timeout_never_gives_up_more(timeout: int, more: int) -> None:

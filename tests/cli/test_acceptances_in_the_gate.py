@@ -9,6 +9,8 @@ from tests.cli import test_gate
 from tests.cli.test_accepted_places import LIVE, PLAIN, below
 from tests.cli.test_gate import CHART, DATABASE, FILES, SOUND, codes, commit, edit, write
 
+pytestmark = pytest.mark.tier("ci")
+
 repository = test_gate.repository
 gate = test_gate.gate
 
@@ -136,7 +138,6 @@ def shown(archlint, *options, today="2027-02-10"):
     return " ".join(result.out.split())
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("today", ["2027-01-20", "2027-02-10"], ids=["running", "expired"])
 @pytest.mark.parametrize(
     "after",
@@ -166,7 +167,6 @@ def test_a_shortened_waiver_is_not_prolonged(archlint):
     assert "rolonged" not in shown(archlint)
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("format", ["text", "concise", "full", "grouped", "markdown", "github"])
 def test_a_pass_names_the_waivers_that_have_expired(archlint, format):
     commit(until("2027-01-31"))

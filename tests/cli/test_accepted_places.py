@@ -9,6 +9,8 @@ import pytest
 
 from tests.cli.test_gate import CHART, DATABASE, SOUND, edit, write
 
+pytestmark = pytest.mark.tier("ci")
+
 FILE = ".archlint-baseline.json"
 SELECT = ("--select", "OPS010,LAW120")
 OBJECTIVE = ("--objective", "99.9%")
@@ -263,7 +265,7 @@ class Monorepo:
             write(below(root, DOWNLOADED | {".terraform/modules/catalog/main.tf": module}))
 
 
-@pytest.mark.sampled
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("seed", range(6))
 def test_no_reason_is_lost_and_nothing_is_hidden_that_nobody_accepted(archlint, seed):
     chance = random.Random(seed)

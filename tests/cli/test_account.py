@@ -16,6 +16,8 @@ from archlint.engine.live import comparable
 from archlint.report import FORMATS
 from tests.cli.test_gate import CHART, DATABASE, FILES, SOUND, commit, edit, git, repository, workload, write  # noqa: F401
 
+pytestmark = pytest.mark.tier("ci")
+
 GATE = ("check", "--new-since", "HEAD", "--fail-on", "warning", *FILES)
 RELEASE = """\
 apiVersion: helm.toolkit.fluxcd.io/v2
@@ -227,6 +229,7 @@ def test_a_pass_is_one_line_whatever_else_is_unread(archlint):
     assert (result.out, result.err) == ("no finding is new since HEAD; 1 file compared. Passed.\n", "")
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize(
     "change",
     [{}, {"README.md": "Hello"}, {"azure/main.bicep": ""}, {"modules/spare/main.tf": DATABASE}, {"db/main.tf": SOUND}],

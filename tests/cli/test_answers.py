@@ -14,6 +14,8 @@ from click.testing import CliRunner, Result
 
 from archlint.cli.main import group
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).resolve().parents[2]
 SYSTEMS = sorted((ROOT / "fixtures" / "systems").glob("*.archlint.yaml"))
 SCHEMA = json.loads((ROOT / "schemas" / "answers.schema.json").read_text(encoding="utf-8"))
@@ -93,6 +95,7 @@ def test_names_that_nothing_has(shop: str, arguments: tuple[str, ...]) -> None:
         ask("impact", *arguments, shop)
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: file.name.partition(".")[0])
 def test_answers_fit_a_screen_and_their_schema(file: Path) -> None:
     found = document("impact", str(file))
@@ -147,6 +150,7 @@ def test_own_divides_what_was_measured(tmp_path: Path) -> None:
     assert shares == pytest.approx({"web itself": 0.25, "what web needs": 0.75})
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: file.name.partition(".")[0])
 def test_promises_of_real_systems_agree_with_the_check(file: Path) -> None:
     """LAW100 fires only where the flow misses its objective."""
@@ -181,6 +185,7 @@ def test_objectives_come_back_from_openslo(shop: str, tmp_path: Path) -> None:
     assert promises == [{"availability": "99.9%", "window": "30d"}] * 2
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: file.name.partition(".")[0])
 def test_headroom_fits_a_screen(file: Path) -> None:
     walls = document("headroom", str(file), "--today", "2026-12-01")["walls"]

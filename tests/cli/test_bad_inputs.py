@@ -14,6 +14,8 @@ from archlint.engine import exit_codes
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
+pytestmark = pytest.mark.tier("ci")
+
 HEAD = "archlint: 1\nsystem: {name: shop}\n"
 SERVICE = HEAD + "services:\n  checkout:\n    "
 

@@ -15,6 +15,8 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
+pytestmark = pytest.mark.tier("ci")
+
 FILE = ".archlint-baseline.json"
 ONE = "LAW020"
 # 10,000/s x 100 ms are 1,000 requests at once; 12 x 64 are held: an exposure of 1.30.

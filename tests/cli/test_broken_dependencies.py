@@ -11,6 +11,8 @@ import pytest
 
 from archlint.engine.dependencies import broken_dependency
 
+pytestmark = pytest.mark.tier("ci")
+
 BOOKSHOP = Path(__file__).resolve().parents[2] / "examples" / "bookshop"
 
 

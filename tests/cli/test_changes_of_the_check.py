@@ -13,6 +13,8 @@ import pytest
 if TYPE_CHECKING:
     from tests.cli.conftest import Result, Run
 
+pytestmark = pytest.mark.tier("ci")
+
 CODE = "PRM070"
 SAFE = """\
 archlint: 1

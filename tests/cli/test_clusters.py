@@ -8,6 +8,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.tier("ci")
+
 FILES = ("--from", "auto", ".")
 EU, US, OWN = "name: eu", "server: 'https://us.example'", "server: 'https://kubernetes.default.svc'"
 

@@ -9,6 +9,8 @@ import pytest
 
 from archlint.cli import comment
 
+pytestmark = pytest.mark.tier("ci")
+
 OLD_MARK = "<!-- archlint report -->"
 
 

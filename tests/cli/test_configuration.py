@@ -22,6 +22,8 @@ from archlint.report import FORMATS
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
+pytestmark = pytest.mark.tier("ci")
+
 UNKNOWN_TECHNOLOGY = "MAN015"
 ROOT = Path(__file__).resolve().parents[2]
 GUIDE = ROOT / "docs" / "configuration.md"

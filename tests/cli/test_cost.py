@@ -13,6 +13,8 @@ from click.testing import CliRunner, Result
 
 from archlint.cli.main import group
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).resolve().parents[2]
 SHOP = str(ROOT / "fixtures" / "costs" / "shop.archlint.yaml")
 ANSWERS = json.loads((ROOT / "schemas" / "answers.schema.json").read_text(encoding="utf-8"))

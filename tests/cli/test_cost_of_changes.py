@@ -12,6 +12,8 @@ from archlint.analysis.costs.tariff import Tariff
 from archlint.cli.main import main
 from archlint.knowledge.catalogue import Catalogue
 
+pytestmark = pytest.mark.tier("ci")
+
 STACK = """\
 variable "open" {}
 resource "aws_instance" "desk" {

@@ -11,6 +11,8 @@ import pytest
 
 from archlint.cli.main import main
 
+pytestmark = pytest.mark.tier("ci")
+
 COUPONS = (Path(__file__).resolve().parents[2] / "fixtures" / "costs" / "coupons.archlint.yaml").read_text()
 PHOTOS = """\
 archlint: 1

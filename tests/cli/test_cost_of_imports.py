@@ -12,6 +12,8 @@ import yaml
 from archlint.analysis.costs.options import MODES, QUANTITIES, VARIANTS
 from archlint.importers.drafting.resource_kinds import KINDS
 
+pytestmark = pytest.mark.tier("ci")
+
 H = 730
 
 

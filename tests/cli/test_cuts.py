@@ -15,6 +15,8 @@ from archlint.production.safeguards import cut_of
 from tests.cli.test_gate import CHART, FILES, codes, gate, repository  # noqa: F401
 from tests.cli.test_weakened_safeguards import change, compose, fly, item, objects, resource, scaler, terraform, worker
 
+pytestmark = pytest.mark.tier("ci")
+
 # ruff: noqa: F811
 GATE = ("check", *FILES, "--new-since", "HEAD", "--fail-on", "warning")
 BUCKET = resource("aws_s3_bucket")

@@ -12,6 +12,8 @@ from click.testing import CliRunner, Result
 
 from archlint.cli.main import group
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).resolve().parents[2]
 ANSWERS = json.loads((ROOT / "schemas" / "answers.schema.json").read_text(encoding="utf-8"))
 REQUIREMENTS = json.loads((ROOT / "schemas" / "requirements.schema.json").read_text(encoding="utf-8"))

@@ -9,6 +9,8 @@ import pytest
 
 from archlint.cli.main import main
 
+pytestmark = pytest.mark.tier("ci")
+
 SHOP = """\
 archlint: 1
 system: {name: shop}

@@ -14,6 +14,8 @@ from tests.cli.test_gate import CHART, commit, edit, git, write
 from tests.cli.test_productions import APPLICATION, BASE, DISRUPTION_BUDGET, STACK, WEB
 from tests.cli.test_unaffected_productions import HOOK
 
+pytestmark = pytest.mark.tier("ci")
+
 repository = test_gate.repository
 hook = test_unaffected_productions.hook
 
@@ -249,7 +251,7 @@ EDITS = [
 PLAIN = for_each({"clusters/NAME/web.yaml": WEB})
 
 
-@pytest.mark.long
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("seed", range(4))
 def test_random_edits_give_the_same_output_as_drafting_all(same_as_drafting_all, seed):
     chance = random.Random(seed)

@@ -6,6 +6,8 @@ import json
 
 import pytest
 
+pytestmark = pytest.mark.tier("ci")
+
 SIZINGS = {
     "Netflix, a million writes": ("cassandra", "m5.xlarge", 285, "writes", 1e6),
     "PostgresBench on RDS": ("postgresql", "db.m6g.xlarge", 2, "writes", 4700),

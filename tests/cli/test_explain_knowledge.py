@@ -15,6 +15,8 @@ from archlint.knowledge.catalogue import Catalogue
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
+pytestmark = pytest.mark.tier("ci")
+
 LAWS = [law.id for law in Catalogue().laws()]
 TECHNOLOGY = """
 slug: acmedb

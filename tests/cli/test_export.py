@@ -16,6 +16,8 @@ from tests.cli import teams
 from tests.cli.teams import BILLING, SHOP
 from tests.cli.test_own_catalogue import TECHNOLOGY
 
+pytestmark = pytest.mark.tier("ci")
+
 company = teams.company
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -48,6 +50,7 @@ def findings(company, folder: str) -> list[tuple]:
     return sorted((found["code"], found["path"], found["severity"], found["exposure"] or 0) for found in shown)
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize(
     "source", [*SYSTEMS, ROOT / "examples/bookshop", ROOT / "examples/notes"], ids=lambda p: p.name
 )

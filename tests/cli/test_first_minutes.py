@@ -9,6 +9,8 @@ import yaml
 
 from archlint.cli.main import main
 
+pytestmark = pytest.mark.tier("ci")
+
 HEAD = "archlint: 1\nsystem: {name: ferry}\n"
 LIVE = HEAD + "from: auto\n"
 RUN = """resource "google_cloud_run_v2_service" "desk" {

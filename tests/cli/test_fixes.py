@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).resolve().parents[2]
 GATE = ("--new-since", "HEAD", "--fail-on", "warning", "--allow-new-ignores")
 LIVE = "archlint: 1\nfrom: auto\nsystem: {name: shop, slo: 99.9%}\n"
@@ -134,6 +136,7 @@ def test_each_example_is_followed() -> None:
     assert examples - EDITS.keys() == without_findings
 
 
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("example", EDITS)
 def test_following_each_fix_leaves_no_warning(risks, example: str) -> None:
     copy_example(example)

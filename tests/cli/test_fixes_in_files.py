@@ -14,6 +14,8 @@ from archlint.knowledge.parsing import rows_of
 from archlint.plugin import WARNING
 from archlint.testing import lint
 
+pytestmark = pytest.mark.tier("ci")
+
 LIVE = "archlint: 1\nfrom: auto\nsystem: {name: shop, slo: 99.9%}\n"
 TODAY = datetime.date(2026, 11, 20)
 CHOICE = re.compile(r"<([^<|]*)\|([^>]*)>")

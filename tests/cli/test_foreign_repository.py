@@ -23,6 +23,8 @@ from archlint.importers import SOURCES
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
+pytestmark = pytest.mark.tier("ci")
+
 SECRET = "tulip-7431"
 MANIFEST = "archlint: 1\nsystem: {name: shop}\nservices: {web: {replicas: 3}}\n"
 CANARIES = {

@@ -18,6 +18,8 @@ from archlint.report import FORMATS
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).resolve().parents[2]
 DATED = ("--today", "2026-11-15")
 MISSPELT = "archlint: 1\nsystem: {name: shop}\nservices:\n  checkout:\n    replcas: 2\n"
@@ -108,6 +110,7 @@ def test_a_sarif_report_describes_the_rules_of_its_results(archlint: Run, folder
     assert rules == sorted({result["ruleId"] for result in sarif["runs"][0]["results"]}) == ["MAN002"]
 
 
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize(
     ("options", "seeds"), [((), ("1", "2")), (("--show-unknown",), ("1", "2", "3"))], ids=["plain", "all questions"]
 )

@@ -12,6 +12,8 @@ import pytest
 
 from archlint.engine.comparing.edits.lines import stated_on
 
+pytestmark = pytest.mark.tier("ci")
+
 GATE = ("check", "--new-since", "HEAD", "--fail-on", "warning", "--format", "json")
 FILES = ("--from", "auto", ".", "--objective", "99.9%")
 

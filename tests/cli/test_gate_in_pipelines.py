@@ -15,6 +15,8 @@ from archlint.files.hook import base_of_hook
 from archlint.files.overlay import File, Overlay
 from tests.cli.test_gate import DATABASE, FILES, GATE, SOUND, codes, commit, gate, repository, write  # noqa: F401
 
+pytestmark = pytest.mark.tier("ci")
+
 # ruff: noqa: F811
 
 

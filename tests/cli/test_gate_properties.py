@@ -13,6 +13,8 @@ from tests.cli import test_gate
 from tests.cli.test_gate import DATABASE, FILES, LIVE, change, commit, replicas, write
 from tests.cli.test_what_is_new import COMPOSE, POOLS, SCALER, pools, server
 
+pytestmark = pytest.mark.tier("ci")
+
 gate, repository = test_gate.gate, test_gate.repository
 
 Files = dict[str, str]

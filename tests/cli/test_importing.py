@@ -13,6 +13,8 @@ import pytest
 from archlint.engine import exit_codes
 from archlint.manifest.loading import load
 
+pytestmark = pytest.mark.tier("ci")
+
 Run = Callable[..., Any]
 
 MODEL = """\

@@ -19,6 +19,8 @@ from archlint.importers.expanders.helm import budget
 from archlint.importers.expanders.helm.rendering import Rendering
 from tests.cli.test_gate import git, write
 
+pytestmark = pytest.mark.tier("ci")
+
 GATE = ("--new-since", "HEAD")
 SOURCES = ("--from", "auto", "--objective", "99.9%")
 SECRET = "correct-horse-7391"
@@ -245,6 +247,7 @@ def fill(archlint):
     return lambda: archlint("check", "--today", "2026-11-15", *SOURCES)
 
 
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("format", ["json", "text", "full", "sarif"])
 @pytest.mark.usefixtures("parts")
 def test_a_commit_that_touches_nothing_deployed_drafts_nothing(work, format):
@@ -288,6 +291,7 @@ def test_files_that_no_reader_looks_for_come_and_go_without_a_draft(work, fill):
     assert work(*SOURCES, *GATE, "--no-cache") == (1, 3)
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize(
     ("name", "text"),
     [
@@ -322,6 +326,7 @@ def test_an_edit_renders_only_its_release_though_the_others_move(work):
     assert work(*GATE) == (0, 0)
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("step", EDITS_OF_PARTS, ids=lambda step: step[0])
 @pytest.mark.usefixtures("parts")
 def test_an_edit_expands_only_the_roots_that_read_it(work, fill, step):
@@ -396,6 +401,7 @@ def test_kept_releases_use_up_the_steps_of_the_repository(work, fill, archlint, 
     assert work(*SOURCES) == (1, 1)
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("seed", range(4))
 @pytest.mark.usefixtures("parts")
 def test_random_edits_give_the_same_bytes(work, seed):
@@ -433,6 +439,7 @@ PLANTED = {
 }
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("how", PLANTED)
 def test_no_password_is_in_the_cache_or_the_log(work, archlint, cache, monkeypatch, how):
     Path("archlint.yaml").write_text(LIVE)

@@ -18,6 +18,8 @@ from archlint.plugin import WARNING, Check, Finding, Iterator, Options, Service,
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).resolve().parents[2]
 
 

@@ -12,6 +12,8 @@ from archlint.importers import SOURCES
 from archlint.manifest import shapes
 from archlint.manifest.models.live import FromSpec, SourceName
 
+pytestmark = pytest.mark.tier("ci")
+
 HEAD = "archlint: 1\nfrom: auto\nsystem: {name: shop, slo: 99.9%}\n"
 LOADED = "services:\n  web:\n    load: {peak: 800/s}\n    capacity: {per_replica: 200/s}\n"
 DATABASE = """\

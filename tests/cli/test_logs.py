@@ -13,6 +13,8 @@ from archlint.report import FORMATS
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
+pytestmark = pytest.mark.tier("ci")
+
 COMMANDS = (
     "##[stop-commands]x",
     "##vso[task.setvariable variable=PATH]x",

@@ -10,6 +10,8 @@ import pytest
 from tests.cli.test_gate import FILES, codes, gate, not_judged, repository  # noqa: F401
 from tests.cli.test_weakened_safeguards import change, resource, terraform
 
+pytestmark = pytest.mark.tier("ci")
+
 # ruff: noqa: F811
 GATE = ("check", *FILES, "--new-since", "HEAD", "--fail-on", "warning")
 URL = "env: [{name: DATABASE_URL, value: 'postgres://%s/shop'}]"

@@ -17,6 +17,8 @@ from archlint.version import VERSION
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
+pytestmark = pytest.mark.tier("ci")
+
 HEAVY = ("pydantic", "yaml", "jsonschema", "rich", "importlib.metadata")
 
 

@@ -15,6 +15,8 @@ from archlint.cli.main import main
 from archlint.cli.progress import progress
 from archlint.importers.selection.files import Files
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).resolve().parents[2]
 CLEAN = "archlint: 1\nsystem: {name: shop}\n"
 RISKY = """

@@ -10,6 +10,8 @@ import pytest
 from archlint.engine.registration import load_registry
 from archlint.testing import lint
 
+pytestmark = pytest.mark.tier("ci")
+
 MANIFEST = """\
 archlint: 1
 system: {name: shop}

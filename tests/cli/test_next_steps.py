@@ -4,6 +4,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.tier("ci")
+
 CLUSTER = """\
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: edge},
  spec: {template: {metadata: {labels: {app: edge}}, spec: {containers: [{name: a, image: "traefik:3"}]}}}}

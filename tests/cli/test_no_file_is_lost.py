@@ -15,6 +15,8 @@ import pytest
 from archlint.cli import output
 from archlint.cli.main import COMMANDS, group
 
+pytestmark = pytest.mark.tier("ci")
+
 OLD = Path(__file__).with_name("written_by_0.1")
 SHOP = """\
 archlint: 1

@@ -10,6 +10,8 @@ from tests.cli.test_gate import CHART, FILES, codes, gate, repository, write  # 
 from tests.cli.test_lost_links import cluster, service, workload
 from tests.cli.test_weakened_safeguards import change, resource, terraform
 
+pytestmark = pytest.mark.tier("ci")
+
 # ruff: noqa: F811
 APPLICATION = {
     "Dockerfile": 'FROM python:3.13\nCOPY . .\nCMD ["gunicorn", "--workers", "3", "shop.wsgi"]\n',

@@ -12,6 +12,8 @@ from archlint.report import FORMATS
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
+pytestmark = pytest.mark.tier("ci")
+
 S = "zq7kx9"
 MANIFEST = "archlint: 1\nsystem: {name: shop}\nservices: {web: {replicas: 1}}\n"
 
@@ -73,6 +75,7 @@ def test_the_value_of_a_secret_is_not_repeated_where_it_is_wrong(archlint: Run, 
         assert S not in result.out + result.err
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("format", FORMATS)
 @pytest.mark.parametrize(
     "secret",

@@ -7,6 +7,8 @@ import subprocess
 
 import pytest
 
+pytestmark = pytest.mark.tier("ci")
+
 SERVICES = """\
 apiVersion: apps/v1
 kind: Deployment

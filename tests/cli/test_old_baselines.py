@@ -9,6 +9,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.tier("ci")
+
 OLD = Path(__file__).with_name("old_baselines")
 FILE = ".archlint-baseline.json"
 SELECT = ("--select", "OPS010,LAW120,LAW020,PRM072")

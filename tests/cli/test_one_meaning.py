@@ -11,6 +11,8 @@ from tests.cli import test_gate
 from tests.cli.test_accepted_places import PLAIN
 from tests.cli.test_gate import CHART, LIVE, commit, edit, git, write
 
+pytestmark = pytest.mark.tier("ci")
+
 repository = test_gate.repository
 
 REGIONS = CHART | {"chart/values-prod-eu.yaml": "replicaCount: 8\n", "chart/values-prod-us.yaml": "replicaCount: 2\n"}
@@ -71,7 +73,6 @@ def commit_of(name):
     return subprocess.run(["git", "rev-parse", name], check=True, capture_output=True, text=True).stdout.strip()
 
 
-@pytest.mark.sampled
 @pytest.mark.parametrize("way", ["merge", "rebase", "reset"])
 @pytest.mark.parametrize(
     ("published", "code"), [("upstream/main", 0), ("origin/release", 0), (None, 1)], ids=["fork", "branch", "local"]

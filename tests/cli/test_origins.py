@@ -13,6 +13,8 @@ from archlint.importers.reading.files import ParsedFile
 from archlint.manifest.loading import load
 from archlint.production.parts import Origin
 
+pytestmark = pytest.mark.tier("ci")
+
 # 400/s x 80ms are 32 requests at once, in 4 x 4 slots. 4 x 30 connections go to a store that takes 100.
 SHOP = """\
 archlint: 1

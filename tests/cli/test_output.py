@@ -11,6 +11,8 @@ import pytest
 from archlint.cli.output import options_for_terminal, to_file, to_stdout, use_color
 from archlint.files.errors import UsageError
 
+pytestmark = pytest.mark.tier("ci")
+
 
 class Terminal(io.StringIO):
     def isatty(self) -> bool:

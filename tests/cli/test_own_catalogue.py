@@ -14,6 +14,8 @@ from archlint.knowledge.catalogue import Catalogue
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
+pytestmark = pytest.mark.tier("ci")
+
 TECHNOLOGY = """\
 slug: abacus
 name: Abacus

@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.tier("ci")
+
 AUDIT = ("check", "--from", "auto", ".", "--objective", "99.9%")
 
 

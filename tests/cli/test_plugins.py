@@ -15,6 +15,8 @@ from archlint.version import VERSION
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
+pytestmark = pytest.mark.tier("ci")
+
 CHECK = """
 from archlint.plugin import *
 COST = Extension("x-cost", {})

@@ -14,6 +14,8 @@ from archlint.importers.expanders.helm.rendering import Rendering
 from tests.cli import test_gate
 from tests.cli.test_gate import CHART, DATABASE, FILES, LIVE, SOUND, codes, commit, edit, git, not_judged, write
 
+pytestmark = pytest.mark.tier("ci")
+
 repository = test_gate.repository
 gate = test_gate.gate
 

@@ -14,6 +14,8 @@ from tests.cli.test_gate import commit as commit_files
 from tests.cli.test_gate import write as write_files
 from tests.cli.test_weakened_safeguards import EDIT, fly, item, objects, resource, terraform, worker
 
+pytestmark = pytest.mark.tier("ci")
+
 
 def judge(archlint, files: dict[str, str], *options: str) -> tuple[list[str], list[str], list[str]]:
     """Make the edit. Return the codes that stop it, the files that are not judged, and the codes that it fixes."""

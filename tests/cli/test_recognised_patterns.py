@@ -13,6 +13,8 @@ from archlint.engine import exit_codes
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
+pytestmark = pytest.mark.tier("ci")
+
 MANIFEST = """\
 archlint: 1
 system: {name: shop}

@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.tier("ci")
+
 RECORDED = Path(__file__).with_name("released_types.txt")
 SCHEMAS = Path(__file__).parents[2] / "schemas"
 TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "integer", float: "number"}

@@ -8,6 +8,8 @@ from archlint.knowledge.parsing import rows_of
 from tests.cli.test_gate import FILES, gate, repository, write  # noqa: F401
 from tests.cli.test_weakened_safeguards import REMOTE, change, item, objects, resource, terraform, worker
 
+pytestmark = pytest.mark.tier("ci")
+
 # ruff: noqa: F811
 STORES = (*FILES, "--select", "CHG001")
 REPLACED = [

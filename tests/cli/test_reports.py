@@ -16,6 +16,8 @@ from archlint.report import FORMATS
 if TYPE_CHECKING:
     from tests.cli.conftest import Run
 
+pytestmark = pytest.mark.tier("ci")
+
 OLD_REPORTS = Path(__file__).with_name("old_reports")
 MANIFEST = "archlint: 1\nsystem: {name: shop}\nservices: {web: {replicas: 3}}\n"
 USERS_FILES = (
@@ -82,6 +84,7 @@ def test_the_reports_of_a_configuration_are_withdrawn_too(archlint: Run) -> None
     assert not Path("second").exists()
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("format", FORMATS)
 @pytest.mark.parametrize("text", USERS_FILES)
 def test_a_configured_report_replaces_no_other_file(format: str, text: str, archlint: Run) -> None:
@@ -95,6 +98,7 @@ def test_a_configured_report_replaces_no_other_file(format: str, text: str, arch
     assert Path("second").exists()
 
 
+@pytest.mark.tier("ci", one_in=5)
 @pytest.mark.parametrize("format", FORMATS)
 @pytest.mark.parametrize(
     "options",

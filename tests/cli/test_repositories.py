@@ -59,6 +59,7 @@ def roles(archlint):
     return {entry["path"]: entry["role"] for entry in inventory["entries"]}
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("production", "other"),
     [
@@ -162,6 +163,7 @@ class TestEnvironments:
     def test_the_option_chooses_another(self, archlint, name, count):
         assert replicas(archlint, "--env", name) == {"web": count}
 
+    @pytest.mark.tier("ci")
     def test_the_configuration_chooses_for_all_commands(self, archlint):
         Path("archlint.toml").write_text('env = "staging"\n')
         assert replicas(archlint) == {"web": 2}
@@ -200,6 +202,7 @@ def test_files_for_developers_alone_give_no_verdict(archlint, repository):
     assert "(--env): dev" in result.out
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("model", [{}, {"catalog-info.yaml": CATALOG}], ids=["alone", "with a catalog"])
 @pytest.mark.parametrize("format", FORMATS)
 def test_an_unread_deployment_is_never_an_all_clear(archlint, repository, model, format):
@@ -212,6 +215,7 @@ def test_an_unread_deployment_is_never_an_all_clear(archlint, repository, model,
     assert (allowed.code, allowed.out) == (0, result.out)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("name", "text", "form"),
     [
@@ -275,6 +279,7 @@ def test_the_starter_describes_nothing_until_it_is_filled_in(archlint, repositor
     assert "describes nothing" not in archlint("check").out
 
 
+@pytest.mark.tier("ci")
 def test_the_first_screen_of_many_workloads_names_what_most_depend_on(archlint, repository):
     shared = "zone-of-the-long-named-shared-session-store-primary"
     apps = {f"apps/a{n}.yaml": workload(f"app{n}", address=f"http://{shared}" if n < 12 else None) for n in range(40)}
@@ -313,6 +318,7 @@ def test_a_mistake_stands_before_a_choice(archlint, repository):
     assert "LAW120" in out
 
 
+@pytest.mark.tier("ci")
 def test_a_draft_gets_the_verdict_of_its_sources(archlint, repository):
     repository({"all.yaml": workload("web", 3, address="http://api") + workload("api", 3, address="http://web")})
     Path("in.yaml").write_text(

@@ -8,6 +8,8 @@ import pytest
 
 from tests.importers.helm_charts import CHART, write
 
+pytestmark = pytest.mark.tier("ci")
+
 CATALOG = """\
 apiVersion: backstage.io/v1alpha1
 kind: Component

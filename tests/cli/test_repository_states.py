@@ -14,6 +14,8 @@ import pytest
 
 from tests.cli.test_gate import commit, git, write
 
+pytestmark = pytest.mark.tier("ci")
+
 GATE = ("check", "--new-since", "HEAD", "--fail-on", "warning", "--allow-new-ignores")
 MANIFEST = "archlint: 1\nsystem: {name: shop, slo: 99.9%}\nservices: {web: {replicas: COUNT}}\n"
 MANIFEST += "flows: {buy: {entry: web, slo: 99.9%}}\n"
@@ -160,6 +162,7 @@ PASSED = (0, [], [])
 STOPPED = (1, ["LAW120"], [])
 
 
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("state", STATES)
 def test_a_harmful_edit_stops_and_a_harmless_one_passes(archlint, form, state, monkeypatch):
     STATES[state]()

@@ -8,6 +8,8 @@ import pytest
 
 from tests.cli.test_gate import FILES, READS_KEY, SOUND, commit, repository, write  # noqa: F401
 
+pytestmark = pytest.mark.tier("ci")
+
 PIN = "77110701"
 HEAD = "apiVersion: v1\nkind: Secret\nmetadata: {name: login}\n"
 FROZEN = HEAD + "immutable: true\n"

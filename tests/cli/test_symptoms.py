@@ -10,6 +10,8 @@ from archlint.cli.topics import explain_topic as page_of
 from archlint.engine.registration import load_registry
 from archlint.knowledge.problems.errors import common_errors, common_errors_in
 
+pytestmark = pytest.mark.tier("ci")
+
 
 def explained(text, capsys, *options):
     code = main(["explain", text, *options])

@@ -11,6 +11,8 @@ from archlint.engine.teams import links
 from tests.cli import teams
 from tests.cli.teams import BILLING, COMPOSE, SHOP, STOCK, codes
 
+pytestmark = pytest.mark.tier("ci")
+
 company = teams.company
 
 MORE_LOAD = ("shop/archlint.yaml", "share: 50%", "share: 100%")  # 500/s on 6 x 100/s is 83% busy

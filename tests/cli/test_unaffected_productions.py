@@ -12,6 +12,8 @@ from archlint.engine.live import comparable
 from tests.cli import test_gate
 from tests.cli.test_gate import CHART, FILES, SOUND, commit, edit, git, write
 
+pytestmark = pytest.mark.tier("ci")
+
 repository = test_gate.repository
 
 HOOK = ("check", *FILES, "--new-since", "HEAD", "--fail-on", "warning", "--no-cache")
@@ -190,7 +192,7 @@ EDITS = [
 ]
 
 
-@pytest.mark.long
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("seed", range(2))
 def test_random_edits_give_the_same_verdict_as_drafting_all(archlint, monkeypatch, seed):
     def outcome(*, drafts_all: bool) -> tuple[object, ...]:

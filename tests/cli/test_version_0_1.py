@@ -14,6 +14,8 @@ from archlint.cli.main import group
 from archlint.manifest.text.reader import read
 from archlint.manifest.validation import validate
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).resolve().parents[2]
 RECORDED = Path(__file__).with_name("version_0.1")
 HEAD = {"archlint": 1, "system": {"name": "shop"}}

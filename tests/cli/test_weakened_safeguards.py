@@ -15,6 +15,8 @@ from archlint.knowledge.parsing import rows_of
 from archlint.production.safeguards import weakened_safeguard
 from tests.cli.test_gate import CHART, FILES, codes, commit, gate, git, repository, write  # noqa: F401
 
+pytestmark = pytest.mark.tier("ci")
+
 # ruff: noqa: F811
 EDIT = re.compile(r"<([^<>|]*)\|([^<>|]*)>")
 

@@ -13,6 +13,8 @@ from tests.cli.test_gate_properties import SYSTEMS, read
 from tests.cli.test_lost_links import cluster, project, service, workload
 from tests.cli.test_weakened_safeguards import change
 
+pytestmark = pytest.mark.tier("ci")
+
 # ruff: noqa: F811
 BLOCK = r"(?m)^( +)[\w-]+:\n(?=(?:\1 .*\n)*?\1 {1,4}%s)(?:\1 .*\n|\n)+"
 RETIREMENTS = {
@@ -42,6 +44,7 @@ def retirements(files: dict[str, str]) -> Iterator[tuple[str, str, str]]:
                 )
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("system", EXAMPLES)
 def test_to_delete_or_switch_off_one_workload_or_trigger_fixes_nothing(archlint, system):
     files = EXAMPLES[system]

@@ -71,6 +71,7 @@ def test_the_manual_lists_the_reasons_in_their_order():
     assert re.findall(r"^\| ([a-z ]+) \|", table, re.MULTILINE) == [reason.name for reason in REASONS]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("after", "is_new"),
     [
@@ -94,6 +95,7 @@ def test_the_finding_of_a_host_stays_when_its_first_service_leaves(gate):
     assert "LAW124" not in fixed(gate)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("before", "after", "stops", "fixes"),
     [(100, 80, [], ["LIM002"]), (100, 50, [], ["LIM002"]), (89, 91, ["LIM002"], []), (50, 80, ["LIM003"], [])],
@@ -118,6 +120,7 @@ def test_a_limit_that_becomes_unknown_is_not_fixed(gate):
     assert (gate(), fixed(gate)) == ([], [])
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("most", [5, 10])
 def test_a_higher_maximum_is_no_worse_but_a_lower_count_is(gate, most):
     commit({"web.yaml": server("web", 4), "scaler.yaml": SCALER % most})
@@ -127,6 +130,7 @@ def test_a_higher_maximum_is_no_worse_but_a_lower_count_is(gate, most):
     assert codes(gate(*FILES)) == ["OPS093"]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("name", "stops"), [("carts", False), ("carts[each.key]", False), ("orders", True)])
 def test_an_imported_resource_ran_before(gate, name, stops):
     commit({"main.tf": SOUND})
@@ -141,6 +145,7 @@ def test_an_old_import_block_excuses_no_edit(gate):
     assert "OPS010" in codes(gate(*FILES))
 
 
+@pytest.mark.tier("ci")
 def test_the_copy_of_a_remote_base_is_not_new_but_a_stranger_is(gate):
     remote = "https://git.example/team/base?ref=v1"
     commit({"prod/kustomization.yaml": f"resources:\n- {remote}\n- web.yaml\n", "prod/web.yaml": server("web")})
@@ -152,6 +157,7 @@ def test_the_copy_of_a_remote_base_is_not_new_but_a_stranger_is(gate):
     assert {finding["component"] for finding in gate(*FILES)} == {"billing"}
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("days", "stops"), [(0, False), (7, True)])
 def test_the_copy_of_a_remote_module_is_not_new_but_another_input_is(gate, days, stops):
     call = SOUND + 'module "carts" {\n  source = "%s"\n  days = %d\n}\n'
@@ -171,6 +177,7 @@ COMPOSE = "services:\n  web: {image: web, ports: ['80']}\n  orders:\n    image: 
 POSTGRES = server("web") + "---\n" + server("orders", image="postgres:17\n          args: [sh, -c, 'postgres %s']")
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("name", "text"), [("compose.yaml", COMPOSE), ("all.yaml", POSTGRES)], ids=["compose", "pod"])
 @pytest.mark.parametrize(
     ("before", "stops"), [("-c work_mem=${MEMORY}", True), ("-c max_connections=${MOST} -c work_mem=4MB", False)]
@@ -181,6 +188,7 @@ def test_a_variable_excuses_only_its_own_value(gate, name, text, before, stops):
     assert ("LAW022" in codes(gate())) == stops
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("siblings", "count", "stops"), [(2, 3, []), (1, 3, ["LIM190"]), (2, 1, ["LAW120"])])
 def test_a_new_service_may_lack_a_practice_like_its_siblings(gate, siblings, count, stops):
     commit({f"{name}.yaml": server(name, count) for name in ("web", "api")[:siblings]})
@@ -196,6 +204,7 @@ def test_an_old_service_may_not_give_up_a_practice(gate):
     assert codes(gate(*FILES)) == ["LIM190"]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("bound", "count", "is_listed"), [("", 2, True), ("", 3, False), (", at: 5", 2, False)])
 def test_what_is_accepted_without_a_bound_is_listed_when_it_gets_worse(archlint, bound, count, is_listed):
     waiver = f"waivers: [{{check: LAW130, path: services.web, reason: soon, owner: web, until: 2999-01-01{bound}}}]\n"
@@ -213,6 +222,7 @@ def test_only_the_edit_that_a_finding_follows_from_is_named(gate):
     assert edits_of(gate("--select", "LIM002")) == [("web.yaml", 5, "replicas", "10")]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("file", "prefix", "stops"), [("carts/moved.tf", "module.db.", False), ("db/moved.tf", "", True)]
 )
@@ -263,6 +273,7 @@ resource "aws_lambda_function_url" "web" {
 """
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("before", "edits"), [("var.zones", []), ("true", [("multi_az", "true")])])
 def test_a_finding_on_a_caller_follows_from_a_line_that_states_two_fields(gate, before, edits):
     text = 'variable "zones" {}\n' + CALLER + re.sub(r"multi_az *= true", "multi_az = %s", SOUND)

@@ -19,6 +19,8 @@ from archlint.files.inventory import Contents
 from archlint.importers.selection import folder
 from tests.cli.test_gate import SOUND, commit, git, repository, write  # noqa: F401
 
+pytestmark = pytest.mark.tier("ci")
+
 BOOKSHOP = Path(__file__).resolve().parents[2] / "examples" / "bookshop"
 ROOT = r"C:\src\shop"
 

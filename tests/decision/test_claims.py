@@ -20,6 +20,8 @@ from archlint.manifest.units import parse_duration
 from archlint.plugin import INFO
 from archlint.report.answers.design_text import design_text
 
+pytestmark = pytest.mark.tier("ci")
+
 TODAY = datetime.date(2026, 12, 1)
 
 
@@ -33,7 +35,8 @@ def designed(text):
     return design(asked_in(text), Request(TODAY))
 
 
-@pytest.mark.parametrize("seed", [*range(3), *(pytest.param(seed, marks=pytest.mark.long) for seed in range(3, 30))])
+@pytest.mark.tier("ci", one_in=8)
+@pytest.mark.parametrize("seed", range(30))
 def test_the_consumers_of_each_broker_keep_up(seed):
     dice = random.Random(seed)
     rate = dice.choice([40, 300, 1000, 6000, 30_000])

@@ -21,6 +21,8 @@ from archlint.engine.session import run
 from archlint.plugin import ERROR
 from archlint.records import replace
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).resolve().parents[2]
 FILES = sorted((ROOT / "fixtures" / "requirements").glob("*.requirements.yaml"))
 TODAY = datetime.date(2026, 12, 1)
@@ -52,11 +54,11 @@ def option(found: Design, kind: str) -> str:
 
 
 NAMES = [file.name.partition(".")[0] for file in FILES]
-UNLIKE = ("analytics", "bank", "chat", "feed", "payments")
 """Together they have every kind of part."""
 
 
-@pytest.mark.parametrize("name", [one if one in UNLIKE else pytest.param(one, marks=pytest.mark.slow) for one in NAMES])
+@pytest.mark.tier("ci", one_in=3)
+@pytest.mark.parametrize("name", NAMES)
 def test_each_set_gives_a_manifest_that_meets_it(name: str) -> None:
     found = design_in(name)
     assert found.outcome == "designed"
@@ -137,6 +139,7 @@ IMPOSSIBLE = {
 }
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("name", IMPOSSIBLE)
 def test_what_cannot_be_met_together(name: str) -> None:
     """The fewest constraints; without any one of them there is a design."""
@@ -176,7 +179,6 @@ def test_the_same_requirements_give_the_same_bytes() -> None:
     assert designed(asked_in(text)) == design_in("chat")
 
 
-@pytest.mark.slow
 def test_alternatives_beat_each_other_in_something() -> None:
     found = designed(asked_in("peak: 500/s\ndomain: chat\ndata: 1TB\nobjective: 99.9%\n"), alternatives=5)
     assert found.proposal is not None
@@ -257,7 +259,7 @@ BY_A_TEST |= {"AtMostOnceDelivery", "TotalOrder"}  # this design has no messages
 BY_A_TEST |= {"PerKeyOrder"}  # its readers ask the store, not the queue
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci", one_in=13)
 @pytest.mark.parametrize("capability", sorted(MEANS))
 def test_each_capability_has_a_design(capability: str) -> None:
     label = capability + {"BoundedStaleness": "(5s)", "FaultTolerance": "(2)"}.get(capability, "")
@@ -265,7 +267,7 @@ def test_each_capability_has_a_design(capability: str) -> None:
     assert [row.asked for row in found.validation if row.verdict != "met"] == [label] * (capability in BY_A_TEST)
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("name", ["payments", "chat", "iot"])
 def test_no_design_costs_less_than_the_bound_that_prunes_it(name: str) -> None:
     asked = asked_in((ROOT / "fixtures" / "requirements" / f"{name}.requirements.yaml").read_text("utf-8"))
@@ -319,7 +321,7 @@ def test_what_only_code_shows_gets_its_parts_and_stays_open() -> None:
         assert part in found.manifest
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("text", ["peak: 500/s, domain: saas", "peak: 40k/s, domain: feed, objective: 99.9%"])
 def test_pruning_loses_no_design_of_the_front(text: str) -> None:
     search = Search(asked_in(f"{{{text}}}"), judge())

@@ -17,6 +17,8 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.planning.regions import provider_at
 from archlint.report.answers.design_text import design_text
 
+pytestmark = pytest.mark.tier("ci")
+
 SURGE = "domain: booking, peak: 150/s, surge: 500x, objective: 99.9%, budget: 3000 USD/month"
 PARTNER = "peak: 400/s, objective: 99.9%, latency_p99: 300ms, externals: [{name: post, latency_p99: 2s LATER}]"
 WALLETS = "domain: wallet, peak: 2k/s, latency_p99: 15ms, regions: [us-west-2, ap-south-1]"
@@ -53,6 +55,7 @@ def designed(text: str) -> Design:
     return design(asked, Request(datetime.date(2026, 12, 1)))
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("kind", KINDS)
 def test_each_kind_is_chosen_where_it_fits(kind: str) -> None:
     text, options = KINDS[kind]

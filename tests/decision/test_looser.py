@@ -72,7 +72,8 @@ def cost(asked: Requirements) -> float:
     return float("inf") if found is None else found.figures.usd
 
 
-@pytest.mark.parametrize("seed", [0, 1, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(2, 40))])
+@pytest.mark.tier("ci", one_in=10)
+@pytest.mark.parametrize("seed", range(40))
 def test_nothing_looser_costs_more(seed: int) -> None:
     asked = drawn(seed)
     before = cost(asked)

@@ -64,6 +64,7 @@ def manifest(tmp_path, monkeypatch):
     return tmp_path / "archlint.yaml"
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("newline", "mark", "encoding"),
     [("\n", "", "utf-8"), ("\r\n", "\ufeff", "utf-8"), ("\r\n", "\ufeff", "utf-16-le"), ("\n", "\ufeff", "utf-16-be")],
@@ -85,6 +86,7 @@ def test_the_difference_is_a_patch(manifest, capsys):
     assert capsys.readouterr().out.endswith(f" archlint: 1\n-system: {{nmae: shop}}{end}+system: {{name: shop}}{end}")
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     "body",
     [
@@ -150,6 +152,7 @@ def slips(document):
             yield span_of_word(name, document, path), name[:2] + name[1:]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("folder", MANIFESTS_ALONE[::8])
 def test_a_fixture_with_slips_comes_back(folder):
     path = min(FIXTURES.glob(f"checks/{folder}/safe*.yaml"), key=lambda path: len(path.name))

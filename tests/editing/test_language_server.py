@@ -42,7 +42,7 @@ waivers:
 """
 COUNTING = ["utf-16-le", 2]
 """The encoding that the client and the server agreed to count columns in, and the bytes of one column."""
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.asyncio(loop_scope="module")]
 
 
 @pytest.fixture(scope="module")

@@ -27,7 +27,7 @@ services:
   mailer: {image: shop/mailer:1.4}
   orders: {image: postgres:16}
 """
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.asyncio(loop_scope="module")]
 
 
 @pytest.fixture(scope="module")

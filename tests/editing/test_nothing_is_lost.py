@@ -93,6 +93,7 @@ ONE_READING = {
 }  # fmt: skip
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("text", LEFT_TO_A_PERSON.values(), ids=LEFT_TO_A_PERSON)
 def test_an_error_stays_if_its_correction_would_lose_or_guess(text, tmp_path, capsys):
     (manifest := tmp_path / "archlint.yaml").write_text(text)
@@ -210,7 +211,8 @@ def assert_nothing_is_lost(seed):
     return True
 
 
-@pytest.mark.parametrize("seeds", [range(100), pytest.param(range(100, 1000), marks=pytest.mark.slow)], ids=len)
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("seeds", [range(100), pytest.param(range(100, 1000), marks=pytest.mark.tier("all"))], ids=len)
 def test_nothing_is_lost_and_a_second_run_changes_nothing(seeds):
     assert sum(map(assert_nothing_is_lost, seeds)) > len(seeds) / 3
 

@@ -13,6 +13,7 @@ HEAD = "archlint: 1\nsystem: {name: shop}\n"
 BY_DEFAULT = re.compile(r"(?<!reserved )by default|the default|\(default\)|default of")
 
 
+@pytest.mark.tier("ci")
 def test_no_error_of_a_fixture_speaks_of_a_default():
     expectations = [*FIXTURES.glob("checks/*/*.expected.yaml"), *FIXTURES.glob("technologies/*/*.expected.yaml")]
     risky = [path for path in sorted(expectations) if "severity: error" in path.read_text("utf-8")]

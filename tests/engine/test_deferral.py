@@ -38,12 +38,14 @@ def outcome(text, registry):
     return [(one.code, one.path, one.message) for one in report.findings], undecided, report.summary, report.faults
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: file.name)
 def test_deferred_checks_say_what_all_checks_say(file):
     text = file.read_text("utf-8")
     assert outcome(text, load_registry(deferred=True)) == outcome(text, ASKED_ALWAYS)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("seed", range(5))
 def test_deferred_checks_say_what_all_checks_say_of_a_generated_system(seed):
     text = busy(20, seed)
@@ -63,6 +65,7 @@ def said_by_skipped_checks(manifest):
     return {*found, *asking, *outcomes.faults}
 
 
+@pytest.mark.tier("ci")
 def test_a_skipped_check_has_nothing_to_say_of_any_fixture():
     manifests = [case.manifest for case in cases(ROOT / "fixtures" / "checks") if not case.has_files]
     said = {manifest.relative_to(ROOT).as_posix(): said_by_skipped_checks(manifest) for manifest in manifests}

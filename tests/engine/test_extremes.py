@@ -20,6 +20,8 @@ from archlint.manifest.text.reader import read
 from archlint.manifest.text.short_forms import spelled_out
 from archlint.manifest.validation import compiled
 
+pytestmark = pytest.mark.tier("ci")
+
 SYSTEMS = sorted((Path(__file__).resolve().parents[2] / "fixtures" / "systems").glob("*.archlint.yaml"))
 CHECKS = SYSTEMS[0].parents[1] / "checks"
 FAMILIES = sorted({folder.name.rstrip("0123456789") for folder in CHECKS.iterdir()})
@@ -134,6 +136,7 @@ def test_no_check_fails_on_a_flow_without_load():
     assert faults(changed(document, ("flows", "buy", "peak"), "0/s")) == []
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("family", FAMILIES)
 def test_no_check_fails_on_its_own_fixture_where_what_it_reads_is_none_or_extreme(family):
     """The last risky fixture of each check, with every third change at once."""
@@ -142,7 +145,7 @@ def test_no_check_fails_on_its_own_fixture_where_what_it_reads_is_none_or_extrem
     assert {file: failed for file, failed in found.items() if failed} == {}
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci", one_in=12)
 @pytest.mark.parametrize("family", FAMILIES)
 def test_no_check_fails_where_a_field_of_a_fixture_is_none_or_extreme(family):
     """The check of the fixture gets each change alone. All checks get each together with three others."""
@@ -155,7 +158,7 @@ def test_no_check_fails_where_a_field_of_a_fixture_is_none_or_extreme(family):
     assert {file: failed for file, failed in found.items() if failed} == {}
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci", one_in=7)
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: file.name.partition(".")[0])
 def test_no_check_fails_where_a_field_of_a_system_is_none_or_extreme(file):
     """Eight changes at once, most of them in different components."""
@@ -170,7 +173,6 @@ def field_of(path):
     return tuple(step if isinstance(step, str) else None for step in steps)
 
 
-@pytest.mark.slow
 def test_each_field_that_refuses_an_extreme_value_says_so():
     """What the schema says of a value does not depend on the element, so each field gets each kind of value once."""
     tried, refused = set(), 0

@@ -84,6 +84,7 @@ def decisions(text: str) -> dict[str, object]:
     }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     "text",
     [
@@ -147,6 +148,7 @@ def test_an_edit_that_quotes_a_credential_is_not_offered() -> None:
     assert SECRET not in repr([finding.remedy, *finding.alternatives])
 
 
+@pytest.mark.tier("ci")
 def test_each_fix_names_a_queue_by_its_short_label(monkeypatch) -> None:
     monkeypatch.setattr(Topic, "label", "LONG-LABEL")
     monkeypatch.setattr(Topic, "short_label", "SHORT-LABEL")

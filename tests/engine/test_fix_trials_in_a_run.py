@@ -75,6 +75,7 @@ def test_a_trial_that_is_refused_is_named_and_its_edits_are_not_offered() -> Non
     )
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("components", "is_tried"), [(1_000, True), (1_001, False)])
 def test_a_system_beyond_the_budget_keeps_its_fix(components: int, is_tried: bool) -> None:
     other_stores = "".join(f"  db{number}: {{}}\n" for number in range(components - 2))

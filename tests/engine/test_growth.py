@@ -12,6 +12,8 @@ from benchmarks.doubling import MOST, SLOTS, complete, hanging_hub, hub, store, 
 from benchmarks.shape_manifests import PLACED, call, flow, name, sections, service
 from tests.counting import counted_calls
 
+pytestmark = pytest.mark.tier("ci")
+
 REGISTRY = load_registry()
 
 
@@ -51,6 +53,7 @@ def work(text, checks):
     return counted.calls
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize(
     ("make", "size", "checks"),
     [
@@ -93,6 +96,7 @@ def calls_by_function(text):
     return {function: row[1] for function, row in pstats.Stats(profile).stats.items()}
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("shape", JOINED)
 def test_no_function_is_called_for_each_pair(shape):
     """The sum of all calls hides a square in a small system. That of one function shows it: nine times, not three."""

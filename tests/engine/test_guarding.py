@@ -142,6 +142,7 @@ def short_limit(site: Site) -> Iterator[None]:
         yield
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.usefixtures("short_limit")
 @pytest.mark.parametrize("statement", ["pass", "time.sleep(60)", "sum(range(10**6))"])
 def test_a_check_that_hangs_is_stopped_and_named(registry_from: MakeRegistry, statement: str) -> None:
@@ -153,6 +154,7 @@ def test_a_check_that_hangs_is_stopped_and_named(registry_from: MakeRegistry, st
     assert exit_code(report) == exit_codes.INTERNAL
 
 
+@pytest.mark.tier("ci")
 def test_a_check_that_catches_everything_is_stopped_all_the_same(registry_from: MakeRegistry) -> None:
     statement = "\n        ".join(("try:", "    time.sleep(60)", "except Exception:", "    pass"))
     (fault,) = checked(registry_from(HANGING.format(statement=statement)), timeout=0.05).faults
@@ -169,6 +171,7 @@ def count() -> None:
         pass
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("action", [wait, count])
 def test_outside_the_main_thread_a_check_is_stopped_too(action: Callable[[], None]) -> None:
     outcome: list[str] = []
@@ -185,6 +188,7 @@ def test_outside_the_main_thread_a_check_is_stopped_too(action: Callable[[], Non
     assert outcome == ["stopped"]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.usefixtures("short_limit")
 def test_time_in_which_others_use_the_processor_does_not_count() -> None:
     def waits_longer_than_it_may_run() -> None:

@@ -44,6 +44,7 @@ def strings():
     return [(file.relative_to(ENGINE).as_posix(), text) for file in files for text in strings_in(file.read_bytes())]
 
 
+@pytest.mark.tier("ci")
 def test_the_engine_names_no_check(strings, names_a_check):
     named = [(file, text) for file, text in strings if file != "manifest_errors.py" and names_a_check(text)]
     assert named == [ADVICE]

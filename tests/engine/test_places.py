@@ -222,6 +222,7 @@ def test_a_component_outside_the_run_is_at_the_system(shop: System) -> None:
     assert (located.path, located.place.line) == ("system", 2)
 
 
+@pytest.mark.tier("ci")
 def test_routes_of_very_many_twins_are_counted_once() -> None:
     calls = ", ".join(["{to: db}"] * 20_000)
     system = system_of(

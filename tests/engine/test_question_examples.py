@@ -78,6 +78,7 @@ def test_no_sentence_quotes_the_answer_of_a_trial():
         assert not re.search(r"\d", answer.stake), answer
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("text", "field", "short", "line"),
     [
@@ -204,6 +205,7 @@ CANNOT_APPLY = [
 ]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("field", "applies", "does_not"), CANNOT_APPLY, ids=[case[0] for case in CANNOT_APPLY])
 def test_what_cannot_apply_is_not_asked(field, applies, does_not):
     assert asked(applies, field) is not None
@@ -224,6 +226,7 @@ def test_a_service_that_only_consumes_is_asked_about_messages():
     assert not [sentence for sentence in sentences if "request" in sentence]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("path", "is_shown"),
     [

@@ -12,6 +12,8 @@ from archlint.engine.session import Request, run
 from archlint.knowledge.questions import ordinary_answers
 from archlint.plugin import INFO, quantity
 
+pytestmark = pytest.mark.tier("ci")
+
 SYSTEMS = Path(__file__).resolve().parents[2] / "fixtures" / "systems"
 TODAY = datetime.date(2026, 11, 20)
 THRESHOLD = re.compile(r"(Above|Below) (?:about )?([\d.,]*\d[^\s,:]*)")
@@ -89,6 +91,7 @@ def broken_words(manifest):
                 yield f"{question.path}={answer}: {question.at_stake}"
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("seed", range(42))
 def test_in_a_generated_system(seed):
     assert list(broken_words(generated(seed))) == []

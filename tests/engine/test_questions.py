@@ -161,6 +161,7 @@ CASES = [
 ]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("text", "field", "answer", "at_stake"), CASES, ids=[case[1] for case in CASES])
 def test_a_question_says_what_its_ordinary_answer_breaks(text, field, answer, at_stake):
     before = report(text)
@@ -174,6 +175,7 @@ def test_a_question_says_what_its_ordinary_answer_breaks(text, field, answer, at
     assert question.path not in [question.path for question in answered.questions]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("text", "field", "threshold", "fits", "full"),
     [
@@ -261,6 +263,7 @@ ANSWERED = [
 ]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("field", "without", "stated"), ANSWERED, ids=[case[0] for case in ANSWERED])
 def test_nothing_is_asked_that_stated_figures_answer_or_rule_out(field, without, stated):
     assert any(question.path.endswith(field) for question in questions(without))
@@ -404,6 +407,7 @@ def test_the_kind_of_a_datastore_is_its_model():
 SYSTEMS = Path(__file__).parents[2] / "fixtures" / "systems"
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", ["sock-shop", "online-boutique", "parcels", "payments-risky"])
 def test_the_text_shows_the_first_of_all_questions(name):
     asked = questions((SYSTEMS / f"{name}.archlint.yaml").read_text("utf-8"))

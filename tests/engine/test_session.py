@@ -22,6 +22,8 @@ if TYPE_CHECKING:
     from archlint.engine.registry import Registry
     from tests.engine.conftest import MakeRegistry
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).parents[2]
 TODAY = datetime.date(2026, 11, 15)
 SHOP = """\
@@ -243,6 +245,7 @@ def every_byte(seed: str, *arguments: str) -> bytes:
     return done.stdout
 
 
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("profile", ["standard", "strict"])
 def test_the_same_bytes_whatever_the_hash_seed(profile: str) -> None:
     arguments = ("--format", "json", "--show-unknown", "--profile", profile)

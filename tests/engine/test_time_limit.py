@@ -42,6 +42,7 @@ else:
 """
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("thread", ["main", "other"])
 def test_a_pause_of_the_process_is_no_timeout(thread):
     """As after Ctrl-Z and `fg`."""

@@ -156,6 +156,7 @@ def test_a_file_that_is_no_utf8_or_has_a_byte_order_mark_or_windows_lines(tmp_pa
 LINES = st.lists(st.text(alphabet="ab/*?[]!-^\\# .:1", min_size=1, max_size=7), min_size=1, max_size=4)
 
 
+@pytest.mark.tier("ci")
 @needs_git
 @settings(max_examples=150, suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow])
 @given(lines=LINES, nested=LINES)

@@ -1025,6 +1025,7 @@ def figure(data: dict, route: str):
     return held
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", CASES)
 def test_figures(name, searched):
     files, expected = CASES[name]
@@ -1381,6 +1382,7 @@ BROKEN = (
 )
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("text", BROKEN, ids=range(len(BROKEN)))
 @pytest.mark.parametrize(
     "name",

@@ -80,6 +80,7 @@ def notifying(key):
     return topic + alarm(ERRORS, BALANCER, "alarm_actions = [aws_sns_topic.pager.arn]")
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("text", "expected"),
     [
@@ -202,6 +203,7 @@ def destination(arn):
     return f"destination_config {{\non_failure {{ destination_arn = {arn} }}\n}}"
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     "source", ["aws_dynamodb_table.carts.stream_arn", "aws_kinesis_stream.clicks.arn", "var.hidden"]
 )

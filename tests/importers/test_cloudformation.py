@@ -183,6 +183,7 @@ def test_what_all_functions_are_told_ties_none_to_it(tmp_path: Path) -> None:
     assert services["G"]["calls"] == [{"to": "T", "access": "read"}]
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("junk", [3, "x", [], [1], {}, None, [[]], {"a": [None]}, {"Ref": 3}, {"Fn::GetAtt": [1]}])
 def test_any_shape_is_read_without_a_fault(junk: Any, tmp_path: Path) -> None:
     types = (

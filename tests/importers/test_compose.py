@@ -493,6 +493,7 @@ def test_no_shape_is_trusted(tmp_path: Path, text: str) -> None:
     imported_from(tmp_path, "compose.yaml")
 
 
+@pytest.mark.tier("ci")
 def test_two_thousand_services_do_not_take_long(tmp_path: Path) -> None:
     services = "\n".join(
         f"  pg{at}:\n    image: postgres:16\n    environment: {{PEER_HOST: pg{at + 1}, X: 'http://pg{at // 2}:80'}}\n"

@@ -153,6 +153,7 @@ def test_an_old_version_is_named(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("junk", [3, "x", [], [1], {}, None, [[]], {"a": [None]}, {"$ref": "#/a"}, {"$ref": 3}])
 def test_any_shape_is_read_without_a_fault(junk: Any, tmp_path: Path) -> None:
     operation = {"action": "receive", "channel": {"$ref": "#/channels/c"}}

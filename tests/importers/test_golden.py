@@ -40,6 +40,7 @@ def test_a_file_is_drafted_as_it_stands_beside_it(path: Path, monkeypatch: pytes
     assert text == golden.read_text(encoding="utf-8")
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("path", CASES, ids=ident)
 def test_a_draft_is_valid_and_fails_no_build(path: Path) -> None:
     golden = (path.parent / f"{path.stem}{SUFFIX}").read_bytes()

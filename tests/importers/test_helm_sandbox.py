@@ -178,6 +178,7 @@ def test_an_archive_has_limits(tmp_path, monkeypatch, archive, reason):
     assert rendered.replicas == {"shop": 2}
 
 
+@pytest.mark.tier("ci")
 def test_charts_that_depend_on_each_other_end(tmp_path):
     def chart(name, other):
         entries = ", ".join(f"{{name: {other}, alias: a{at}, repository: 'file://../{other}'}}" for at in range(30))

@@ -179,6 +179,7 @@ NOT_REPEATED = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("case", [*REPEATED, *NOT_REPEATED])
 def test_a_payment_is_drafted_only_where_a_retry_repeats_it(searched, case):
     worker = searched((REPEATED | NOT_REPEATED)[case]).finished.data["services"]["worker"]

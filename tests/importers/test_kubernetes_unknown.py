@@ -136,6 +136,7 @@ def judged(documents, folder):
     return stated, findings
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", OBJECTS)
 def test_an_unknown_field_is_no_default_no_absence_and_no_finding(name, tmp_path):
     documents = list(yaml.safe_load_all(OBJECTS[name]))

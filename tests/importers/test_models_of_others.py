@@ -62,6 +62,7 @@ def test_a_pattern_of_calm_is_refused(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("source", ["structurizr", "calm", "threagile"])
 @pytest.mark.parametrize("junk", [3, "x", [], [1], {}, None, [[]], {"a": [None]}])
 def test_any_shape_is_read_without_a_fault(source: str, junk: Any, tmp_path: Path) -> None:

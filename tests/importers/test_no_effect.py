@@ -90,6 +90,7 @@ OBJECTS = {
 }  # fmt: skip
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("text", "name"), OBJECTS.values(), ids=OBJECTS)
 def test_objects(idle, text, name):
     assert idle(text)[0] == ([name] if name else [])

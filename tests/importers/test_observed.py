@@ -222,6 +222,7 @@ def test_a_store_is_known_by_its_name_but_not_what_stands_beside_it(name: str, s
 JUNK = [3, "x", [], [1], {}, None, [[]], {"a": [None]}, [{"data": None}]]
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("junk", JUNK)
 def test_any_shape_is_read_without_a_fault(junk: Any, tmp_path: Path) -> None:
     whole = span("a", "1")

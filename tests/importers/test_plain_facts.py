@@ -200,6 +200,7 @@ def annotated(text, annotations):
     return text.replace("\nmetadata: {", f"\nmetadata: {{annotations: {{{annotations}}}, ")
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("text", "risky", "safe"),
     [

@@ -124,6 +124,7 @@ FAILURES = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("failure", FAILURES)
 def test_a_server_that_fails_is_named_and_nothing_is_written(serve, write, failure, monkeypatch):
     monkeypatch.setattr(client, "GATEWAY_PAUSES", (0, 0))

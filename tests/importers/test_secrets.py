@@ -21,6 +21,8 @@ from archlint.importers import SOURCES
 from archlint.importers.importing import importer_of
 from archlint.importers.reading.excerpts import excerpt_with_figure, safe_excerpt
 
+pytestmark = pytest.mark.tier("ci")
+
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "imports"
 
 S = "zq7kx9"
@@ -194,6 +196,7 @@ def test_no_secret_of_a_procfile_is_printed(tmp_path: Path, printed: Any) -> Non
     assert leaks(texts) == []
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("style", STYLES)
 @pytest.mark.parametrize("source", OF_FILES)
 def test_no_secret_is_printed(source: str, style: str, tmp_path: Path, printed: Any) -> None:
@@ -206,7 +209,7 @@ def test_no_secret_is_printed(source: str, style: str, tmp_path: Path, printed: 
     assert leaks(printed(source, file, draft_of(path))) == []
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci", one_in=11)
 @pytest.mark.parametrize("source", OF_FILES)
 def test_no_secret_is_printed_from_any_place(source: str, tmp_path: Path, printed: Any) -> None:
     forms, styles = cycle(FORMS), cycle(STYLES)

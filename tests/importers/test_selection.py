@@ -124,6 +124,7 @@ CASES = [
 ]  # fmt: skip
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("files", "path", "rule", "component"), CASES, ids=[case[2] for case in CASES])
 def test_what_a_rule_sets_aside_is_read_if_the_configuration_says_so(check, files, path, rule, component):
     assert rules_of(check(files))[path] == rule
@@ -157,6 +158,7 @@ KAMAL = "service: {}\nimage: acme/a\nservers: [{}]\n"
 FOUNDRY = "applications:\n- {{name: {}, memory: 1G, instances: 2}}\n"
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("source", "files", "path"),
     [

@@ -287,6 +287,7 @@ CASES = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", CASES)
 def test_warnings(warned, name):
     files, expected = CASES[name]

@@ -61,6 +61,7 @@ def test_components_and_edges_are_as_counted_by_hand(name: str, components: tupl
     assert counts(import_sources([Asked("terraform", (str(FIXTURES / name),))])) == (components, edges)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", ["shop.json", "state.json", "raw.json", "azure.json"])
 def test_secrets_are_nowhere(name: str, printed: Any) -> None:
     texts = str(printed("terraform", FIXTURES / name))
@@ -150,6 +151,7 @@ def test_types_that_are_not_understood_are_told_once_each(tmp_path: Path) -> Non
     ]
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("junk", [3, "x", [], [1], {}, None, [[]], {"a": [None]}, [{"references": [3]}], "{", "[]"])
 def test_any_shape_is_read_without_a_fault(junk: Any, tmp_path: Path) -> None:
     from archlint.importers.sources.cloud.drafting import DETAILS, RELATIONS
@@ -183,6 +185,7 @@ def _sorted(data: Any) -> Any:
     return sorted(map(str, data)) if isinstance(data, list) else data
 
 
+@pytest.mark.tier("ci")
 def test_thousands_of_resources_take_seconds(tmp_path: Path) -> None:
     resources, configured = [], []
     for at in range(1_000):

@@ -245,6 +245,7 @@ KUBERNETES = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("case", KUBERNETES)
 def test_kubernetes(judged, case):
     text, expected = KUBERNETES[case]
@@ -488,6 +489,7 @@ def started_by(command, spec="replicas: 8"):
     return {"app.yaml": pods(f"command: [sh, -c, '{command}']", spec=spec)}
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("code", "files", "count"),
     [

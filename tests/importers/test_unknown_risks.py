@@ -10,6 +10,8 @@ from archlint.engine.session import Request
 from archlint.importers.importing import Asked
 from archlint.queries.drafted import check_from
 
+pytestmark = pytest.mark.tier("ci")
+
 
 @pytest.fixture
 def found(tmp_path, monkeypatch):

@@ -15,6 +15,8 @@ from archlint.importers.reading.files import ParsedFile
 from archlint.plugin import ERROR, WARNING
 from archlint.queries.drafted import check_from
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).parents[2]
 TRIES = 8
 """Of each fixture, by a fixed seed."""
@@ -98,6 +100,7 @@ def added(folder, values):
         path.write_text(text)
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("fixture", FIXTURES)
 def test_an_unknown_value_adds_no_warning_or_error(tmp_path, fixture):
     values = values_of(fixture, tmp_path)

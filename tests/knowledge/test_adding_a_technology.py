@@ -13,6 +13,8 @@ from pathlib import Path
 import pytest
 import yaml
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).parents[2]
 COPIED = (
     "archlint",

@@ -13,7 +13,6 @@ KNOWLEDGE = Path(__file__).parents[2] / "archlint" / "knowledge"
 
 
 @pytest.mark.parametrize("file", sorted(KNOWLEDGE.rglob("*.yaml")), ids=lambda file: file.name)
-@pytest.mark.sampled
 def test_each_file_means_what_every_parser_says(file: Path) -> None:
     text = file.read_text(encoding="utf-8")
     assert parse(text) == yaml.load(text, Loader=yaml.SafeLoader)

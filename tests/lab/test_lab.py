@@ -10,12 +10,14 @@ from lab.servers import ROOT, BusyError, LabError, free_port, running
 from lab.verdicts import Range, Verdict, of_figure, of_share, of_warning
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", results.EXPERIMENTS)
 def test_the_prediction_fits_the_measurement(name):
     outcome = results.EXPERIMENTS[name].compare(results.recorded()[name])
     assert outcome.verdict <= Verdict.NEAR, outcome
 
 
+@pytest.mark.tier("ci")
 def test_the_page_has_todays_table():
     assert results.PAGE.read_text("utf-8") == results.page(), "run `make lab LAB=--table`"
 

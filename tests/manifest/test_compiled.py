@@ -117,8 +117,8 @@ def test_the_plans_are_those_of_the_models() -> None:
     assert Path(compiled.__file__).read_text("utf-8") == compiled_text(), "run `make schemas`"
 
 
+@pytest.mark.tier("ci", one_in=8)
 @pytest.mark.parametrize("file", MANIFESTS, ids=lambda file: str(file.relative_to(ROOT / "fixtures")))
-@pytest.mark.sampled
 def test_every_fixture_gives_the_same(file: Path) -> None:
     text = file.read_bytes().partition(b"\n--- # ")[0]  # deployment files may follow the manifest
     found = read(text, file.name)
@@ -186,6 +186,7 @@ def test_code_of_a_model_has_its_double() -> None:
     assert tuple(specs.BASES) == WITH_CODE
 
 
+@pytest.mark.tier("ci")
 def test_a_valid_manifest_imports_no_pydantic_and_a_wrong_one_does() -> None:
     script = (
         "import sys; from archlint.manifest.loading import load\n"
@@ -218,6 +219,7 @@ def test_the_models_accept_what_only_the_fast_path_refuses(monkeypatch: pytest.M
     assert manifest.services["a"].replicas == 3
 
 
+@pytest.mark.tier("ci")
 def test_most_fixtures_are_valid() -> None:
     documents = [read(file.read_bytes(), file.name) for file in MANIFESTS]
     valid = [found for found in documents if found.data and through_plans(found.data)]
@@ -305,6 +307,7 @@ def sections(depth: int = 4) -> st.SearchStrategy[dict[str, Any]]:
     return some.flatmap(lambda keys: st.fixed_dictionaries({**whole, **{key: made[key] for key in keys}}))
 
 
+@pytest.mark.tier("ci")
 @settings(max_examples=200, deadline=None, suppress_health_check=list(HealthCheck))
 @given(sections())
 def test_what_the_fields_allow_gives_the_same(data: dict[str, Any]) -> None:
@@ -345,6 +348,7 @@ def changed(data: dict[str, Any], choose: Callable[[Any], Any]) -> dict[str, Any
     return data
 
 
+@pytest.mark.tier("ci")
 @settings(max_examples=400, deadline=None, suppress_health_check=list(HealthCheck))
 @given(sections(), st.data())
 def test_what_is_a_little_wrong_gives_the_same_verdict(data: dict[str, Any], more: st.DataObject) -> None:
@@ -362,8 +366,8 @@ def part_with(data: dict[str, Any], path: tuple[Any, ...]) -> dict[str, Any]:
     return part
 
 
+@pytest.mark.tier("ci", one_in=25)
 @pytest.mark.parametrize("junk", JUNK, ids=repr)
-@pytest.mark.slow
 def test_junk_in_the_storefront_gives_the_same_verdict(junk: object) -> None:
     data = read(STOREFRONT.read_bytes(), STOREFRONT.name).data
     assert data is not None

@@ -82,6 +82,7 @@ def assert_lines_are_valid(text):
         assert [problem.message for problem in load(after.encode(), "a.yaml").problems] == [], (text, after)
 
 
+@pytest.mark.tier("ci")
 def test_the_line_for_every_field_is_valid():
     tried = set()
     for slot, path in slots():
@@ -106,6 +107,7 @@ def values_for(row):
     return [value for value in (*named, *VALUES) if not row.when or re.fullmatch(row.when, str(value).lower())]
 
 
+@pytest.mark.tier("ci")
 def test_the_line_of_every_row_is_valid():
     holders = [(slot, path) for slot, path in slots() if slot.fields and path[:2] not in OF_DEFAULTS]
     for row in trade_word_rows():
@@ -234,7 +236,8 @@ def assert_refused(path, entries):
     assert [problem.hint for problem in problems if "object at 0x" in f"{problem.message} {problem.hint}"] == []
 
 
-@pytest.mark.parametrize("share", [0.01, pytest.param(1, marks=pytest.mark.slow)])
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("share", [0.01, pytest.param(1, marks=pytest.mark.tier("all"))])
 def test_a_word_in_a_wrong_place_neither_crashes_nor_passes(share):
     draw = random.Random(share)
     for path, words in words_in_wrong_places():
@@ -353,6 +356,7 @@ def test_no_fix_repeats_a_secret():
     assert "hunter2" not in str([(problem.message, problem.hint) for problem in problems_of(HEAD + body)[1]])
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("file", GUESSED, ids=lambda file: file.stem)
 def test_a_guessed_manifest_has_a_fix_for_each_error_and_none_that_waits(file):
     text = file.read_text("utf-8")

@@ -81,6 +81,7 @@ def test_names_of_secrets(name: str, is_secret: bool) -> None:
     assert names_a_secret(name) is is_secret
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     "part",
     ["a", "{{", "${a", "http://", "a:b@", "a/b@", "password=", 'secret="', '\\"', "key ", "curl -u ", "-p1", "eyJ"],

@@ -215,6 +215,7 @@ def test_every_model_is_strict_closed_and_frozen() -> None:
         assert config["defer_build"]
 
 
+@pytest.mark.tier("ci")
 def test_no_schema_of_a_section_allows_null() -> None:
     for key in SECTIONS:
         assert "'type': 'null'" not in str(TypeAdapter(load(key)).json_schema())
@@ -285,6 +286,7 @@ VALUE = "archlint_value"
 UNIT = "archlint_unit"
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("service", "loc", "kind", "message"),
     [
@@ -338,6 +340,7 @@ def test_a_wrong_value_makes_one_error_at_its_place(
     assert words.startswith(message)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("field", ["replicas", "owner", "slo", "stateful", "load", "calls", "queue", "as_of"])
 def test_an_explicit_null_is_refused(field: str) -> None:
     with pytest.raises(ValidationError) as caught:

@@ -257,6 +257,7 @@ def test_an_alias_of_nothing_is_refused_and_the_rest_is_read() -> None:
     assert found.data == {"b": 2, "c": [3]}
 
 
+@pytest.mark.tier("ci")
 def test_written_out_nodes_have_no_budget() -> None:
     assert len(clean("\n".join(f"k{n}: {{a: 1, b: 2}}" for n in range(40_000)))) == 40_000
 

@@ -148,6 +148,7 @@ def _paths(data: Any, path: Path = ()) -> list[Path]:
     return [path, *(deeper for part, value in children for deeper in _paths(value, (*path, part)))]
 
 
+@pytest.mark.tier("ci")
 @given(trees)
 def test_every_route_leads_back_to_its_path(data: Any) -> None:
     for path in _paths(data):

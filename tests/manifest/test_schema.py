@@ -51,23 +51,27 @@ def subschemas(schema: Any) -> Iterator[dict[str, Any]]:
         yield from subschemas(under)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("draft", DRAFTS)
 def test_the_files_in_schemas_are_the_generated_ones(draft: Draft) -> None:
     stored = (ROOT / "schemas" / FILES[draft]).read_text(encoding="utf-8")
     assert stored == as_text(generated(draft)), "run `make schemas`"
 
 
+@pytest.mark.tier("ci")
 def test_write_schemas_writes_both_drafts(tmp_path: Path) -> None:
     write_schemas(tmp_path)
     assert sorted(file.name for file in tmp_path.iterdir()) == sorted(FILES.values())
     assert json.loads((tmp_path / "manifest.schema.json").read_text(encoding="utf-8")) == generated()
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("draft", DRAFTS)
 def test_each_schema_is_one_by_its_own_meta_schema(draft: Draft) -> None:
     VALIDATORS[draft].check_schema(generated(draft))
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("draft", DRAFTS)
 @pytest.mark.parametrize("system", SYSTEMS, ids=lambda path: path.name)
 def test_every_sample_system_validates(system: Path, draft: Draft) -> None:
@@ -175,6 +179,7 @@ def test_schemas_and_models_reject_the_same_mistakes(data: dict[str, Any]) -> No
     assert not editor_validator().is_valid(data)
 
 
+@pytest.mark.tier("ci")
 def test_the_schema_for_editors_accepts_its_own_examples() -> None:
     schema = editor_validator().schema
     Draft7Validator.check_schema(schema)
@@ -206,6 +211,7 @@ VALUES = st.sampled_from(
 )
 
 
+@pytest.mark.tier("ci")
 @given(path=st.sampled_from(list(places(CHECKOUT))), value=VALUES)
 def test_schemas_and_models_agree_about_any_value_at_any_place(path: tuple[Any, ...], value: Any) -> None:
     checkout = deepcopy(CHECKOUT)

@@ -89,6 +89,7 @@ def path_of(route):
     return path
 
 
+@pytest.mark.tier("ci")
 def test_every_short_form_is_read_wherever_its_mapping_stands():
     schema = json.loads(SCHEMA.read_text("utf-8"))
     validator = Draft202012Validator(schema)

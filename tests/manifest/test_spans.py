@@ -257,6 +257,7 @@ def _key_paths(data: Any, path: Path = ()) -> list[Path]:
     return []
 
 
+@pytest.mark.tier("ci")
 @given(st.dictionaries(keys, trees, min_size=1, max_size=4), st.sampled_from([None, True, False]), st.booleans())
 def test_dumped_data_reads_back_and_every_key_is_in_its_place(
     data: dict[str, Any], flow: bool | None, unicode: bool
@@ -324,6 +325,7 @@ def test_what_begins_on_a_line(line: int, path: Path | None) -> None:
     assert spans(LINES).path_on(line) == path
 
 
+@pytest.mark.tier("ci")
 @given(st.dictionaries(keys, trees, min_size=1, max_size=4))
 def test_the_key_that_begins_a_line_is_found_there(data: dict[str, Any]) -> None:
     found = read(yaml.dump(data, Dumper=_Quoting, default_flow_style=False, sort_keys=False).encode(), "archlint.yaml")

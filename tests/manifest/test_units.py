@@ -248,6 +248,7 @@ def magnitudes(dimension: Dimension) -> st.SearchStrategy[float]:
     return st.floats(1e-9, 1e18)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("dimension", DIMENSIONS)
 @given(data=st.data())
 def test_what_is_shown_reads_back_within_half_a_percent(dimension: Dimension, data: st.DataObject) -> None:
@@ -270,6 +271,7 @@ SPELLINGS = (
 UNITS = st.sampled_from(SPELLINGS.split("|"))
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("dimension", DIMENSIONS)
 @given(low=st.integers(0, 9), dots=st.sampled_from(["", ".", ".."]), high=st.integers(0, 99), unit=UNITS)
 def test_the_schema_allows_all_that_the_parser_reads(

@@ -308,7 +308,7 @@ def refused(path: Path) -> Iterator[Problem]:
         yield from validate(read(json.dumps(data).encode(), "archlint.yaml"))[1]
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci")
 def test_no_message_has_the_words_of_a_library() -> None:
     said = {problem.message for path in all_routes() for problem in refused(path)}
     assert len(said) > 1000

@@ -53,6 +53,7 @@ def test_the_ordinary_manifest_has_findings_of_the_three_risks() -> None:
     assert len(yaml.safe_load(ORDINARY.read_text("utf-8"))["services"]) == ORDINARY_SERVICES
 
 
+@pytest.mark.tier("ci")
 def test_the_edit_of_a_chart_reaches_all_productions_of_the_benchmark(tmp_path: Path) -> None:
     folder = tmp_path / "repository"
     productions.write_repository(folder, charts=2, environments=6)
@@ -68,6 +69,7 @@ def test_the_generator_writes_a_shape() -> None:
     assert generated(10, "chain") == generated(10, "chain") == SHAPES["chain"](10)
 
 
+@pytest.mark.tier("ci")
 def test_the_growth_of_a_shape_is_measured() -> None:
     command = [sys.executable, "-m", "benchmarks.shapes", "chain", "--services", "100", "--rounds", "1"]
     result = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
@@ -75,7 +77,7 @@ def test_the_growth_of_a_shape_is_measured() -> None:
     assert all(f"| chain | {format} |" in result.stdout for format in FORMATS)
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci", one_in=14)
 @pytest.mark.parametrize("services", [10, 100])
 @pytest.mark.parametrize("shape", ALL_SHAPES)
 def test_every_shape_gets_the_reports_that_are_measured(shape: str, services: int, tmp_path: Path) -> None:
@@ -86,7 +88,7 @@ def test_every_shape_gets_the_reports_that_are_measured(shape: str, services: in
     assert all((tmp_path / format).read_text(encoding="utf-8") for format in FORMATS)
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci")
 def test_the_workloads_run() -> None:
     command = [sys.executable, "-m", "benchmarks.workloads", "--tenth"]
     result = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
@@ -94,7 +96,7 @@ def test_the_workloads_run() -> None:
     assert "| ring of 30 systems" in result.stdout
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci")
 def test_the_benchmark_runs() -> None:
     command = [sys.executable, "-m", "benchmarks.run", "--smoke"]
     result = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)

@@ -57,6 +57,7 @@ def shop(tmp_path: Path, git_template: Path) -> Repository:
     return shop
 
 
+@pytest.mark.tier("ci")
 def test_a_first_commit_passes_and_an_amend_is_judged(tmp_path: Path, git_template: Path) -> None:
     shop = with_hook(tmp_path, git_template, FILES)
     assert outcome(shop.commit(web(4) | deployed("api", 1)).stdout) == "Passed"
@@ -79,6 +80,7 @@ def test_the_commit_that_adopts_a_plain_manifest_passes(tmp_path: Path, git_temp
     )
 
 
+@pytest.mark.tier("ci")
 def test_only_what_is_staged_counts(shop: Repository) -> None:
     (shop.folder / "web.yaml").write_text(*web(1).values())
     (shop.folder / "new.yaml").write_text(*deployed("new", 1).values())
@@ -96,6 +98,7 @@ def test_a_deletion_alone_is_judged(shop: Repository) -> None:
     assert outcome(shop.run("git", "commit", "-m", "delete").stdout) == "Failed"
 
 
+@pytest.mark.tier("ci")
 def test_in_a_merge_what_either_parent_has_is_not_new(shop: Repository) -> None:
     shop.git("switch", "-c", "other")
     shop.commit(web(1), "--no-verify")
@@ -110,6 +113,7 @@ def test_in_a_merge_what_either_parent_has_is_not_new(shop: Repository) -> None:
     assert outcome(shop.commit({}).stdout) == "Passed"
 
 
+@pytest.mark.tier("ci")
 def test_a_linked_work_tree(shop: Repository, tmp_path: Path) -> None:
     shop.git("worktree", "add", "-b", "other", str(tmp_path / "linked"))
     linked = Repository(tmp_path / "linked", shop.environment)
@@ -117,6 +121,7 @@ def test_a_linked_work_tree(shop: Repository, tmp_path: Path) -> None:
     assert outcome(linked.commit(web(1)).stdout) == "Failed"
 
 
+@pytest.mark.tier("ci")
 def test_a_pipeline_is_not_green_for_ever(shop: Repository) -> None:
     shop.git("update-ref", "refs/remotes/origin/main", "HEAD")
     shop.commit(web(1), "--no-verify")

@@ -19,6 +19,8 @@ from identify import identify
 
 from archlint.files.discovery import is_manifest
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).resolve().parents[2]
 GUIDE = ROOT / "docs" / "pre-commit.md"
 EXAMPLE = re.compile(r"<!-- example: (pre-commit[^>]*?) -->\n```yaml\n(.*?)```\n", re.DOTALL)
@@ -347,7 +349,6 @@ def test_archlint_uses_its_own_hook() -> None:
         assert own["archlint-files"][key] == OFFERED["archlint-files"][key]
 
 
-@pytest.mark.slow
 def test_its_own_hook_runs_on_a_clone_with_the_archlint_of_the_working_tree(archlint: Repository, home: Path) -> None:
     clone = Repository(home / "clone", environment(home) | {"PYTHON": sys.executable})
     archlint.git("clone", "--quiet", str(archlint.folder), str(clone.folder))

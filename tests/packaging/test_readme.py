@@ -7,6 +7,7 @@ import runpy
 from pathlib import Path
 
 import click
+import pytest
 
 from archlint.cli.main import group
 
@@ -14,6 +15,7 @@ ROOT = Path(__file__).resolve().parents[2]
 TOOL = runpy.run_path(str(ROOT / "tools" / "readme.py"))
 
 
+@pytest.mark.tier("ci")
 def test_the_output_of_the_example_is_real() -> None:
     text = (ROOT / "README.md").read_text(encoding="utf-8")
     assert TOOL["refreshed"](text) == text

@@ -29,6 +29,8 @@ from junitparser import JUnitXml
 
 from archlint.version import VERSION
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).resolve().parents[2]
 GUIDE = (ROOT / "docs" / "ci.md").read_text(encoding="utf-8")
 RECIPE = re.compile(r"<!-- recipe: ([^>]*?) -->\n```(?:sh|yaml|groovy)\n(.*?)```\n", re.DOTALL)
@@ -160,6 +162,7 @@ def results(sarif: Path) -> list[str]:
 # Plain shell
 
 
+@pytest.mark.tier("ci", one_in=3)
 def test_the_shell_ends_with_the_exit_code_of_archlint(state: str, folder: Path, machine: Machine) -> None:
     result = machine.run(SH, RECIPES["shell"], folder)
     assert result.returncode == EXIT_CODES[state], result.stdout
@@ -271,6 +274,7 @@ def run_job(recipe: str, folder: Path, machine: Machine, inputs: Mapping[str, st
 ANNOTATION = "::error file=archlint.yaml,line=7,endLine=7,col=16,"
 
 
+@pytest.mark.tier("ci", one_in=3)
 def test_the_action_fails_on_findings_and_they_are_uploaded(state: str, folder: Path, machine: Machine) -> None:
     job = run_job("github with the action", folder, machine)
     assert job.exit_code == EXIT_CODES[state], job.log
@@ -278,7 +282,7 @@ def test_the_action_fails_on_findings_and_they_are_uploaded(state: str, folder: 
     assert [results(sarif) for sarif in job.uploaded] == {"risky": [["LAW020"]], "safe": [[]], "no manifest": []}[state]
 
 
-@pytest.mark.sampled
+@pytest.mark.tier("ci", one_in=3)
 def test_by_hand_the_step_passes_and_the_findings_are_uploaded(state: str, folder: Path, machine: Machine) -> None:
     job = run_job("github by hand", folder, machine)
     assert job.exit_code == {"risky": 0, "safe": 0, "no manifest": 2}[state], job.log
@@ -483,7 +487,6 @@ def test_gitlab_gets_both_reports_whatever_is_found(state: str, folder: Path, ma
 
 @pytest.mark.skipif(find_spec("ensurepip") is None, reason="this Python cannot make an environment with pip")
 @pytest.mark.parametrize("state", ["risky"], indirect=True)
-@pytest.mark.slow
 def test_jenkins_gets_both_reports_though_the_stage_fails(state: str, folder: Path, machine: Machine) -> None:
     pipeline = RECIPES["jenkins"]
     (script,) = re.findall(r"sh '''\n(.*?)'''", pipeline, re.DOTALL)

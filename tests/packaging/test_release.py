@@ -62,13 +62,13 @@ def test_a_wheel_without_a_file_of_the_package_is_refused(tmp_path: Path) -> Non
         RELEASE["check_contents"](tmp_path / "empty.whl", tmp_path)
 
 
-@pytest.mark.long
+@pytest.mark.tier("ci")
 def test_the_wheel_runs_the_examples_of_the_readme(wheel: Path, environment: Environment, tmp_path: Path) -> None:
     RELEASE["check_examples"](environment.python.with_name("archlint"), wheel.parent / "sources", tmp_path)
     assert "<svg" in (tmp_path / "payments.svg").read_text(encoding="utf-8")
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci")
 def test_an_install_from_a_git_url_runs_the_examples_of_the_readme(tmp_path: Path) -> None:
     runpy.run_path(str(ROOT / "tools" / "wheel.py"))["copy_sources"](ROOT, tmp_path / "archlint")
     sources = new_repository(tmp_path / "archlint", tmp_path)
@@ -91,6 +91,7 @@ def test_ci_pins_each_requirement_within_its_range() -> None:
         assert pins[canonicalize_name(requirement.name)] in requirement.specifier, requirement
 
 
+@pytest.mark.tier("ci")
 def test_the_workflows_are_valid() -> None:
     workflows = sorted((ROOT / ".github" / "workflows").iterdir())
     command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", "vendor.github-workflows", *workflows]

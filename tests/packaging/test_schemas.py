@@ -6,9 +6,12 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).resolve().parents[2]
 
 
+@pytest.mark.tier("ci")
 def test_the_schemas_do_not_drift_from_the_models(tmp_path: Path) -> None:
     subprocess.run([sys.executable, str(ROOT / "tools" / "schemas.py"), str(tmp_path)], check=True)
     generated = {file.name: file.read_bytes() for file in tmp_path.iterdir()}

@@ -15,7 +15,7 @@ from archlint.cli.main import main
 from archlint.engine.registration import load_registry
 from archlint.knowledge.catalogue import Catalogue
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.tier("ci")
 
 ROOT = Path(__file__).resolve().parents[2]
 TOOL = str(ROOT / "tools" / "site.py")

@@ -13,6 +13,8 @@ import yaml
 
 from tests.packaging.test_pre_commit import ALL, RISKY, ROOT, SAFE, Repository, environment, new_repository
 
+pytestmark = pytest.mark.tier("ci")
+
 MANIFEST = "-shop/archlint.yaml"
 """pre-commit passes it to `archlint-files` without a `--` before it."""
 COMPOSE = "services: {checkout: {image: shop/checkout, deploy: {replicas: 20}}}\n"

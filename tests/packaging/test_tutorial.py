@@ -15,7 +15,7 @@ import pytest
 
 from tests.tutorial import BLOCK, ROOT, TEXT, script
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.tier("ci")
 
 
 def test_each_block_is_a_step_or_a_file() -> None:

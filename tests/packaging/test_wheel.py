@@ -7,10 +7,14 @@ import zipfile
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+import pytest
+
 from archlint.version import VERSION
 
 if TYPE_CHECKING:
     from tests.packaging.conftest import Environment
+
+pytestmark = pytest.mark.tier("ci")
 
 SIZE_LIMIT = 65_000_000
 """Bytes. It stops a heavy dependency. Our own bytecode has 20 MB, and the grammar of Ruby alone 2.3 MB."""

@@ -14,7 +14,7 @@ from archlint.version import VERSION
 if TYPE_CHECKING:
     from tests.plugins.conftest import Environment, Site
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.tier("ci")
 
 EXAMPLE = Path(__file__).resolve().parents[2] / "examples" / "archlint-example-plugin"
 RULES = str(EXAMPLE / "rules.yaml")
@@ -142,6 +142,7 @@ FAULTS = {
 }  # fmt: skip
 
 
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("case", FAULTS)
 def test_a_bad_plug_in_is_named_and_the_others_run(
     environment: Environment, site: Site, project: Path, case: str

@@ -80,6 +80,7 @@ def fault_of(module, entry):
     return None
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("line", LISTED, ids=lambda line: line.partition(":")[0])
 def test_each_released_name_is_there_and_takes_its_parameters(line):
     path, _, entries = line.partition(":")

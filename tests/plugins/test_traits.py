@@ -267,6 +267,7 @@ def test_a_hard_limit_removes_the_alternative_that_breaks_it():
 # The gate
 
 
+@pytest.mark.tier("ci")
 @with_and_without
 @pytest.mark.parametrize(
     ("old", "new", "old_key"),

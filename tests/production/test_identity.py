@@ -103,6 +103,7 @@ TERRAFORM = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("before", "after", "fate"), TERRAFORM.values(), ids=TERRAFORM)
 def test_resources_are_paired_as_terraform_does(read, before, after, fate):
     old, new = ({"main.tf": text, **(MODULE if "./modules" in text else {})} for text in (before, after))

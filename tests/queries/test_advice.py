@@ -45,6 +45,7 @@ def bulkhead(size):
     return f"limit the calls of web to psp to {size} a replica (`bulkhead`)"
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("healthy", "advice"),
     [

@@ -34,6 +34,7 @@ def named(file: Path) -> str:
     return f"{file.parent.name}-{file.name.partition('.')[0]}"
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("file", [*SYSTEMS, *of_check("LAW100"), *of_check("LAW103"), *of_check("LAW105")], ids=named)
 def test_a_flow_misses_its_objective_where_the_check_warns_of_it(file: Path) -> None:
     request = Request(today=TODAY, paths=(str(file),))
@@ -60,6 +61,7 @@ def limits_reached_in_a_year(file: Path) -> list[tuple[str, str | None]]:
     return [(wall.code, wall.month) for wall in reached]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("file", [*SYSTEMS, *of_check("LIM005")], ids=named)
 def test_growth_reaches_a_limit_in_the_same_month(file: Path) -> None:
     """LIM005 looks a year ahead, and also at what grows with the data and not with the load."""

@@ -47,6 +47,7 @@ MANAGED = (
 )  # fmt: skip
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("zones", [("", ""), ("zones: [a, b]", "zones: [a]"), ("zones: [a, b]", "")], ids=str)
 @pytest.mark.parametrize("technology", MANAGED)
 def test_slo_never_improves_when_a_standby_goes(technology: str, zones: tuple[str, str]) -> None:

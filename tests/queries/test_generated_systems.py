@@ -24,6 +24,8 @@ from archlint.system.elements import Component
 from archlint.system.workspace import link
 from archlint.testing import lint
 
+pytestmark = pytest.mark.tier("ci")
+
 Manifest = dict[str, Any]
 
 SEEDS = range(40)
@@ -279,6 +281,7 @@ def usual_verdicts(seed: int) -> list[tuple[str, int, str]]:
     return verdicts(generated(seed))
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("respell", [per_try_timeout, any_of_one, zero_timeout, short_fallback, by_operation])
 def test_equal_facts_give_equal_findings(respell: Callable[[Manifest], None]) -> None:
     changed = 0

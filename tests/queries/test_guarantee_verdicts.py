@@ -56,6 +56,7 @@ def judge(tmp_path: Path) -> Judge:
     return judged
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("question", QUESTIONS, ids=lambda row: f"{row[1]}-{row[3].split()[1]}")
 def test_the_verdict_is_that_of_the_source(judge: Judge, question: list[str]) -> None:
     assert judge(manifest(*question[1:5])).state == question[0]
@@ -189,6 +190,7 @@ def with_settings(slug: str, guarantee: Guarantee, settings: dict[str, str], top
     )
 
 
+@pytest.mark.tier("ci")
 def test_each_remedy_that_sets_a_value_gives_the_guarantee(judge: Judge) -> None:
     failed, tried = [], 0
     for slug, guarantee in decided_by_a_setting():

@@ -435,6 +435,7 @@ SHAPES = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("command", "text", "words"), SHAPES.values(), ids=SHAPES)
 def test_a_loss_is_followed_through_each_shape(ask, command, text, words):
     assert words in ask(command, text)[1]

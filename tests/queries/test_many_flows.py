@@ -13,6 +13,8 @@ from archlint.engine.request import Request
 from archlint.queries.impact import impact
 from archlint.queries.ranking import ranking
 
+pytestmark = pytest.mark.tier("ci")
+
 SERVICES, FLOWS = 9, 4
 
 
@@ -50,6 +52,7 @@ def rounded(value):
     return list(map(rounded, value)) if isinstance(value, tuple) else round(value, 7) if type(value) is float else value
 
 
+@pytest.mark.tier("ci", one_in=5)
 @pytest.mark.parametrize("seed", range(25))
 def test_the_impact_of_a_loss(seed, monkeypatch):
     def impacts():
@@ -62,6 +65,7 @@ def test_the_impact_of_a_loss(seed, monkeypatch):
     assert impacts() == apart
 
 
+@pytest.mark.tier("ci", one_in=5)
 @pytest.mark.parametrize("seed", range(25))
 def test_the_ranking(seed, monkeypatch):
     monkeypatch.setattr(minimal_sets, "SHARES", 0)  # as in a large system

@@ -68,6 +68,7 @@ def test_a_component_has_settings_of_its_own(run):
     assert 'sum(sessions{job="pg-main", env="prod"})' in run(SHOP, "runbook", "--of", "db", configuration=configuration)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("pattern", [r"\\pL+\\z", "[[:alpha:]]+", "a(?i)b", "(?<n>a)", r"/a\\(b"])
 def test_regular_expressions_of_prometheus_are_taken(run, pattern):
     run(SHOP, "slo", "--format", "prometheus", configuration=f"""[metrics]\nlabels = 'a=~"{pattern}"'""")
@@ -96,6 +97,7 @@ def test_a_name_that_no_manifest_has_gets_a_note(run):
     assert notes == ["note: `metrics.components.wbe` of the configuration is not used: no component has that name"]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("arguments", [("slo", "--format", "prometheus"), ("runbook", "-o", "pages")])
 def test_objectives_that_cannot_be_watched_are_named(run, arguments):
     assert "note:" not in run(SHOP, *arguments)
@@ -148,6 +150,7 @@ def test_a_service_that_promises_only_a_latency_has_rules(run):
     assert "slo-shop-api-latency-p95" in run(manifest, "slo", "--format", "prometheus")
 
 
+@pytest.mark.tier("ci")
 def test_openslo_is_valid_for_any_name(run):
     names = ["404", "1e3", "y", "no", "0o17", "a.b", "a-b", "A_B", "z" * 62 + "-a", "z" * 62 + "-b", "z" * 50]
     manifest = {

@@ -108,6 +108,7 @@ def test_the_exit_code_is_asked_for(folder, capsys):
     assert run(capsys, "--fail-on", "stale")[0] == 1
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("system", ["parcels", "payments-risky", "storefront", "sock-shop"])
 def test_the_text_is_one_screen(system, capsys):
     code, out, _ = run(capsys, str(FIXTURES / "systems" / f"{system}.archlint.yaml"))

@@ -211,6 +211,7 @@ def story(source):
     return Story(source.read_text() if isinstance(source, Path) else json.dumps(generated(source)))
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize(
     "subject", ["objectives", "downtimes", "loads", "uncounted_risks", "latencies", "losses", "deadlines"]
 )
@@ -225,6 +226,7 @@ def test_the_generated_systems_get_each_verdict():
     assert {"LAW063", "LAW065", "LAW100", "LAW130", "LAW133", "OPS026"} <= codes
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", ["booking", "founder", "iot"])
 def test_design_names_the_bottleneck_that_headroom_finds(name, capsys):
     assert main(["design", str(FIXTURES / "requirements" / f"{name}.requirements.yaml"), "--format", "json"]) == 0
@@ -235,6 +237,7 @@ def test_design_names_the_bottleneck_that_headroom_finds(name, capsys):
     assert design["bottleneck"] == {"part": first.component, "times": pytest.approx(first.at, rel=1e-3)}
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("objective", "kind"), [("99.99%", "zone"), ("99.995%", "region")])
 def test_design_serves_after_a_loss_what_impact_lets_through(objective, kind, tmp_path, capsys):
     """3 replicas in 3 zones, or 4 in 2 regions, leave 2 x 478/s. The figure is rounded down to two digits."""

@@ -15,6 +15,8 @@ import yaml
 
 from archlint.cli.main import main
 
+pytestmark = pytest.mark.tier("ci")
+
 SHOP = """\
 archlint: 1
 system: {name: shop}

@@ -61,6 +61,7 @@ def test_each_command_is_one_for_a_shell_and_names_its_target(known):
         assert getattr(entry, "when", True)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("store", "command", "needs"),
     [
@@ -121,6 +122,7 @@ def test_no_command_promotes_a_standby_that_does_not_exist(steps):
     ]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("manifest", "has", "has_not"),
     [

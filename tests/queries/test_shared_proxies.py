@@ -148,6 +148,7 @@ BUY = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("case", BUY)
 def test_the_state_of_a_flow(ask, case):
     command, text, state = BUY[case]

@@ -53,6 +53,7 @@ CASES = {
 }  # fmt: skip
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("lost", "consume", "broker", "topic", "state", "deadlines"), CASES.values(), ids=CASES)
 def test_impact_and_the_runbook_give_the_deadline(lost, consume, broker, topic, state, deadlines):
     text = whole(SHOP % (consume, broker, topic))

@@ -19,6 +19,8 @@ from archlint.queries.walls import RESOURCES
 from archlint.records import replace
 from benchmarks.busy_manifests import busy
 
+pytestmark = pytest.mark.tier("ci")
+
 FIXTURES = Path(__file__).resolve().parents[2] / "fixtures"
 SYSTEMS = sorted(file for folder in ("systems", "answers") for file in (FIXTURES / folder).glob("*.archlint.yaml"))
 CODES = sorted({*RESOURCES, "LAW022", "LAW027", "LAW125", "LAW133"})
@@ -136,13 +138,13 @@ flows: {{buy: {{entry: web, through: [lb], peak: {number(80, 500)}/s}}}}
 """
 
 
-@pytest.mark.sampled
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: file.name.partition(".")[0])
 def test_whole_systems(file):
     assert not unconfirmed(file.read_text())
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci", one_in=9)
 @pytest.mark.parametrize("code", CODES)
 def test_the_fixtures_of_each_check(code):
     files = sorted((FIXTURES / "checks" / code).glob("*.yaml"))
@@ -152,19 +154,21 @@ def test_the_fixtures_of_each_check(code):
         assert not unconfirmed(file.read_text()), file
 
 
-@pytest.mark.parametrize("seed", [0, 1, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(2, 60))])
+@pytest.mark.tier("ci", one_in=20)
+@pytest.mark.parametrize("seed", range(60))
 def test_random_systems(seed):
     found = dict(verdicts(random_system(seed)))
     assert found
     assert not [wall for wall, confirmed in found.items() if not confirmed]
 
 
-@pytest.mark.parametrize("seed", [0, 1, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(2, 40))])
+@pytest.mark.tier("ci", one_in=20)
+@pytest.mark.parametrize("seed", range(40))
 def test_systems_with_limits_of_every_kind(seed):
     assert not unconfirmed(busy(10, seed, cycles=bool(seed % 2)))
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("cycles", [False, True])
 def test_a_large_system(cycles):
     """Each run of `check` takes a second here: one wall of each check, and ten more."""
@@ -175,7 +179,7 @@ def test_a_large_system(cycles):
         assert [reports(request, wall, wall.at * side) for side in (1 - NEAR, 1 + NEAR)] == [False, True], wall
 
 
-@pytest.mark.parametrize("services", [40, pytest.param(400, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("services", [40, pytest.param(400, marks=pytest.mark.tier("all"))])
 def test_no_overload_is_without_a_wall(services):
     request = asking(busy(services, 3, cycles=True))
     walls = headroom(load_workspace(request).analyses, request, 10).walls

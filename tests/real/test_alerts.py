@@ -15,7 +15,7 @@ import yaml
 from archlint.knowledge.metrics.mapping import built_in_mapping
 from tests.recording import as_exported, selector
 
-pytestmark = pytest.mark.real
+pytestmark = pytest.mark.tier("ci")
 
 HTTP = "http_server_request_duration_seconds"
 PAGE, TICKET, DOWN, STOPPED = "ErrorBudgetBurnsPage", "ErrorBudgetBurnsTicket", "EntryIsDown", "RequestsHaveStopped"
@@ -123,6 +123,7 @@ def test_the_queries_of_a_page_show_each_route_and_node_as_they_are_printed(prom
     promtool("test", "rules", "test.yaml")
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("command", ["slo", "runbook"])
 @pytest.mark.parametrize(
     "labels", ['job="web"', 'job="shop/web"', 'job="collector", exported_job="web"', 'service_name="web"']
@@ -156,6 +157,7 @@ def test_a_page_ends_soon_after_the_failures_and_a_blip_wakes_nobody(fires):
     )
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("window", ["10m", "1h", "12h", "7d", "90d"])
 def test_a_service_that_meets_its_objective_is_quiet_in_any_window(fires, window):
     fires(
@@ -231,6 +233,7 @@ def test_a_service_may_scale_to_zero(fires, web):
     fires(shop(web=web), (requests("0+6x30") | {UP: "1x30 0x90"}, {120: []}))
 
 
+@pytest.mark.tier("ci", one_in=5)
 @pytest.mark.parametrize(
     ("web", "configuration", "counter", "failed"),
     [
@@ -439,6 +442,7 @@ SIGNALS = {
 }
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("manifest", SIGNALS)
 def test_what_a_page_looks_at(fires, manifest):
     fires(manifest, *watched(SIGNALS[manifest]), command="runbook")
@@ -571,6 +575,7 @@ def test_a_service_behind_the_entry(fires):
     )
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize(
     ("owner", "others"),
     [

@@ -18,7 +18,7 @@ from pathlib import Path
 
 import pytest
 
-pytestmark = pytest.mark.real
+pytestmark = pytest.mark.tier("ci")
 
 TABLE = Path(__file__).parents[1] / "queries" / "runbook_commands.tsv"
 MANUAL = "failover: {automatic: false}"

@@ -9,7 +9,7 @@ import pytest
 
 from archlint.cli.main import main
 
-pytestmark = pytest.mark.real
+pytestmark = pytest.mark.tier("ci")
 ROOT = Path(__file__).resolve().parents[2]
 HEAD = "# yaml-language-server: $schema=./archlint.schema.json\n"
 SHOP = "archlint: 1\nsystem: {name: shop}\n"

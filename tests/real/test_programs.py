@@ -11,7 +11,7 @@ from lab.experiments.monitoring import judged
 from tests.real.test_prometheus import Project, failing, near, serving
 from tests.recording import IN_ONE_JOB, WITH_A_POOLER, WITH_PROXIES
 
-pytestmark = pytest.mark.real
+pytestmark = pytest.mark.tier("ci")
 
 DAY = 86_400
 MANIFEST = WITH_PROXIES.manifest

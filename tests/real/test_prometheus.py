@@ -23,7 +23,7 @@ from archlint.cli.main import main
 from archlint.manifest.units import parse_bytes, parse_duration, parse_fraction, parse_rate, parse_throughput
 from tests.real import metrics
 
-pytestmark = pytest.mark.real
+pytestmark = pytest.mark.tier("ci")
 
 ROOT = Path(__file__).parents[2]
 RECORDED = ("--window", "6m", "--until", "2026-12-26T02:23:30Z")

@@ -10,7 +10,7 @@ import pytest
 from tests.real.metrics import END
 from tests.real.test_prometheus import Project, serving
 
-pytestmark = pytest.mark.real
+pytestmark = pytest.mark.tier("ci")
 
 WINDOW = ("--window", "20m", "--until", str(END))
 TIMES = range(END - 1500, END + 1, 15)

@@ -12,7 +12,7 @@ import yaml
 
 from tests.tutorial import ROOT, script
 
-pytestmark = pytest.mark.real
+pytestmark = pytest.mark.tier("ci")
 
 
 def weekly_job():

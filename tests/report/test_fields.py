@@ -86,6 +86,7 @@ def spellings(route):
     return {route, bare, route.replace("*", "my-name"), route.replace(".*", "[db]"), end}
 
 
+@pytest.mark.tier("ci")
 def test_every_field_is_found_however_its_route_is_written():
     for route, field in manifest_fields().items():
         assert field_at(route) == field
@@ -99,6 +100,7 @@ def test_every_field_says_which_values_it_takes():
     assert [route for route, field in manifest_fields().items() if not field.values] == []
 
 
+@pytest.mark.tier("ci")
 def test_every_name_alone_leads_to_a_field_also_where_it_is_another_topic(monkeypatch):
     monkeypatch.setattr("archlint.report.pages.field_page.readers", lambda field, checks: [])  # for speed
     registry = load_registry()

@@ -8,6 +8,7 @@ from archlint.engine.registration import load_registry
 from archlint.report.pages.explanation import explanation_of, render_explanation
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("check", load_registry().checks, ids=lambda check: check.code)
 def test_explain_names_the_module_of_a_check(check):
     text = render_explanation(explanation_of(check), "text")

@@ -43,6 +43,7 @@ def clear(found: Layout, sizes: dict[str, tuple[float, float]]) -> None:
                 assert not (inside and level), (name, points)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("seed", range(30))
 def test_random_graphs(seed: int) -> None:
     """Cycles, lanes and boxes of all widths."""
@@ -73,6 +74,7 @@ def test_random_graphs(seed: int) -> None:
             assert all(found.corners[other][0] > 0 for other in names if other not in first or other in called)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: file.name.partition(".")[0])
 def test_real_systems(file: Path) -> None:
     request = Request(today=datetime.date(2026, 12, 1), paths=(str(file),))

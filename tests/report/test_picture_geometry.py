@@ -96,6 +96,7 @@ def test_no_edge_is_added_or_lost(edges: tuple[str, ...]) -> None:
     states_only_its_edges(plain(*edges))
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("seed", range(20))
 def test_random_systems_state_only_their_edges(seed: int) -> None:
     states_only_its_edges(system(seed, 4 + seed % 20))

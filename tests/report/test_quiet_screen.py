@@ -72,6 +72,7 @@ RAISED = {
 YES_OR_NO = ("flows.buy.retries", "].retries.attempts")
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("path", RAISED)
 def test_a_question_is_shown_only_where_the_system_raises_it(path):
     raising, other = RAISED[path]
@@ -111,6 +112,7 @@ def test_a_provider_that_fits_the_error_budget_is_only_counted(provider, is_show
     assert bool(re.search(r"(?m)^a.yaml:\S+ \w+ LAW1", screen(text))) == is_shown
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", ["auth", "token", "credentials", "session-key", "digest"])
 @pytest.mark.parametrize("format", ["text", "full", "json", "markdown"])
 def test_the_name_of_a_component_is_no_secret(name, format):
@@ -158,6 +160,7 @@ UNLIKELY = [
 ]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("path", "unlikely", "likely"), UNLIKELY, ids=[case[0] for case in UNLIKELY])
 def test_a_risk_that_stated_facts_make_unlikely_is_not_asked_for(path, unlikely, likely):
     def is_raised(text):

@@ -19,7 +19,7 @@ from archlint.report.picture.svg import svg
 
 playwright = pytest.importorskip("playwright.sync_api")
 CHROMIUM = shutil.which("chromium") or shutil.which("google-chrome")
-pytestmark = [pytest.mark.real, pytest.mark.skipif(CHROMIUM is None, reason="no Chromium on the path")]
+pytestmark = [pytest.mark.tier("ci"), pytest.mark.skipif(CHROMIUM is None, reason="no Chromium on the path")]
 QUIET = ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
          "--disable-component-update", "--disable-sync"]  # fmt: skip
 RISKY = Path(__file__).resolve().parents[2] / "fixtures" / "systems" / "payments-risky.archlint.yaml"
@@ -76,6 +76,7 @@ def test_nothing_of_a_manifest_runs(shown: Any, hostile: Path) -> None:
     assert said == []
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 @pytest.mark.parametrize("width", [390, 1400])
 def test_no_serious_barrier(shown: Any, scheme: str, width: int) -> None:
@@ -86,6 +87,7 @@ def test_no_serious_barrier(shown: Any, scheme: str, width: int) -> None:
     assert tab.evaluate("document.documentElement.scrollWidth") <= width
 
 
+@pytest.mark.tier("ci", one_in=2)
 @pytest.mark.parametrize("name", ["payments-risky", "parcels"])
 def test_the_answers_of_a_review_fit_the_first_screen(shown: Any, name: str) -> None:
     tab, _ = shown(RISKY.with_name(f"{name}.archlint.yaml"), viewport={"width": 1400, "height": 800})
@@ -130,6 +132,7 @@ COVERED = """() => {
 }"""
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("file", sorted(RISKY.parent.glob("*.archlint.yaml")), ids=lambda file: file.name)
 def test_no_label_is_covered(browser: Any, reviewed: Callable[[Path], Review], file: Path) -> None:
     tab = browser.new_page(viewport={"width": 2400, "height": 1600})

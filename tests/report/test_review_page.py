@@ -16,6 +16,8 @@ from archlint.queries.review import Review
 from archlint.report.html.markup import EMPTY
 from archlint.report.html.page import page
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).resolve().parents[2]
 SYSTEMS = sorted((ROOT / "fixtures" / "systems").glob("*.archlint.yaml"))
 Reviewed = Callable[[Path], Review]
@@ -62,6 +64,7 @@ def reviewed_once(reviewed: Reviewed) -> Reviewed:
     return cache(reviewed)
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("path", SYSTEMS, ids=lambda path: path.name.partition(".")[0])
 def test_each_system_has_a_whole_page(path: Path, reviewed_once: Reviewed) -> None:
     found = reviewed_once(path)

@@ -253,6 +253,7 @@ def test_figures_that_json_cannot_write_are_left_out(make_report: MakeReport, ma
     }  # fmt: skip
 
 
+@pytest.mark.tier("ci")
 def test_every_rule_of_archlint_keeps_the_limits_of_github(make_report: MakeReport, make_finding: MakeFinding) -> None:
     registry = load_registry()
     known = registry.rules(registry.checks)

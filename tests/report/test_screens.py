@@ -35,6 +35,7 @@ def lacking(text, **options):
     return {entry.owner: entry.fields for entry in lint(HEAD + text, **options).missing_fields}
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", NAMES)
 def test_the_screen_is_what_its_file_holds(name, monkeypatch, capsys):
     monkeypatch.chdir(SCREENS)
@@ -45,6 +46,7 @@ def test_the_screen_is_what_its_file_holds(name, monkeypatch, capsys):
     assert shown == Path(f"{name}.txt").read_bytes().decode()
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("columns", [60, 80, 120])
 @pytest.mark.parametrize("name", NAMES)
 def test_each_finding_has_its_name_and_its_marked_line(name, columns):
@@ -71,6 +73,7 @@ def test_all_formats_for_people_end_with_the_verdict(format, profile):
     assert is_report(text, format)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("configuration", "outcome"), [("", "Passed: only"), ('fail-on = "warning"', "Failed: warn")])
 def test_the_page_for_reviews_has_the_verdict_of_the_screen(configuration, outcome, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
@@ -123,6 +126,7 @@ def test_no_field_that_is_called_missing_is_stated(name):
             assert value_at(stated, resolve(parse_route(field), stated, absent=True)) is ABSENT, (entry.owner, field)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", NAMES)
 def test_strict_shows_each_component_once_and_machine_formats_keep_each_warning(name):
     report = report_of(name, "strict")

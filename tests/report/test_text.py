@@ -56,7 +56,7 @@ def assert_nothing_is_cut(report):
             assert all(flat([own.message]) in whole and own.file in whole for own in findings if not own.cause)
 
 
-@pytest.mark.sampled
+@pytest.mark.tier("ci", one_in=10)
 @pytest.mark.parametrize("file", [*SYSTEMS, *RISKY], ids=lambda file: f"{file.parent.name}-{file.name.split('.')[0]}")
 def test_no_text_format_cuts_a_name_a_path_or_a_sentence(file):
     assert_nothing_is_cut(judged(file))
@@ -69,6 +69,7 @@ def test_long_names_and_texts_stay_whole(make_finding, make_report):
     assert text(report, columns=60)[0].startswith(f"{file}:")
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: f"{file.parent.name}-{file.name.partition('.')[0]}")
 def test_it_has_80_lines_at_most_and_starts_with_the_worst(file):
     report = judged(file)
@@ -167,6 +168,7 @@ def test_a_check_that_fails_is_no_pass(make_report):
     assert "Failed: not all checks could run." in flat(text(make_report(faults=(Fault("check", "ABC001", "broke"),))))
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("command", ["impact", "impact --of NAME", "slo", "headroom", "cost"])
 def test_answers_cut_no_name(command, tmp_path, capsys):
     manifest = (FIXTURES / "answers/rides.archlint.yaml").read_text()

@@ -11,6 +11,8 @@ from markdown_it import MarkdownIt
 from archlint.cli.main import main
 from archlint.report import FORMATS
 
+pytestmark = pytest.mark.tier("ci")
+
 TEXTS = [
     "R&D", "&amp; &#35; #quot;", '%%{init: {"theme": "dark"}}%% ops', "direction TB", "<b>x</b>", "`code`",
     "**bold** _it_ __x__", "~~old~~", "1. first", "2) second", "- dash", "+ plus", "# head", "---", "===", "a\\nb",

@@ -382,6 +382,7 @@ def test_the_table_holds_every_reference_of_the_language() -> None:
     assert references_of_the_schema() == {*REFERENCES, "flows.*"}  # the short form of `flows.*.entry`
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("route", REFERENCES)
 def test_a_reference_to_nothing_is_a_problem_wherever_it_stands(route: str) -> None:
     manifest: dict[str, Any] = {"externals": {}, **yaml.safe_load(yaml.safe_dump(REFERENCES[route]))}
@@ -402,6 +403,7 @@ def test_an_unknown_reference_leaves_the_rest_of_the_system_linked() -> None:
     assert [edge.source.name for edge in system.services["api"].incoming] == ["web"]
 
 
+@pytest.mark.tier("ci")
 def test_very_many_unknown_references_are_told_without_comparing_for_ever() -> None:
     services = {f"store-{n}": {"calls": [{"to": f"stor-{n}"}]} for n in range(1500)}
     found = messages({"services": services})
@@ -425,6 +427,7 @@ PHASES = (None, "startup", "runtime", "recovery", "deploy", "control")
 FALLBACKS = (None, "none", "cached", "degrade", "use-none")
 
 
+@pytest.mark.tier("ci", one_in=5)
 @pytest.mark.parametrize(
     ("required", "asynchronous", "phase", "fallback"),
     list(product((None, True, False), (None, True, False), PHASES, FALLBACKS)),
@@ -444,6 +447,7 @@ def test_a_call_is_hard(
     assert edge.fallback is None
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("required", "phase", "fallback"), list(product((None, True, False), PHASES, FALLBACKS)))
 def test_a_stated_dependency_is_hard(required: bool | None, phase: str | None, fallback: str | None) -> None:
     stated = {"on": "db", "required": required, "phase": phase}

@@ -7,6 +7,7 @@ from archlint.system.schedules import period, read_schedule
 MINUTE, HOUR, DAY = 60, 3600, 86400
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("text", "shortest", "longest"),
     [

@@ -42,7 +42,7 @@ def through_an_absence(call: Call) -> object:
 """
 
 
-@pytest.mark.slow
+@pytest.mark.tier("ci")
 def test_mypy_rejects_a_misspelt_field_and_word(tmp_path: Path) -> None:
     (tmp_path / "misspelt.py").write_text(MISSPELT)
     command = [sys.executable, "-m", "mypy", str(tmp_path / "misspelt.py")]
@@ -124,6 +124,7 @@ def routes_in(source: str) -> Iterator[tuple[int, str, str]]:
 KEYS = {attribute: key for key, attribute in elements.ATTRIBUTES.items()}
 
 
+@pytest.mark.tier("ci")
 def test_each_literal_route_names_a_field() -> None:
     files = [file for folder in READERS for file in sorted((ROOT / folder).rglob("*.py"))]
     files = [file for file in files if file.parent not in OF_OBJECTS]

@@ -315,6 +315,7 @@ ENTRIES = st.builds(
 )
 
 
+@pytest.mark.tier("ci")
 @given(st.lists(ENTRIES, unique_by=lambda entry: entry.fingerprint), st.randoms())
 @settings(max_examples=50, deadline=None)
 def test_what_is_written_is_read_whatever_the_order(entries: list[Entry], order: random.Random) -> None:
@@ -423,23 +424,25 @@ def reordered(node: Any, order: random.Random) -> Any:
     return [reordered(item, order) for item in node] if isinstance(node, list) else node
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("name", MANIFESTS)
 def test_moved_lines_change_nothing(name: str) -> None:
     text = accepted(name)[1]
     assert differences(name, "# a new first line\n\n" + text.replace("\n", "\n\n")) == []
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("name", MANIFESTS)
 @given(seed=st.integers(0))
 @settings(
     max_examples=8, deadline=None, phases=[Phase.explicit, Phase.reuse, Phase.generate]
 )  # a seed has no smaller one
-@pytest.mark.sampled
 def test_reordered_keys_change_nothing(name: str, seed: int) -> None:
     data = read(accepted(name)[1].encode(), name).data
     assert differences(name, json.dumps(reordered(data, random.Random(seed)))) == []
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", MANIFESTS)
 def test_items_added_before_change_nothing_of_what_was_there(name: str) -> None:
     data = read(accepted(name)[1].encode(), name).data

@@ -78,6 +78,7 @@ MARKED = "# archlint: ignore[PRM092]"
 CHECKOUT, SEARCH = "services.checkout.calls[ledger].timeout", "services.search.calls[ledger].timeout"
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("text", "acts_on"),
     [
@@ -133,6 +134,7 @@ def test_what_follows_the_brackets_is_the_reason(comment: str, reason: str | Non
     assert first(lint(with_comment(6, comment)), "PRM092").suppressed == Suppressed("inline", reason)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("comment", "messages"),
     [
@@ -323,6 +325,7 @@ fillers = st.lists(
 )
 
 
+@pytest.mark.tier("ci")
 @given(st.sampled_from([6, 11]), st.booleans(), st.lists(fillers, min_size=len(LINES) + 1, max_size=len(LINES) + 1))
 def test_comments_and_blank_lines_never_change_what_an_ignore_acts_on(
     line: int, alone: bool, between: list[list[str]]
@@ -341,6 +344,7 @@ def test_comments_and_blank_lines_never_change_what_an_ignore_acts_on(
 MOVED = st.permutations([LINES[3:8], LINES[8:11]])
 
 
+@pytest.mark.tier("ci")
 @given(MOVED, st.booleans(), st.integers(0, 3))
 def test_an_ignore_moves_with_its_lines(blocks: list[list[str]], alone: bool, gap: int) -> None:
     marked = []

@@ -96,6 +96,7 @@ def test_what_stood_there_is_suppressed_and_what_is_new_is_not(registry: Registr
     assert (report.summary.warning, report.summary.suppressed) == (1, 1)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("peak", "is_new"), [("100.1/s", False), ("135/s", False), ("143/s", False), ("150/s", True)])
 def test_what_is_worse_by_more_than_a_tenth_is_new(registry: Registry, peak: str, is_new: bool) -> None:
     commit(shop=SHOP)
@@ -124,6 +125,7 @@ def test_the_old_side_is_where_the_branch_began_and_not_the_tip(registry: Regist
     assert new(run(registry)) == [("shop", "services.api.load.peak")]
 
 
+@pytest.mark.tier("ci")
 def test_tags_and_abbreviations_are_revisions(registry: Registry) -> None:
     base = commit(shop=SHOP)
     git("tag", "-a", "v1", "-m", "a tag")
@@ -168,6 +170,7 @@ def test_a_folder_or_a_file_that_is_named_is_part_of_the_old_side(registry: Regi
     assert new(run(registry, "-", stdin=SHOP.encode(), stdin_filename="none/other.yaml")) != []
 
 
+@pytest.mark.tier("ci")
 def test_what_the_run_excludes_is_excluded_on_both_sides(registry: Registry) -> None:
     Path("a-copy").mkdir()
     commit(**{"a-copy/shop": SHOP.replace("130/s", "900/s"), "shop": SHOP})

@@ -139,11 +139,12 @@ def differing(sources: list[Source]) -> list[str]:
     return [sources[at].name for at, part in found if json.dumps(part) != json.dumps(expected[at])]
 
 
-@pytest.mark.parametrize("step", [60, pytest.param(1, marks=pytest.mark.long)])
-def test_no_check_looks_beyond_the_neighbourhood(step):
+@pytest.mark.tier("ci", one_in=10)
+@pytest.mark.parametrize("start", range(20))
+def test_no_check_looks_beyond_the_neighbourhood(start):
     files = [*FIXTURES.glob("checks/*/risky*.yaml"), *FIXTURES.glob("incidents/*/before*.yaml")]
     found = {}
-    for file in sorted(file for file in files if "expected" not in file.name and "MAN00" not in str(file))[::step]:
+    for file in sorted(file for file in files if "expected" not in file.name and "MAN00" not in str(file))[start::20]:
         data = read(file.read_bytes(), file.name).data
         if data and (len(data.get("services", ())) > 1 or consumes_anything(data)):  # None: with deployment files
             name = f"{file.parent.name}/{file.name}"

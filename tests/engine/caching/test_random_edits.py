@@ -13,6 +13,8 @@ from archlint.engine.configuration.search import Configurations
 from archlint.engine.request import Request
 from archlint.report import RenderOptions, render
 
+pytestmark = pytest.mark.tier("ci")
+
 NAMES = [f"s{number:02d}" for number in range(11)]
 ZONES = (["eu-west-1a"], ["eu-west-1a", "eu-west-1b"], ["eu-west-1a", "eu-west-1b", "eu-west-1c"])
 CODES = ("LAW020", "LAW063", "LAW100", "LAW120", "LAW121", "PRM083", "PRM090", "MAN010")
@@ -224,7 +226,7 @@ class Company:
         return [render(report, format, RenderOptions(show_unknown=True)) for format in ("json", "text")]
 
 
-@pytest.mark.parametrize(("seed", "edits"), [(1, 20), pytest.param(2, 200, marks=pytest.mark.slow)])
+@pytest.mark.parametrize(("seed", "edits"), [(1, 20), pytest.param(2, 200, marks=pytest.mark.tier("all"))])
 def test_the_cache_changes_no_byte(tmp_path, monkeypatch, seed, edits):
     (tmp_path / "company").mkdir()
     monkeypatch.chdir(tmp_path / "company")

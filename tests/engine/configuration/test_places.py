@@ -118,6 +118,7 @@ def inline(item: st.SearchStrategy[str]) -> st.SearchStrategy[str]:
 VALUES = st.recursive(SCALARS, lambda item: st.one_of(listed(item), inline(item)), max_leaves=6)
 
 
+@pytest.mark.tier("ci")
 @settings(max_examples=300, deadline=None)
 @given(st.lists(st.tuples(KEYS, KEYS, VALUES), max_size=4))
 def test_whatever_tomllib_reads_has_its_places(members: list[tuple[str, str, str]]) -> None:

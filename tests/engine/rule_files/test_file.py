@@ -28,6 +28,8 @@ if TYPE_CHECKING:
     from archlint.engine.registry import Registry
     from archlint.engine.results import Report
 
+pytestmark = pytest.mark.tier("ci")
+
 ROOT = Path(__file__).resolve().parents[3]
 MANIFEST = """\
 archlint: 1
