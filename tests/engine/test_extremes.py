@@ -145,12 +145,14 @@ def test_no_check_fails_on_its_own_fixture_where_what_it_reads_is_none_or_extrem
     assert {file: failed for file, failed in found.items() if failed} == {}
 
 
-@pytest.mark.tier("ci", one_in=12)
-@pytest.mark.parametrize("family", FAMILIES)
-def test_no_check_fails_where_a_field_of_a_fixture_is_none_or_extreme(family):
+@pytest.mark.tier("ci", one_in=25)
+@pytest.mark.parametrize(
+    "code", sorted(folder.name for family in FAMILIES for folder in CHECKS.glob(f"{family}[0-9]*"))
+)
+def test_no_check_fails_where_a_field_of_a_fixture_is_none_or_extreme(code):
     """The check of the fixture gets each change alone. All checks get each together with three others."""
     found = {}
-    for file in fixtures(f"{family}[0-9]*/*.yaml"):
+    for file in fixtures(f"{code}/*.yaml"):
         sweep = Sweep(file)
         found[file] = faults_in_groups(sweep, math.ceil(len(sweep.changes) / 4))
         for change in sweep.changes:

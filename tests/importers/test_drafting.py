@@ -147,6 +147,7 @@ def test_the_origin_of_what_is_not_stated_is_that_of_what_holds_it() -> None:
     assert finished.origin(("flows",)) is None
 
 
+@pytest.mark.tier("ci")
 @given(st.text() | st.integers(-(10**12), 10**12) | st.booleans() | st.floats(allow_nan=False, allow_infinity=False))
 def test_a_scalar_is_read_back_as_it_was(value: Any) -> None:
     text = f"x-a: [{scalar(value)}, {scalar('k')}]\na: 1\n"

@@ -12,6 +12,7 @@ from archlint.knowledge.parsing import parse
 KNOWLEDGE = Path(__file__).parents[2] / "archlint" / "knowledge"
 
 
+@pytest.mark.tier("ci", one_in=3)
 @pytest.mark.parametrize("file", sorted(KNOWLEDGE.rglob("*.yaml")), ids=lambda file: file.name)
 def test_each_file_means_what_every_parser_says(file: Path) -> None:
     text = file.read_text(encoding="utf-8")

@@ -83,6 +83,7 @@ def test_there_are_sample_systems() -> None:
     assert "storefront.archlint.yaml" in [system.name for system in SYSTEMS]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("draft", DRAFTS)
 def test_every_reference_leads_to_a_definition_and_every_definition_is_used(draft: Draft) -> None:
     schema = generated(draft)

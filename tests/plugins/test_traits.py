@@ -44,6 +44,8 @@ from archlint.plugin import (
 from archlint.testing import TODAY, lint, whole
 from archlint.time_units import DAY
 
+pytestmark = pytest.mark.tier("ci")
+
 HEAD = "archlint: 1\nsystem: {name: shop}\n"
 LIVE = f"{HEAD}from: auto\n"
 SCALED = {"archlint.yaml": HEAD + "services:\n  web: {replicas: <1|2>}\n"}
@@ -267,7 +269,6 @@ def test_a_hard_limit_removes_the_alternative_that_breaks_it():
 # The gate
 
 
-@pytest.mark.tier("ci")
 @with_and_without
 @pytest.mark.parametrize(
     ("old", "new", "old_key"),

@@ -220,6 +220,7 @@ def test_the_commands_do_not_contradict_each_other(subject):
     assert {source: found for source, found in contradictions.items() if found} == {}
 
 
+@pytest.mark.tier("ci")
 def test_the_generated_systems_get_each_verdict():
     assert {flow.met for seed in SEEDS for flow in story(seed).flows if flow.flow == "buy"} == {True, False, None}
     codes = {finding.code for seed in SEEDS for finding in story(seed).findings}

@@ -9,6 +9,8 @@ from markdown_it import MarkdownIt
 
 from archlint.cli.main import main
 
+pytestmark = pytest.mark.tier("ci")
+
 SHOP = """\
 archlint: 1
 system: {name: shop, slo: {window: 30d}}
@@ -247,7 +249,6 @@ def test_a_page_leaves_out_what_is_empty_and_names_the_fields_once(folder, capsy
     assert "For a fuller page, state:\n- `owner`\n- `rate_limit`\n- `verification`\n" in page
 
 
-@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", ["web", "db", "prices", "psp"])
 def test_a_query_is_broken_into_lines_and_stays_the_same(pages, capsys, name):
     main(["runbook", "--of", name])
@@ -263,7 +264,6 @@ def test_a_service_whose_store_is_full_is_told_to_add_no_instances(folder, capsy
     assert "Do not add instances: each opens 10 connections to db" in capsys.readouterr().out
 
 
-@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", ["web", "db", "prices"])
 def test_a_command_is_broken_into_lines_that_a_shell_joins_again(pages, capsys, name):
     main(["runbook", "--of", name])
@@ -273,7 +273,6 @@ def test_a_command_is_broken_into_lines_that_a_shell_joins_again(pages, capsys, 
     assert all(line.count("'") % 2 == 0 for block in blocks for line in block.splitlines())
 
 
-@pytest.mark.tier("ci")
 @pytest.mark.parametrize("technology", ["nodejs", "django", "spring-boot", "envoy", "grpc"])
 def test_every_line_fits_a_terminal(folder, capsys, technology):
     manifest = SHOP.replace("  web:\n", f"  web:\n    technology: {technology}\n")

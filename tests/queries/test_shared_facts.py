@@ -8,6 +8,8 @@ import pytest
 
 from archlint.cli.main import main
 
+pytestmark = pytest.mark.tier("ci")
+
 
 @pytest.fixture
 def ask(tmp_path, capsys):

@@ -168,7 +168,7 @@ def test_systems_with_limits_of_every_kind(seed):
     assert not unconfirmed(busy(10, seed, cycles=bool(seed % 2)))
 
 
-@pytest.mark.tier("ci", one_in=2)
+@pytest.mark.tier("all")
 @pytest.mark.parametrize("cycles", [False, True])
 def test_a_large_system(cycles):
     """Each run of `check` takes a second here: one wall of each check, and ten more."""

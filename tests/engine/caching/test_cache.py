@@ -17,6 +17,8 @@ from archlint.files import keys, store
 from archlint.files.discovery import Source
 from archlint.report import RenderOptions, render
 
+pytestmark = pytest.mark.tier("ci")
+
 TODAY = datetime.date(2026, 11, 15)
 ALL = ["a", "b", "p", "x"]
 PLATFORM = "archlint: 1\nsystem: {name: %s}\nservices:\n  api: {replicas: 3, capacity: {per_replica: 100/s}}\n"
@@ -81,7 +83,6 @@ def test_the_text_of_an_editor_counts(judged):
     ) == ["a", "p"]
 
 
-@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     "option",
     [{"today": datetime.date(2026, 11, 16)}, {"profile": "strict"}, {"ignore": ("LAW120",)}, {"check_timeout": 9}],
@@ -91,7 +92,6 @@ def test_an_option_is_part_of_the_key(judged, option):
     assert judged(**option) == ALL
 
 
-@pytest.mark.tier("ci")
 def test_rules_and_technologies_are_part_of_the_key(judged):
     Path("own").mkdir()
     options = {"rules": ("rules.yaml",), "technologies": (Path("own"),)}
@@ -149,7 +149,6 @@ def test_a_run_with_a_fault_is_not_kept(judged, monkeypatch):
     assert judged() == ALL
 
 
-@pytest.mark.tier("ci")
 def test_an_ignore_that_the_change_adds_does_not_count_from_the_cache_either(judged):
     for arguments in (
         ["init", "-q"],
@@ -176,7 +175,6 @@ def test_a_baseline_knows_what_was_not_judged(judged):
     assert (kept.systems, kept.named, kept.codes_of) == (fresh.systems, fresh.named, fresh.codes_of)
 
 
-@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     "damage", [lambda _: b"", lambda old: old[:-9], lambda old: old.replace(b"web", b"wab"), lambda _: b"\xff\n["]
 )
