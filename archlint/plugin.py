@@ -603,7 +603,9 @@ def _kinds_in(annotation: object) -> str:
     names = [name.rpartition(".")[2] for name in re.findall(r"[\w.]+", text)]
     names = [name for name in dict.fromkeys(names) if name not in ("Union", "ForwardRef")]
     if names[:1] == ["Change"]:
-        return f"Change[{' | '.join(sorted(names[1:])) or 'Object | Resource'}]"
+        others = [name for name in names if name == "EditedField"]
+        kinds = sorted(set(names[1:]).difference(others))
+        return " | ".join([f"Change[{' | '.join(kinds) or 'Object | Resource'}]", *others])
     return " | ".join(names)
 
 

@@ -23,8 +23,8 @@ from urllib.request import HTTPRedirectHandler, Request, build_opener
 from archlint.records import dataclass
 
 NO_FINDING_HEADINGS = ("### archlint: no finding", "### archlint: nothing differs")
-FIGURE_SIGNS = ("| --- |", "\nCost ")
-"""A table of flows, or a line on cost, is worth a comment without any finding."""
+CONTENT_SIGNS = ("\n**Edits**\n", "| --- |", "\nCost ")
+"""A list of edits, a table of flows or a line on cost is worth a comment without any finding."""
 NO_REPORT = (
     "### archlint: this change was not judged\n\narchlint ended without a report. The log of the job says why.\n"
 )
@@ -114,7 +114,7 @@ def keep(host: Host, report: str, folder: str = ".") -> str:
     if (
         old_comment is None
         and report.startswith(NO_FINDING_HEADINGS)
-        and not any(sign in report for sign in FIGURE_SIGNS)
+        and not any(sign in report for sign in CONTENT_SIGNS)
     ):
         return "nothing changed, no comment"
     body = f"{mark}\n{report}"

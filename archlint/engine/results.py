@@ -18,6 +18,7 @@ from archlint.records import dataclass, field, replace
 from archlint.traits import LimitKind
 
 if TYPE_CHECKING:
+    from archlint.engine.listed_edits import ListedEdit
     from archlint.files.inventory import Contents, ProductionPair
 
 Cause = tuple[str | int, ...]
@@ -399,6 +400,23 @@ class DatedWaiver:
 
 
 @dataclass(frozen=True, slots=True)
+class UnjudgedFinding:
+    """A finding of the older revision that is gone, and not fixed. `edits` delete or ease what it rested on.
+
+    `misses_value` means that its check now needs a value which is not known.
+    """
+
+    finding: ReportedFinding
+    edits: tuple[ListedEdit, ...]
+    misses_value: bool
+
+    @property
+    def text(self) -> str:
+        reason = ", and ".join(edit.text for edit in self.edits) or "it now needs an unknown value"
+        return f"{self.finding.code} is no longer judged: {reason}. Before: {self.finding.message}"
+
+
+@dataclass(frozen=True, slots=True)
 class Since:
     """How the findings have changed since the revision of --new-since.
 
@@ -414,8 +432,11 @@ class Since:
     revealed: tuple[ReportedFinding, ...] = ()
     accepted_worse: tuple[ReportedFinding, ...] = ()
     """Findings that the change makes worse, and that an older ignore or waiver accepts without a bound."""
-    no_longer_judged: tuple[ReportedFinding, ...] = ()
-    """Warnings and errors of the revision whose checks now miss a value."""
+    no_longer_judged: tuple[UnjudgedFinding, ...] = ()
+    edits: Sequence[ListedEdit] = ()
+    """All that differs in the systems. It is computed when a format asks for it."""
+    named_edits: tuple[ListedEdit, ...] = ()
+    """Those of the edits that even the shortest report names: a manifest weakens, eases or deletes something."""
     is_same: bool = False
     cut_off: frozenset[tuple[str, str]] = frozenset()
     files: tuple[FileVerdict, ...] = ()

@@ -188,7 +188,9 @@ def check_side(
     from archlint.engine.comparing.loading.sides import Side
 
     report, linked = _check_whole_or_in_parts(sources, request, settings_of, registry, admits)
-    return Side(report, sources, {} if linked is None else linked.drafts.of)
+    if linked is None:
+        return Side(report, sources, {}, request)
+    return Side(report, sources, linked.drafts.of, request, list(linked.workspace.systems.values()))
 
 
 def both_sides(request: Request) -> tuple[tuple[Request, Sequence[Source]], tuple[Request, Sequence[Source]]]:

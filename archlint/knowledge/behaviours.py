@@ -67,6 +67,7 @@ BehaviourName = Literal[
     "delivers-stored-copies",
     "retries-lost-connections",
     "limits-reads-and-writes-apart",
+    "keeps-its-partition-key",
 ]
 
 BEHAVIOURS: Mapping[BehaviourName, str] = MappingProxyType(
@@ -128,6 +129,7 @@ BEHAVIOURS: Mapping[BehaviourName, str] = MappingProxyType(
         "delivers-stored-copies": "may deliver another copy of a message, however few deliveries are allowed",
         "retries-lost-connections": "cannot retry a refused connection without also retrying one that was lost later",
         "limits-reads-and-writes-apart": "has one capacity for reads and one for writes: neither uses the other",
+        "keeps-its-partition-key": "cannot change the key of a table: another key needs a new table",
     }
 )
 

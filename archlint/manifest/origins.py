@@ -22,6 +22,7 @@ ESTIMATED = "estimated"
 _EDGE_TARGETS = (("calls", "to"), ("depends_on", "on"), ("publishes", "to"))
 _IMPORT_COMMENT = re.compile(r"\s# from ([^\s:][^\r\n]{0,300}?:[0-9]+)(?:,|\s*$)")
 _FILE = re.compile(r"(?:^read|, by) (\S.{0,300}?):[0-9]+")
+_SOURCE_FILE = re.compile(r"read (?:from |in )?([\w./-]{1,300}\.[A-Za-z]\w{0,9})(?![\w/-])")
 _MAX_REMOVAL_ROUNDS = 4
 """A mapping that is invalid without a removed figure is removed too, and so may its parent be."""
 
@@ -69,6 +70,12 @@ class FigureOrigin:
         """Return the file that the origin names, or an empty text."""
         match = _FILE.search(self.text)
         return match[1] if match else ""
+
+    @property
+    def source_file(self) -> str:
+        """Return the file that a `read` origin names, also without a line: `shop/billing.py`. Else an empty text."""
+        match = _SOURCE_FILE.match(self.text)
+        return self.file or (match[1] if match else "")
 
     @property
     def is_common(self) -> bool:

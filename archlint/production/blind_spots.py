@@ -23,10 +23,13 @@ class LostPart:
 
 @dataclass(frozen=True, slots=True)
 class LessStated:
-    """A live manifest that states less than before.
+    """A manifest that states less than before.
 
-    `hidden` are the findings that its older facts give, worst first.
+    `hidden` are the findings that its older facts give, worst first. If the same change adds these risks, `edit` is the
+    deleted or eased value that hides them, in words. `is_of_figure` means that a new value could be measured.
     """
 
     at: Origin
     hidden: tuple[str, ...]
+    edit: str = ""
+    is_of_figure: bool = False

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 
 from archlint.analysis.costs.system_costs import FlowCost
 from archlint.engine.linting import Linked, load_and_link
+from archlint.engine.listed_edits import ListedEdit
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.results import Since
@@ -60,6 +61,7 @@ def changed_figures(request: Request, since: Since) -> ChangedFigures:
     old, new = both_sides(replace(request, productions=since.displaced))
     before = _analyse_side(*old, ())
     after = _analyse_side(*new, since.cut_off)
+    before = _with_new_names(before, since.edits)
     costs = _cost_changes(before, after)
     flows = []
     for key in dict.fromkeys((*after.flows, *before.flows)):
@@ -70,6 +72,24 @@ def changed_figures(request: Request, since: Since) -> ChangedFigures:
             flows.append(_without_false_saving(change, costs.get(system)))
     others = (_cost_of_production(request, pair) for pair in since.other_productions)
     return ChangedFigures(tuple(flows), (*costs.values(), *filter(None, others)))
+
+
+def _with_new_names(before: _Side, edits: Iterable[ListedEdit]) -> _Side:
+    """Return the older side with each renamed system, flow and component under its new name."""
+    renames = [edit for edit in edits if edit.kind == "renamed" and edit.before]
+    systems = {str(edit.before): edit.system for edit in renames if edit.noun == "system"}
+    new_keys = {}
+    for edit in (edit for edit in renames if edit.noun == "flow"):
+        system, _, name = str(edit.before).rpartition("/")
+        new_keys[systems.get(system, system) or edit.system, name] = edit.system, edit.owner
+    names = {(edit.system, str(edit.before)): edit.owner for edit in renames if edit.noun not in ("flow", "system")}
+    flows = {}
+    for (old_system, name), flow in before.flows.items():
+        system = systems.get(old_system, old_system)
+        wall = flow.wall and replace(flow.wall, component=names.get((system, flow.wall.component), flow.wall.component))
+        flows[new_keys.get((system, name), (system, name))] = replace(flow, wall=wall)
+    bills = {systems.get(system, system): bill for system, bill in before.bills.items()}
+    return replace(before, flows=flows, bills=bills)
 
 
 def _cost_of_production(request: Request, pair: ProductionPair) -> CostChange | None:
@@ -92,12 +112,9 @@ def _bill(request: Request, sources: Sequence[Source], manifests: Container[str]
 
 def _cost_changes(before: _Side, after: _Side) -> dict[str, CostChange]:
     """Return the cost before and after the change for each current system."""
-    removed = [bill for system, bill in before.bills.items() if system not in after.bills]
-    # If one system disappears and one appears, it was renamed.
-    is_renamed = len(removed) == 1 and len(before.bills) == len(after.bills) and before.is_whole and after.is_whole
     changes = {}
     for system, bill in after.bills.items():
-        old_bill = before.bills.get(system, removed[0] if is_renamed else None)
+        old_bill = before.bills.get(system)
         changes[system] = CostChange(system if len(after.bills) > 1 else "", old_bill, bill)
     return changes
 

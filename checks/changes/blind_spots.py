@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.plugin import ERROR, WARNING, Iterator, check
+from archlint.plugin import ERROR, WARNING, Iterator, check, either
 from archlint.production.blind_spots import LessStated, LostPart
 from archlint.production.findings import FileFinding
 
@@ -72,10 +72,13 @@ def no_longer_read(part: LostPart) -> Iterator[FileFinding]:
 
 @check("CHG091", "manifest-hides-a-finding", severity=WARNING, harm=2, when=3)
 def manifest_hides_a_finding(manifest: LessStated) -> Iterator[FileFinding]:
-    """A live manifest says less than before, and that hides a finding.
+    """A manifest says less than before, and that hides a finding.
 
-    What it finds: a change that removes a load, a capacity, an objective or a flow, narrows `from`, or adds `misread`
-    or `deployed: none`, where the same files have a warning or an error with the older facts.
+    What it finds: a change that adds a warning or an error, and in the same step deletes or eases the value that would
+    show it. It lowers a load or an objective, raises a capacity, states `duplicates: harmless`, `at-most-once` or
+    `best-effort`, calls a figure an estimate, or names an unknown technology. In a live manifest, also a change that
+    hides an older finding: it removes a load, a capacity, an objective or a flow, narrows `from`, or adds `misread` or
+    `deployed: none`.
 
     Why it matters: the finding goes, and the risk stays in production.
 
@@ -83,7 +86,8 @@ def manifest_hides_a_finding(manifest: LessStated) -> Iterator[FileFinding]:
 
     How to fix: state the fact again, with its value of today. Then fix the finding, or accept it with a reason.
 
-    When it is wrong: the fact was never true. Accept it in this change.
+    When it is wrong: the old value was not true. Give the new figure a `measured` origin, or accept the finding in
+    this change.
 
     Sources: archlint's own
 
@@ -113,10 +117,26 @@ def manifest_hides_a_finding(manifest: LessStated) -> Iterator[FileFinding]:
         --- # compose.yaml
         services: {web: {image: "web:1", deploy: {replicas: 3}}}
     """
+    if manifest.edit:
+        yield _self_excuse_finding(manifest)
+        return
     hidden_text = "a finding" if len(manifest.hidden) == 1 else f"{len(manifest.hidden)} findings, first"
     yield FileFinding(
         at=manifest.at,
         summary="the manifest says less, and hides a finding",
         message=f"The manifest says less than before, which hides {hidden_text}: {manifest.hidden[0]}",
         remedy="State it again. Then fix the finding, or accept it with a reason.",
+    )
+
+
+def _self_excuse_finding(manifest: LessStated) -> FileFinding:
+    count = len(manifest.hidden)
+    risks = "a risk that this change adds" if count == 1 else f"{count} risks that this change adds, first"
+    repair = "Keep the old value, and fix that risk"
+    measurement = "If you have measured the new figure, state that under `origins`"
+    return FileFinding(
+        at=manifest.at,
+        summary="the change adds a risk, and hides it",
+        message=f"{manifest.edit}. That hides {risks}: {manifest.hidden[0]}",
+        remedy=either(repair, measurement) if manifest.is_of_figure else f"{repair}.",
     )

@@ -12,6 +12,7 @@ from archlint.checks.changes.losses import DELETION, REPLACEMENT, consequences, 
 from archlint.checks.changes.replacements import compared, replacing_edits, undecided_attributes
 from archlint.plugin import WARNING, Remedy, Unknown, check, either
 from archlint.production.changes import Change, Revisions
+from archlint.production.edited_fields import EditedField
 from archlint.production.findings import FileFinding, key_in_file
 from archlint.production.identity import COMPOSE, TERRAFORM
 from archlint.production.objects import Object
@@ -21,7 +22,7 @@ from archlint.production.values import plain
 
 
 @check("CHG001", "store-destroyed", severity=WARNING, harm=5, when=3)
-def store_destroyed(change: Change[Object | Resource], revisions: Revisions) -> Iterator[FileFinding]:
+def store_destroyed(change: Change[Object | Resource] | EditedField, revisions: Revisions) -> Iterator[FileFinding]:
     """A change deletes stored data, or replaces its store by an empty one.
 
     What it finds: with `--new-since`, a database, table, bucket, queue, stream, disk, log group, key or certificate
@@ -29,7 +30,8 @@ def store_destroyed(change: Change[Object | Resource], revisions: Revisions) -> 
     or has a changed attribute that forces its replacement, such as another KMS key, region or project. A claim,
     StatefulSet or Compose volume that gets another name or namespace. A disk that shrinks. An attribute that is first
     stated counts where its default is known. A log group that keeps a week or less is information, and so is a
-    dead-letter queue that goes with its source.
+    dead-letter queue that goes with its source. In a manifest, another `partition_key` of a table that cannot change
+    its key. A manifest deploys nothing, so a store that it renames or removes is only listed.
 
     Why it matters: the edit looks harmless, such as a typo in a label or a new name of the master user. The deploy
     deletes the store and makes an empty one. The finding says whether a copy is left, and which flows stop.
@@ -71,6 +73,21 @@ def store_destroyed(change: Change[Object | Resource], revisions: Revisions) -> 
           to   = aws_sqs_queue.orders
         }
     """
+    if not isinstance(change, EditedField):
+        yield from _findings_in_files(change, revisions)
+    elif change.effect == "replaced":
+        yield FileFinding(
+            at=change.at,
+            summary=f"{change.owner} needs a new table",
+            message=f"{change.text}. Its key cannot change, so all its data must be copied to a new table",
+            remedy=either(
+                "Add a second store with the new key, copy the data, and then remove the old store",
+                f"Keep the key {change.before}",
+            ),
+        )
+
+
+def _findings_in_files(change: Change[Object | Resource], revisions: Revisions) -> Iterator[FileFinding]:
     old, new = change.before, change.after
     if isinstance(old, Object) and not isinstance(new, Resource):
         yield from volumes.object_findings(old, new, change.is_renamed, revisions)

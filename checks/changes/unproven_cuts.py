@@ -10,6 +10,7 @@ from archlint.checks.changes.queue_names import AbandonedQueue, HalfRename, aban
 from archlint.checks.changes.value_words import edit_in_words, key_in_words
 from archlint.plugin import INFO, Trait, check, either
 from archlint.production.changes import Revisions
+from archlint.production.edited_fields import EditedField
 from archlint.production.findings import FileFinding
 
 _LOWER_LIMITS = {
@@ -67,7 +68,7 @@ _CONDITIONS_OF_DELETIONS = CONDITIONS | {
     rules={"lower-limit": "a limit that falls sharply", "lost-support": "what is stopped, deleted or moved"},
     traits=(Trait.WEAKENING,),
 )
-def unproven_cut(revisions: Revisions) -> Iterator[FileFinding]:
+def unproven_cut(change: Revisions | EditedField) -> Iterator[FileFinding]:
     """A change cuts or stops something, and the files do not show that production can do without it.
 
     What it finds: with `--new-since`, scaling to 0 and a paused schedule or trigger; a timeout, pool, maximum, machine
@@ -76,7 +77,7 @@ def unproven_cut(revisions: Revisions) -> Iterator[FileFinding]:
     or major version of a database; a service that `count`, `for_each` or a condition removes, or whose listener stays;
     a second instance of what may be a scheduler; a backup job that runs much less often; a pod with disks that moves to
     another zone or node. The gate calls the file not judged, and does not fail. A lower limit that fixes a finding in
-    its file is not reported.
+    its file is not reported. The same cuts in the fields of a manifest are reported too.
 
     Why it matters: the same edit is a saving in one system and an outage in another. The load, the data or the code
     decides, so a reviewer has to.
@@ -88,7 +89,7 @@ def unproven_cut(revisions: Revisions) -> Iterator[FileFinding]:
     When it is wrong: you have measured it, or a manifest states the load and other checks have judged it. Or the key
     means something else, for only its name is judged.
 
-    Sources: archlint/knowledge/cuts.tsv has the keys and the factors.
+    Sources: archlint/knowledge/cuts.tsv has the keys and the factors, and manifest_edits.tsv the fields of a manifest.
 
     Risky:
         archlint: 1
@@ -108,6 +109,25 @@ def unproven_cut(revisions: Revisions) -> Iterator[FileFinding]:
         --- # main.tf
         resource "aws_lambda_function" "export" { timeout = 300 }
     """
+    if isinstance(change, Revisions):
+        yield from _findings_in_files(change)
+    elif change.effect == "cut":
+        yield _field_finding(change)
+
+
+def _field_finding(field: EditedField) -> FileFinding:
+    is_lower_limit = field.name in _LOWER_LIMITS
+    return FileFinding(
+        at=field.at,
+        rule="lower-limit" if is_lower_limit else "lost-support",
+        traits=(Trait.LOWERED_LIMIT,) if is_lower_limit else (),
+        summary=f"`{field.field}` of {field.owner} is cut",
+        message=f"{field.text}. That is safe only if {CONDITIONS[field.name]}",
+        remedy=either("Check that", f"Keep `{field.field}` as it was"),
+    )
+
+
+def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
     yield from map(_cut_finding, cut_values(revisions))
     yield from map(_half_rename_finding, half_renames(revisions))
     yield from map(_abandoned_queue_finding, abandoned_queues(revisions))

@@ -10,6 +10,7 @@ from archlint.checks.changes.value_words import edit_in_words, key_in_words
 from archlint.checks.changes.weakenings import Weakening, gives, weakenings
 from archlint.plugin import WARNING, Trait, Unknown, check
 from archlint.production.changes import Revisions
+from archlint.production.edited_fields import EditedField
 from archlint.production.findings import FileFinding, key_in_file
 from archlint.production.identity import COMPOSE, TERRAFORM
 from archlint.production.objects import Object
@@ -54,7 +55,7 @@ _KEYS_OF_VOLUMES = ("persistentVolumeClaim", "mounts", "volumes")
 
 
 @check("CHG007", "safeguard-weakened", severity=WARNING, harm=3, when=3, traits=(Trait.WEAKENING,))
-def safeguard_weakened(revisions: Revisions) -> Iterator[FileFinding]:
+def safeguard_weakened(change: Revisions | EditedField) -> Iterator[FileFinding]:
     """A change weakens a safeguard.
 
     What it finds: with `--new-since`, copies or a minimum that go from 2 or more to 1; the retention of backups or
@@ -63,7 +64,8 @@ def safeguard_weakened(revisions: Revisions) -> Iterator[FileFinding]:
     or deleted; a check whose command can no longer fail (`NONE`, `exit 0`, `|| true`); a grace period that is cut to
     seconds; a move to spot machines. It compares the evaluated values of all objects and resources, and those given to
     charts and modules that are not in the repository. A deleted line counts where its default is known. An edited line
-    gets one warning, and none if another new warning names that edit.
+    gets one warning, and none if another new warning names that edit. The fields of a manifest are judged in the same
+    way. A safeguard that it no longer states counts as `none`, or as one copy.
 
     Why it matters: the deploy succeeds, and nothing looks different until the failure that the safeguard was for.
     Such an edit is often meant for another environment, or left over from a test.
@@ -76,7 +78,8 @@ def safeguard_weakened(revisions: Revisions) -> Iterator[FileFinding]:
     cloud keeps the old value of a deleted line until the resource is made again. Counts that an autoscaler
     overrules and disabled parts are not reported. CHG008 has scaling to 0, and limits that fall.
 
-    Sources: archlint/knowledge/safeguards.tsv has the keys, and attribute_defaults.tsv the defaults.
+    Sources: archlint/knowledge/safeguards.tsv has the keys, attribute_defaults.tsv the defaults, and
+    manifest_edits.tsv the fields of a manifest.
 
     Risky:
         archlint: 1
@@ -96,6 +99,25 @@ def safeguard_weakened(revisions: Revisions) -> Iterator[FileFinding]:
         --- # main.tf
         resource "aws_elasticache_replication_group" "carts" { snapshot_retention_limit = 5 }
     """
+    if isinstance(change, Revisions):
+        yield from _findings_in_files(change)
+    elif change.effect == "weakened":
+        yield _field_finding(change)
+
+
+def _field_finding(field: EditedField) -> FileFinding:
+    harm = HARMS.get(field.name, field.shown)
+    if field.is_deleted:
+        without = f"If that means {field.worst}" if field.worst else "If it is gone"
+        message = f"{field.text}. {without}, {harm}"
+        remedy = f"State `{field.field}` again: as it was, or as it is now."
+    else:
+        message = f"{field.text}: {harm}"
+        remedy = f"Keep `{field.field}` as it was."
+    return FileFinding(at=field.at, summary=f"a safeguard of {field.owner} gets weaker", message=message, remedy=remedy)
+
+
+def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
     for thing in revisions.deleted:
         yield from _deleted_safeguard_findings(thing, revisions)
     all_weakenings = list(weakenings(revisions))

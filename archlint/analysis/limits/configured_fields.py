@@ -20,7 +20,7 @@ from archlint.analysis.technology import does, is_proxy, known_technology, logic
 from archlint.analysis.timing.balancers import BALANCER_FIELDS
 from archlint.knowledge.measures import UNITS
 from archlint.manifest.fast_path.specs import section_reader
-from archlint.system.elements import ATTRIBUTES, Broker, Call, Component, Network, Service, Topic, stated
+from archlint.system.elements import ATTRIBUTES, Broker, Call, Component, Element, Network, Service, Topic, stated
 
 if TYPE_CHECKING:
     from archlint.knowledge.catalogue import Catalogue
@@ -164,6 +164,25 @@ def figures_of_settings(owner: Component) -> Iterator[tuple[Setting, str, float]
         figure = stated(_spec_with(owner, key.field, _for_whole_component(owner, key, value)), key.field)
         if isinstance(figure, int | float):
             yield found, key.field, figure
+
+
+def states_equal_fields(name: str, owner: Element, other: Element) -> bool:
+    """Return whether the owner's setting of this name states fields, and `other` has the same values in them."""
+    if not isinstance(owner, Component) or not isinstance(other, Component):
+        return False
+    fields = {field for setting, field, _ in figures_of_settings(owner) if setting.key == name}
+    if (technology := known_technology(owner)) is not None:
+        settings = StatedSettings()
+        found = ((key.field, settings.find(owner, technology, key.key)) for key in technology.settings if key.field)
+        fields |= {field for field, setting in found if setting is not None and setting.key == name}
+    values = [(_values_of(owner, field), _values_of(other, field)) for field in fields]
+    return any(own for own, _ in values) and all(own == others for own, others in values)
+
+
+def _values_of(component: Component, field: str) -> list[Any]:
+    """Return what a component states in a field. For a broker, its topics count too."""
+    holders = (component, *(component.topics.values() if isinstance(component, Broker) else ()))
+    return [value for holder in holders if (value := stated(holder.spec, field)) is not None]
 
 
 def _field_value(key: Key, configured: Value) -> Value | None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Literal
 
+from archlint.engine.fingerprint import Route, route_steps
 from archlint.engine.results import EvidenceRow
 
 Standing = Literal["old", "new", "not-allowed", "not-exact"]
@@ -19,7 +20,7 @@ PLACEHOLDER = "REASON"
 Admits = Callable[[tuple[str, ...]], Standing]
 """Returns the standing of an ignore or a waiver, given its identity.
 
-The identity has its system, what it names and where it acts, and ends with EXACT or an empty string.
+The identity has its kind, its system, the route at which it acts and what it names. It ends with EXACT or "".
 """
 
 
@@ -34,6 +35,7 @@ class Admission:
     def __init__(self, allows_new: bool) -> None:
         self._allows_new = allows_new
         self._old: set[tuple[str, ...]] = set()
+        self._new: set[tuple[str, ...]] = set()
 
     def learn(self, identity: tuple[str, ...]) -> Standing:
         """Record an ignore or a waiver of the older revision, and return "old"."""
@@ -44,9 +46,24 @@ class Admission:
         """Return whether an ignore or a waiver of the newer revision is old, new, not allowed or not exact."""
         if identity[:-1] in self._old:
             return "old"
+        self._new.add(identity[:-1])
         if not self._allows_new:
             return "not-allowed"
         return "new" if identity[-1] == EXACT else "not-exact"
+
+    def follow(self, moved: Callable[[str, Route], tuple[str, Route]]) -> bool:
+        """Count as old what only goes with a renamed or moved subject. Return whether any such was judged as new.
+
+        `moved` returns the system and the route that an older route has now.
+        """
+        followed = set()
+        for kind, system, route, *rest in self._old if self._new else ():
+            place = system, route_steps(route)
+            if (new_place := moved(*place)) != place:
+                followed.add((kind, new_place, *rest))
+        found = {new for new in self._new if (new[0], (new[1], route_steps(new[2])), *new[3:]) in followed}
+        self._old |= found
+        return bool(found)
 
 
 def not_counted_row(label: str, standing: Standing) -> EvidenceRow:

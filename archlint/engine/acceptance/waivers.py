@@ -126,7 +126,7 @@ class Waivers:
             exact = EXACT if len(route) > 1 and not any(part.any for part in route) else ""
             # A waiver is new in a production that it did not cover.
             is_here = Reach(productions=tuple(spec.productions or ())).covers(site)
-            terms = (target, spec.path, spec.until, spec.at, is_here, bool(spec.productions))
+            terms = (spec.path, target, spec.until, spec.at, is_here, bool(spec.productions))
             standing = self._admits(("waiver", system.name, *map(str, terms), exact))
             self._scopes.setdefault(system.name, []).append(_WaiverScope(waiver, target, standing, site, route))
         return waiver

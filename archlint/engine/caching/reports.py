@@ -111,7 +111,7 @@ class ReportCache:
     def __call__(self, sources: Sequence[Source], request: Request, admits: Admits) -> Side:
         """Return one checked side: from the cache if possible, else by running the checks and caching the report."""
         if self._report is not None:
-            return Side(self._report, sources, {})
+            return Side(self._report, sources, {}, request)
         if self._memory is None or not (sources is self._sources and request.tree is self._request.tree):
             return self._cached_older_side(sources, request, admits) or self._run_checks(sources, request, admits).side
         checked = self._reuse_older_side(request) or self._run_checks(sources, request, admits)
@@ -280,7 +280,7 @@ class ReportCache:
         if any(admits(identity) != "old" for identity in cached.admitted):
             return None
         debug("cache: hit for the report on the older revision")
-        return Side(self._rebuild_report(cached, sources), sources, drafts)
+        return Side(self._rebuild_report(cached, sources), sources, drafts, request)
 
     def _rebuild_report(self, cached: _CachedReport, sources: Sequence[Source]) -> Report:
         checks = all_checks(self._settings_of(source.name) for source in sources)

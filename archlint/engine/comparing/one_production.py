@@ -17,8 +17,11 @@ from archlint.engine.comparing.accounting.notes import mark_older_notes
 from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.comparing.deciding.hidden_findings import add_blind_spots
 from archlint.engine.comparing.deciding.new_findings import Comparison
+from archlint.engine.comparing.edits.stated_edits import StatedEdits
 from archlint.engine.comparing.loading.manifest_facts import ManifestChanges
+from archlint.engine.comparing.loading.rewriting import Rewrite, rewritten_sources
 from archlint.engine.comparing.loading.sides import Side, Sides, system_of
+from archlint.engine.comparing.matching.pairing import Pairing
 from archlint.files.discovery import Source, searched_paths
 from archlint.files.live_manifests import is_live
 from archlint.files.log import debug
@@ -27,6 +30,7 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.acceptance.baseline import Baseline
+    from archlint.engine.comparing.deciding.manifest_findings import CheckRewritten
     from archlint.engine.comparing.loading.added_loads import JoinedSystems
     from archlint.engine.comparing.teams.authors import Authors
     from archlint.engine.configuration.settings import SettingsOf
@@ -54,7 +58,7 @@ def compare_production(
     authors = _authors_of(comparison, request)
     for parent in request.revision.other_parents() if comparison.new else ():
         comparison.add_parent(_compare_with_revision(parent, sources, request, check_side, settings_of))
-    report = authors.report() if authors else comparison.after.report
+    report = comparison.with_former_fingerprints(authors.report() if authors else comparison.after.report)
     acceptances = ChangeAcceptances(comparison, request)
     suppressors: list[BaselineMatch | ChangeAcceptances | Comparison] = [acceptances, comparison]
     if baselines:
@@ -121,16 +125,39 @@ def compare(
         informed = check_side(with_facts, old_request, admit_all)
     joined = _joined_systems((old_request, informed.sources), new_side)
     after = _check_newer_side(new_side, joined, check_side, admission.judge)
+    pairing = Pairing(before, after)
+    if admission.follow(pairing.moved):
+        after = _check_newer_side((request, list(sources)), joined, check_side, admission.judge)
+        pairing = Pairing(before, after)
+    edits = StatedEdits(pairing, is_first=all(pair.is_first for pair in request.productions))
     if manifests and (added := informed.orphans - before.orphans - after.orphans):
         informed = check_side(manifests.old_with_new_facts(revision.tree, added) or old, old_request, admit_all)
+    if with_measurements := rewritten_sources(informed.sources, edits.measurements()):
+        informed = check_side(with_measurements, old_request, admit_all)
     guessed = _guessed_entries(informed, after)
     guessing = check_side(informed.sources, replace(old_request, entries=guessed), admit_all) if guessed else None
     informed.written = old
     facts = manifests and manifests.new_with_old_facts(request.tree)
-    restored = check_side(facts, replace(request, before=None, allow_empty=True), admit_all) if facts else None
-    comparison = Comparison(revision, Sides(before, informed, after, restored, guessing, joined), request, settings_of)
-    add_blind_spots(comparison, request, settings_of)
+    trial_request = replace(request, before=None, allow_empty=True)
+    restored = check_side(facts, trial_request, admit_all) if facts else None
+
+    def check_rewritten(rewrites: Sequence[Rewrite]) -> Side | None:
+        rewritten = rewritten_sources(sources, rewrites)
+        return _check_newer_side((trial_request, rewritten), joined, check_side, admit_all) if rewritten else None
+
+    sides = Sides(before, informed, after, restored, guessing, joined, check_rewritten(edits.put_back()))
+    return _decide(Comparison(revision, sides, edits, request, settings_of), check_rewritten)
+
+
+def _decide(comparison: Comparison, check_rewritten: CheckRewritten) -> Comparison:
+    """Add the findings that need both reports to a comparison, drop those that repeat others, and return it."""
+    hiding_manifests = add_blind_spots(comparison)
+    if any(edit.effect for edit in comparison.stated_edits.stated):
+        from archlint.engine.comparing.deciding.manifest_findings import ManifestFindings
+
+        comparison.add(ManifestFindings(comparison, check_rewritten).findings(hiding_manifests))
     comparison.narrow_shared_acceptances()
+    comparison.follow_acceptances()
     comparison.drop_repeated_weakenings()
     return comparison
 

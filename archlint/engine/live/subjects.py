@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from archlint.engine.live.deployed import Deployed
 from archlint.engine.running.file_checks import FileSubject, FileSubjects
-from archlint.engine.running.subjects import CHANGE_SUBJECTS
+from archlint.engine.running.subjects import CHANGE_SUBJECTS, OR_EDITED_FIELD
 from archlint.plugin import Check, System
 from archlint.production.changes import Revisions
 from archlint.production.identity import NOWHERE, Address
@@ -41,7 +41,8 @@ class SubjectFinder:
     def changes(self, before: Deployed) -> FileSubjects:
         """Return the pair of revisions, and the changes since `before`, as subjects by kind."""
         revisions = Revisions(before.production, self._now.production)
-        by_kind = {"Revisions": [self._subject(NOWHERE, None, revisions)]}
+        whole = [self._subject(NOWHERE, None, revisions)]
+        by_kind = {"Revisions": whole, f"Revisions{OR_EDITED_FIELD}": whole}
         for kind in self._kinds.intersection(CHANGE_SUBJECTS):
             by_kind.setdefault(kind, list(self._changes(kind, revisions)))
         return FileSubjects(self._system, by_kind, (revisions.before, revisions.after), self._subject)

@@ -35,14 +35,10 @@ SUBJECTS: dict[str, Callable[[System], Iterable[Element]]] = {
 }
 
 PRODUCTION_SUBJECTS = ("Workload", "Object", "Resource", "Production")
-CHANGE_SUBJECTS = (
-    "Change[Object]",
-    "Change[Resource]",
-    "Change[Object | Resource]",
-    "Revisions",
-    "LostPart",
-    "LessStated",
-)
+OR_EDITED_FIELD = " | EditedField"
+"""Ends the subject of a check of changes that also visits the edits of manifests."""
+_FILE_CHANGES = ("Change[Object]", "Change[Resource]", "Change[Object | Resource]", "Revisions")
+CHANGE_SUBJECTS = (*_FILE_CHANGES, *(kind + OR_EDITED_FIELD for kind in _FILE_CHANGES), "LostPart", "LessStated")
 """These and PRODUCTION_SUBJECTS are what checks visit in the deployment files."""
 IN_FILES = "deployed"
 """The `kind` of the elements that wrap these subjects in a run."""

@@ -13,6 +13,7 @@ x-sources:
   partitions: &partitions {title: "DataStax documentation: Calculating partition size", url: "https://docs.datastax.com/en/cassandra_win/2.2/cassandra/planning/planPlanningPartitionSize.html", year: 2016}
 
 behaviours:
+  - {does: keeps-its-partition-key, source: {title: "DataStax documentation: Creating a table", url: "https://docs.datastax.com/en/cql/3.3/cql/cql_using/useCreateTable.html", year: 2026}}
   - {does: commits-by-partition, source: {title: "Cassandra documentation: Guarantees", url: "https://cassandra.apache.org/doc/latest/cassandra/architecture/guarantees.html", year: 2024}}
   - {does: writes-on-every-node, source: {title: "DataStax documentation: Client requests", url: "https://docs.datastax.com/en/cassandra/2.1/cassandra/architecture/architectureClientRequestsAbout_c.html", year: 2014}}
   - {does: has-consistency-levels, source: {title: "Cassandra documentation: Dynamo (tunable consistency)", url: "https://cassandra.apache.org/doc/latest/cassandra/architecture/dynamo.html", year: 2024}}

@@ -13,6 +13,7 @@ x-sources:
   pricing: &pricing {title: "Azure Cosmos DB pricing", url: "https://azure.microsoft.com/pricing/details/cosmos-db/", year: 2025}
 
 behaviours:
+  - {does: keeps-its-partition-key, source: {title: "Azure Cosmos DB documentation: Change partition key", url: "https://github.com/MicrosoftDocs/azure-docs/blob/main/articles/cosmos-db/nosql/change-partition-key.md", year: 2024}}
   - {does: commits-by-partition, source: {title: "Azure Cosmos DB documentation: Transactional batch operations", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/transactional-batch", year: 2025}}
   - {does: lets-last-write-win, source: *availability}
 

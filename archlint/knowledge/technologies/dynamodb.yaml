@@ -24,6 +24,7 @@ x-sources:
   redelivery: &redelivery {title: "AWS Lambda developer guide: Using AWS Lambda with Amazon DynamoDB", url: "https://docs.aws.amazon.com/lambda/latest/dg/with-ddb.html", year: 2026}
 
 behaviours:
+  - {does: keeps-its-partition-key, source: {title: "AWS CloudFormation template reference: AWS::DynamoDB::GlobalTable KeySchema", url: "https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-properties-dynamodb-globaltable-keyschema.html", year: 2026}}
   - {does: commits-across-tables, source: {title: "Amazon DynamoDB developer guide: Transactions", url: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/transaction-apis.html", year: 2026}}
   - {does: spreads-over-zones, source: {title: "Amazon DynamoDB developer guide: Resilience", url: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/disaster-recovery-resiliency.html", year: 2026}}
   - {does: lets-last-write-win, source: {title: "Amazon DynamoDB developer guide: How global tables work", url: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/V2globaltables_HowItWorks.html", year: 2025}}

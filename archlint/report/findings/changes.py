@@ -27,6 +27,7 @@ def headline(report: Report, since: Since, detail: str = "") -> str:
         "accepted": len(accepted_by_change(report)),
         "fixed": len(since.fixed),
     }
+    counts["no longer judged"] = len(since.no_longer_judged)
     counts["accepted but worse"] = len(accepted_worse(since))
     prolonged = len(since.prolonged_waivers)
     counts["waiver prolonged" if prolonged == 1 else "waivers prolonged"] = prolonged
@@ -95,7 +96,7 @@ def revealed_findings(since: Since) -> list[tuple[ReportedFinding, str]]:
 
 
 def change_lines(report: Report, since: Since, most_revealed: int | None = None) -> Iterator[str]:
-    """Yield a line for each accepted finding, for the worst revealed older risks, and for deletions."""
+    """Yield a line for each accepted finding, for the worst revealed older risks, and for what says less."""
     # The reviewer needs all of these, so they are never cut.
     for finding, reason in accepted_by_change(report):
         yield f"Accepted: {place_of(finding)} {finding.selector}: {finding.full_message}. Reason: {reason}"
@@ -107,7 +108,19 @@ def change_lines(report: Report, since: Since, most_revealed: int | None = None)
         yield f"Not new: {place_of(finding)} {finding.selector}: {finding.full_message} ({reason})."
     if most_revealed is not None and len(revealed) > most_revealed:
         yield f"Not new: {len(revealed) - most_revealed:,} more (--format concise lists all)."
+    yield from unjudged_lines(since)
+    if since.named_edits:
+        from archlint.report.findings.edits import named_edit_lines
+
+        yield from named_edit_lines(report, since)
     yield from deletion_lines(since)
+
+
+def unjudged_lines(since: Since) -> Iterator[str]:
+    """Yield a line for each old finding that is gone only with a deleted or eased value."""
+    for unjudged in since.no_longer_judged:
+        if unjudged.edits:
+            yield f"{unjudged.edits[0].file}:{unjudged.edits[0].line}: {unjudged.text}."
 
 
 def deletion_lines(since: Since) -> Iterator[str]:

@@ -2,38 +2,72 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING
 
-from archlint.report.answers.slo_text import expected_text, windows_met_text
+from archlint.records import replace
+from archlint.report.answers.slo_text import expected_text, nines, windows_met_text
 
 if TYPE_CHECKING:
     from archlint.queries.changes import FlowChange, FlowSummary
     from archlint.queries.walls import CapacityLimit
 
 FLOWS = 20
-HEADS = ("Flow", "Availability", "Chance to meet its target", "Full at (x peak)", "USD a month")
+_ARROW = " → "
+_NOT_STATED = "not stated"
 
 
-def flow_rows(changes: Iterable[FlowChange]) -> list[tuple[str, ...]]:
-    """Return a table row for each flow whose figures change. An unchanged figure is shown once."""
-    rows = []
-    for change in changes:
-        cells = tuple(_cells(change))
-        if any(" → " in cell for cell in cells):
-            rows.append((change.flow, *cells))
-    more = [(f"and {len(rows) - FLOWS} more", "", "", "", "")] if len(rows) > FLOWS else []
-    return rows[:FLOWS] + more
+def flow_table(changes: Iterable[FlowChange]) -> list[tuple[str, ...]]:
+    """Return the heads and a row for each flow whose figures change; [] if none does.
+
+    An unchanged figure is shown once. Besides the objective and the availability, a column needs a changed figure.
+    """
+    rows = [row for row in map(_row, changes) if any(_ARROW in cell for cell in row[1:])]
+    if not rows:
+        return []
+    heads = ("Flow", *_COLUMNS)
+    shown = [index for index, head in enumerate(heads) if _says_something(head, [row[index] for row in rows[:FLOWS]])]
+    table = [tuple(row[index] for index in shown) for row in (heads, *rows[:FLOWS])]
+    more = [(f"and {len(rows) - FLOWS} more", *[""] * (len(shown) - 1))] if len(rows) > FLOWS else []
+    return table + more
 
 
-def _cells(change: FlowChange) -> Iterator[str]:
-    """Yield the cells of a flow as "before → after": availability, chance, first limit and cost."""
+def _says_something(head: str, cells: list[str]) -> bool:
+    if head in ("Flow", "Objective", "Availability"):
+        return any(cells)
+    return any(_ARROW in cell for cell in cells)
+
+
+def _row(change: FlowChange) -> tuple[str, ...]:
+    return change.flow, *(_cell(change, describe) for describe in _COLUMNS.values())
+
+
+def _cell(change: FlowChange, describe: Callable[[FlowSummary], str]) -> str:
+    """Return a figure as "before → after", or once if it stays."""
+    before, after = ("none" if side is None else describe(side) for side in (change.before, change.after))
+    if {before, after} <= {"", "none"}:
+        return ""
+    if before == after or _is_only_worded_otherwise(change, describe):
+        return after
+    missing = "not known" if describe is _cost_cell else _NOT_STATED
+    return f"{before or missing}{_ARROW}{after or missing}"
+
+
+def _is_only_worded_otherwise(change: FlowChange, describe: Callable[[FlowSummary], str]) -> bool:
+    """Return whether both availabilities are the same figure. Their words depend on the objective."""
+    if describe is not _availability_cell or change.before is None or change.after is None:
+        return False
     sides = (change.before, change.after)
-    for describe in (_availability_cell, _chance_cell, _first_limit_cell, _cost_cell):
-        before, after = ("none" if side is None else describe(side) for side in sides)
-        same = before == after or {before, after} == {"", "none"}
-        missing = "not known" if describe is _cost_cell else "not stated"
-        yield min(before, after) if same else f"{before or missing} → {after or missing}"
+    # Against the same objective, and without "just under", which only says on which side of that a figure lies.
+    objective = change.after.promised.availability
+    texts = {
+        _availability_cell(replace(side, promised=replace(side.promised, availability=objective))) for side in sides
+    }
+    return len({text.replace("just under ", "") for text in texts}) == 1
+
+
+def _objective_cell(flow: FlowSummary) -> str:
+    return "" if flow.promised.availability is None else nines(flow.promised.availability)
 
 
 def _availability_cell(flow: FlowSummary) -> str:
@@ -53,7 +87,7 @@ def _failure_text(flow: FlowSummary) -> str:
 def _first_limit_cell(flow: FlowSummary) -> str:
     """Return the multiple of the peak at which the flow's first component is full, and its name."""
     if flow.wall is None:
-        return "over 10x" if flow.measured else "not stated"
+        return "over 10x" if flow.measured else ""
     return f"{_format_multiple(flow.wall)} ({flow.wall.component})"
 
 
@@ -66,3 +100,12 @@ def _cost_cell(flow: FlowSummary) -> str:
     if flow.cost is None:
         return ""
     return f"{'at least ' if flow.cost.without else ''}{flow.cost.month:,.0f}"
+
+
+_COLUMNS: dict[str, Callable[[FlowSummary], str]] = {
+    "Objective": _objective_cell,
+    "Availability": _availability_cell,
+    "Chance to meet its target": _chance_cell,
+    "Full at (x peak)": _first_limit_cell,
+    "USD a month": _cost_cell,
+}

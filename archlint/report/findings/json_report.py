@@ -11,6 +11,7 @@ from archlint.engine.causes import merge_repeats
 from archlint.version import VERSION
 
 if TYPE_CHECKING:
+    from archlint.engine.listed_edits import ListedEdit
     from archlint.engine.results import (
         DatedWaiver,
         Edit,
@@ -23,6 +24,7 @@ if TYPE_CHECKING:
         ReportedFinding,
         Since,
         Summary,
+        UnjudgedFinding,
     )
     from archlint.files.inventory import Contents
     from archlint.report import RenderOptions
@@ -66,6 +68,8 @@ def _since_json(report: Report, since: Since) -> str:
             "accepted_worse": [finding.fingerprint for finding in since.accepted_worse],
             "revealed": [finding.fingerprint for finding in since.revealed],
             "fixed": list(fixed),
+            "no_longer_judged": [_unjudged_json(unjudged) for unjudged in since.no_longer_judged],
+            "edits": [_listed_edit_json(edit) for edit in since.edits],
             "files": [_changed_file_json(verdict) for verdict in since.files],
             "deleted_values": [_edit_json(edit) for edit in since.unread_deletions],
             "prolonged_waivers": [
@@ -74,6 +78,17 @@ def _since_json(report: Report, since: Since) -> str:
             "expired_waivers": [_waiver_json(waiver) for waiver in since.expired_waivers],
         }
     )
+
+
+def _unjudged_json(unjudged: UnjudgedFinding) -> dict[str, object]:
+    old = unjudged.finding
+    paths = [edit.path for edit in unjudged.edits]
+    return {"code": old.code, "message": old.full_message, "fingerprint": old.fingerprint, "edits": paths}
+
+
+def _listed_edit_json(edit: ListedEdit) -> dict[str, object]:
+    keys = ("kind", "system", "path", "owner", "other_owners", "field", "before", "after", "file", "line", "effect")
+    return {key: getattr(edit, key) for key in (*keys, "origin", "unchanged_source")}
 
 
 def _waiver_json(waiver: DatedWaiver) -> dict[str, object]:

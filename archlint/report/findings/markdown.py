@@ -15,10 +15,14 @@ from archlint.report.findings.notes import grounds, reasons
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Report, ReportedFinding
+    from archlint.engine.listed_edits import ListedEdit
+    from archlint.engine.results import Report, ReportedFinding, Since
     from archlint.report import RenderOptions
 
+LARGEST_COMMENT = 64_000
 LARGEST_TABLE = 24_000
+LARGEST_EDITS = 10_000
+LARGEST_FLOWS = 4_000
 LARGEST_DETAILS = 24_000
 LARGEST_UNKNOWN = 6_000
 LARGEST_ACCEPTED = 6_000
@@ -35,41 +39,42 @@ _MENTION = re.compile(r"@(?=\w)")
 def render(report: Report, options: RenderOptions) -> str:
     folds = sorted(fold_findings(report.findings), key=lambda fold: by_urgency(fold.finding))
     notes = [f"Note: {text_of(note)}" for note in all_notes(report)]
-    blocks = [
+    is_change = report.since is not None
+    opening = [
         *_heading_blocks(report, options),
         *(f"**{text_of(fault_line(fault))}**" for fault in report.faults),
-        *(notes if report.since is None else ()),
+        *(() if is_change else notes),
         *_table(folds, report),
         *_not_judged_block(report),
-        *_change_blocks(report),
-        *(notes if report.since is not None else ()),  # a reviewer came for the change
-        *_details(folds, report),
+        *_change_blocks(report, options),
+        *(_cut_notes(notes) if is_change else ()),  # a reviewer came for the change
+    ]
+    ending = [
         *_not_checked_block(report, options.show_unknown),
         *(f"Assumed: {text_of(assumption)}" for assumption in report.assumptions),
         f"<sub>{escape(scope_line(report))}</sub>",
         f"**{text_of(outcome(report, options.fail_on))}**",
     ]
-    return "\n\n".join(blocks) + "\n"
+    room = LARGEST_COMMENT - sum(len(block) + 2 for block in (*opening, *ending))
+    return "\n\n".join([*opening, *_details(folds, report, min(room, LARGEST_DETAILS)), *ending]) + "\n"
 
 
 def _heading_blocks(report: Report, options: RenderOptions) -> Iterator[str]:
-    """Yield the heading and, for a change, its effect on costs and flows."""
+    """Yield the heading and, for a change, its verdict and one line on its edits."""
     if report.since is None:
         yield f"### archlint: {counts_line(report.summary)}"
         return
     from archlint.report.findings.changes import headline
-    from archlint.report.findings.flow_table import HEADS, flow_rows
+    from archlint.report.findings.edits import summary_line
 
     yield f"### archlint: {text_of(headline(report, report.since))}"
-    if options.figures is None:
-        return
-    from archlint.report.findings.cost_change import cost_lines
+    verdict = f"**{text_of(outcome(report, options.fail_on))}**"
+    yield f"{verdict} {text_of(summary_line(report.since.edits))}." if report.since.edits else verdict
 
-    figures = options.figures()
-    yield from map(text_of, cost_lines(figures.costs))
-    if rows := flow_rows(figures.flows):
-        lines = (f"| {' | '.join(_escape_bars(text_of(cell)) for cell in row)} |" for row in rows)
-        yield "\n".join([f"| {' | '.join(HEADS)} |", "| --- | --- | --- | --- | --- |", *lines])
+
+def _cut_notes(notes: list[str]) -> list[str]:
+    shown = list(_blocks_that_fit(LARGEST_NOT_JUDGED, notes))
+    return shown if len(shown) == len(notes) else [*shown, f"And {counted(len(notes) - len(shown), 'more note')}."]
 
 
 def _not_judged_block(report: Report) -> Iterator[str]:
@@ -82,30 +87,72 @@ def _not_judged_block(report: Report) -> Iterator[str]:
         yield "\n".join(["**Not judged**", "", *_cut_list(LARGEST_NOT_JUDGED, items)])
 
 
-def _change_blocks(report: Report) -> Iterator[str]:
-    """Yield what a change deletes and accepts, then collapsed lists of what it fixes and reveals."""
-    if report.since is None:
+def _change_blocks(report: Report, options: RenderOptions) -> Iterator[str]:
+    """Yield what became of the findings, then the edits, then what these do to costs and flows."""
+    if report.since is not None:
+        yield from _older_finding_blocks(report, report.since)
+        yield from _edit_blocks(report, report.since)
+        yield from _figure_blocks(options)
+
+
+def _edit_blocks(report: Report, since: Since) -> Iterator[str]:
+    """Yield the list of edits, the weakenings first, and a collapsed picture of what comes and goes."""
+    from archlint.report.findings.change_picture import picture_of
+    from archlint.report.findings.changes import deletion_lines
+    from archlint.report.findings.edits import by_importance
+
+    if items := [_edit_item(edit, report) for edit in by_importance(since.edits)]:
+        yield "\n".join(["**Edits**", "", *_cut_list(LARGEST_EDITS, items)])
+    yield from map(text_of, deletion_lines(since))
+    picture, left_out = picture_of(since.edits)
+    if picture:
+        more = [f"The picture leaves out {counted(left_out, 'component')}.", ""] if left_out else []
+        lines = ["<details>", "<summary>What comes and goes</summary>", "", "```mermaid", picture, "```", ""]
+        yield "\n".join([*lines, *more, "</details>"])
+
+
+def _edit_item(edit: ListedEdit, report: Report) -> str:
+    from archlint.report.findings.edits import label_of, sentence_of
+
+    label = f"**{label_of(edit)}**" if edit.effect else label_of(edit)
+    return f"- {label}: {text_of(sentence_of(edit))} ({code_of(f'{report.location_of(edit.file)}:{edit.line}')})"
+
+
+def _figure_blocks(options: RenderOptions) -> Iterator[str]:
+    """Yield the lines on cost, and the table of the flows whose figures change."""
+    if options.figures is None:
         return
+    from archlint.report.findings.cost_change import cost_lines
+    from archlint.report.findings.flow_table import flow_table
+
+    figures = options.figures()
+    yield from map(text_of, cost_lines(figures.costs))
+    if table := flow_table(figures.flows):
+        heads, *rows = (f"| {' | '.join(_escape_bars(text_of(cell)) for cell in row)} |" for row in table)
+        yield "\n".join([heads, "|" + " --- |" * len(table[0]), *_blocks_that_fit(LARGEST_FLOWS, rows)])
+
+
+def _older_finding_blocks(report: Report, since: Since) -> Iterator[str]:
+    """Yield what a change accepts, then collapsed lists of what it fixes and reveals."""
     from archlint.report.findings.changes import (
         accepted_by_change,
         accepted_worse,
-        deletion_lines,
         revealed_findings,
+        unjudged_lines,
         waiver_lines,
     )
 
-    yield from map(text_of, deletion_lines(report.since))
     if risks := accepted_by_change(report):
         rows = (f"{_list_item(finding, report)}<br>Reason: {text_of(reason)}" for finding, reason in risks)
         yield "\n".join(["**Accepted in this change**", "", *_cut_list(LARGEST_ACCEPTED, list(rows))])
-    if waivers := [f"- {text_of(line)}" for line in waiver_lines(report, report.since)]:
+    if waivers := [f"- {text_of(line)}" for line in waiver_lines(report, since)]:
         yield "\n".join(["**Waivers**", "", *_cut_list(LARGEST_NOT_JUDGED, waivers)])
-    if worse := [_list_item(finding, report) for finding in accepted_worse(report.since)]:
+    if worse := [_list_item(finding, report) for finding in accepted_worse(since)]:
         yield "\n".join(["**Accepted earlier, and now worse**", "", *_cut_list(LARGEST_FIXED, worse)])
-    fixed = [f"- {finding.code} {text_of(finding.full_message)}" for finding in report.since.fixed]
-    older = [
-        f"{_list_item(finding, report)} ({text_of(reason)})" for finding, reason in revealed_findings(report.since)
-    ]
+    if unjudged := [f"- {text_of(line)}" for line in unjudged_lines(since)]:
+        yield "\n".join(["**No longer judged**", "", *_cut_list(LARGEST_FIXED, unjudged)])
+    fixed = [f"- {finding.code} {text_of(finding.full_message)}" for finding in since.fixed]
+    older = [f"{_list_item(finding, report)} ({text_of(reason)})" for finding, reason in revealed_findings(since)]
     for items, label in ((fixed, "fixed"), (older, "shown for the first time, but not caused by this change")):
         if items:
             summary = f"<summary>{counted(len(items), 'finding')} {label}</summary>"
@@ -155,10 +202,10 @@ def _below_message(finding: ReportedFinding) -> Iterator[str]:
     yield from (f"{label.capitalize()}: {text}" for label, text in grounds(finding))
 
 
-def _details(folds: list[Fold], report: Report) -> Iterator[str]:
-    """Yield a collapsed section with the figures of each finding."""
-    if folds:
-        blocks = _blocks_that_fit(LARGEST_DETAILS, (_detail_block(fold, report) for fold in folds))
+def _details(folds: list[Fold], report: Report, budget: int) -> Iterator[str]:
+    """Yield a collapsed section with the figures of the findings that fit in `budget` characters."""
+    if folds and budget > 0:
+        blocks = _blocks_that_fit(budget, (_detail_block(fold, report) for fold in folds))
         yield "\n\n".join(["<details>\n<summary>Figures</summary>", *blocks, "</details>"])
 
 

@@ -9,6 +9,7 @@ import json
 from pathlib import Path
 from typing import Any, get_args
 
+from archlint.engine.listed_edits import EditKind, EffectKind
 from archlint.files.inventory import Role
 from archlint.knowledge.questions import KNOWERS
 
@@ -293,6 +294,35 @@ _CHANGED_FILE = _closed_object(
     advice=_text("How to have it judged; may be empty"),
 )
 _SINCE = _with_optional(_SINCE, files=_list("The deployment files that the change touches", _CHANGED_FILE))
+
+_LISTED_EDIT = _closed_object(
+    "An edit of resolved values: after defaults, short forms, units and settings",
+    kind={"description": "A move to another manifest is `renamed`", "enum": list(get_args(EditKind))},
+    system=_text("Its name in the newer revision"),
+    path=_text("Route of the field or thing; in the older revision for what is gone"),
+    owner=_text("The component, call, topic or flow, as reports name it"),
+    other_owners=_list("Those that get the same edit from one line of `defaults`", {"type": "string"}),
+    field=_text("The field below the owner; empty if the whole owner comes, goes or is renamed"),
+    before=_optional_text("The old value or name; null where there was none"),
+    after=_optional_text("The new value or name; null where there is none"),
+    file=_text("The file"),
+    line=_count("The line, or where it was deleted", 1),
+    effect={"description": "What it means; null if it only says something else", "enum": [*get_args(EffectKind), None]},
+    origin=_text("The origin of the new value, if that is new too; else empty"),
+    unchanged_source=_text("The file that a new safeguard names as its origin, if that has not changed; else empty"),
+)
+_UNJUDGED = _closed_object(
+    "A finding of the revision",
+    code=_code(),
+    message=_text("As it was"),
+    fingerprint=_text("As it was"),
+    edits=_list("The `path` of the edits that take away what it rested on", {"type": "string"}),
+)
+_SINCE = _with_optional(
+    _SINCE,
+    edits=_list("What the change does to the systems", _LISTED_EDIT),
+    no_longer_judged=_list("Warnings and errors that are gone with a deleted or eased value", _UNJUDGED),
+)
 
 _OTHER = _closed_object(
     "A system, or a path of `others`",

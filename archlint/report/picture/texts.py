@@ -52,9 +52,7 @@ def mermaid(graph: Graph) -> str:
     for group, parts in _groups(graph):
         if group:
             lines.append(f"  subgraph g{len(lines)}[{_mermaid_text(group)}]")
-        for part in parts:
-            left, right = _SHAPES.get(part.kind, ("[", "]"))
-            lines.append(f"    {number[part.name]}{left}{_mermaid_text(labels[part.name])}{right}")
+        lines += [f"    {number[part.name]}{mermaid_box(part.kind, labels[part.name])}" for part in parts]
         if group:
             lines.append("  end")
     lines += [f"  {number[line.source]} {_MERMAID[line.style]} {number[line.target]}" for line in graph.lines]
@@ -65,6 +63,12 @@ def mermaid(graph: Graph) -> str:
         limits = f"Mermaid draws at most {MOST_LINES} lines and {MOST_CHARACTERS:,} characters by default"
         lines.insert(1, f"  %% {limits}; this graph has more. Draw a part with --around NAME, or use --format svg.")
     return "\n".join(lines) + "\n"
+
+
+def mermaid_box(kind: str, label: str) -> str:
+    """Return what follows the id of a box in Mermaid: the label, in the shape for this kind of component."""
+    left, right = _SHAPES.get(kind, ("[", "]"))
+    return f"{left}{_mermaid_text(label)}{right}"
 
 
 def dot(graph: Graph) -> str:

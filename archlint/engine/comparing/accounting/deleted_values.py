@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
 from archlint.engine.comparing.deciding.change import Compared
-from archlint.engine.comparing.edits.fields import THERE, changed_fields
+from archlint.engine.comparing.edits.fields import differences, single_values
 from archlint.engine.comparing.edits.lines import HEADING, ChangedFile, safe_to_show, stated_on
 from archlint.engine.comparing.edits.secrets import open_values
+from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.comparing.matching.systems import Pair
 from archlint.engine.results import Edit, Report
 from archlint.files.revision import Revision
@@ -129,7 +130,7 @@ def _origins_of_evaluated_values(pair: Pair, files: Container[str]) -> Iterator[
     """
     assert pair.revisions is not None
     assert pair.old_draft is not None
-    for field in changed_fields(pair).values():
+    for field in single_values(pair, differences(pair)).values():
         if field.old and field.new and (origin := pair.old_draft.origin(field.old.path)):
             yield origin
     for address, old in _edited_subjects(pair.revisions):

@@ -37,7 +37,8 @@ def doubts_of(comparison: Compared) -> Iterator[FileVerdict]:
 
 def _lost_verdicts(report: Report) -> Iterator[FileVerdict]:
     """Yield "not judged" for each old finding whose check now misses a value."""
-    for finding in report.since.no_longer_judged if report.since else ():
+    unjudged = report.since.no_longer_judged if report.since else ()
+    for finding in (entry.finding for entry in unjudged if entry.misses_value):
         reason = f"{finding.code} had a finding, and now misses a value"
         yield FileVerdict(finding.file, "not-judged", reason, "run `archlint check --show-unknown`")
 
@@ -56,11 +57,11 @@ def _unknown_values(report: Report) -> Iterator[FileVerdict]:
 def _unevaluated_cuts(report: Report) -> Iterator[FileVerdict]:
     """Yield "not judged" for each weakening whose check gives only information: it cannot tell the effect.
 
-    A team that raises these findings to warnings gets a verdict.
+    A team that raises these findings to warnings gets a verdict. A manifest is no deployment file, and gets none.
     """
     codes = {rule.definition.code for rule in report.rules if rule.definition.severity == INFO}
     for finding in report.unsuppressed:
-        if Trait.WEAKENING in finding.traits and finding.code in codes and finding.severity == INFO:
+        if Trait.WEAKENING in finding.traits and finding.code in codes and finding.severity == INFO and finding.address:
             file = finding.edits[0].file if finding.edits else finding.file
             reason = f"{finding.summary}, and no check can tell what follows"
             yield FileVerdict(file, "not-judged", reason, f"check it manually, see `archlint explain {finding.code}`")

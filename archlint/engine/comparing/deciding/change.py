@@ -2,27 +2,34 @@
 
 from __future__ import annotations
 
-from functools import cache
+import re
+from functools import cache, cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.deciding.fixed_findings import Repairs
 from archlint.engine.comparing.deciding.lost_parts import LostParts
 from archlint.engine.comparing.edits.causes import Edits
+from archlint.engine.comparing.edits.fields import overlap
 from archlint.engine.comparing.edits.lines import ChangedFile
+from archlint.engine.comparing.edits.listing import EditList
 from archlint.engine.comparing.edits.reverting import LinkWithOthers, RevertTrials
+from archlint.engine.comparing.edits.stated_edits import JudgedEdit, StatedEdits
 from archlint.engine.comparing.loading.sides import Side, Sides
+from archlint.engine.comparing.loading.values import as_text
 from archlint.engine.comparing.matching.findings import Matching
+from archlint.engine.fingerprint import route_steps
+from archlint.engine.plugins import BUILT_IN
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.files.discovery import display_name
-from archlint.plugin import Check
+from archlint.plugin import WARNING, Check
 from archlint.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.matching.systems import Pair
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.request import Request
-    from archlint.engine.results import Report
+    from archlint.engine.results import Report, ReportedFinding
     from archlint.files.revision import Difference
 
 
@@ -41,28 +48,34 @@ class JudgedChange:
     """Both checked sides of a change, with the matches, edits, lost parts and repairs between them.
 
     `matching` compares with the informed side (see `Sides`). `parts` and `edits` take the name of a system, and `file`
-    takes the name of a file.
+    takes the name of a file. `stated_edits` are those from the older revision as it was written.
     """
 
-    def __init__(self, revision: Difference, sides: Sides, request: Request, settings_of: SettingsOf) -> None:
+    def __init__(
+        self, revision: Difference, sides: Sides, stated_edits: StatedEdits, request: Request, settings_of: SettingsOf
+    ) -> None:
         self.revision = revision
         self.before = sides.before
+        self.informed = sides.informed
         self.after = sides.after
         self.restored = sides.restored
+        self.uneased = sides.uneased
         self.joined = sides.joined
-        self._request = request
-        self._settings_of = settings_of
-        self.matching = self.matching_as_written = Matching(sides.before, sides.after)
+        self.request = request
+        self.settings_of = settings_of
+        self.stated_edits = stated_edits
+        self.matching = self.matching_as_written = Matching(sides.before, sides.after, stated_edits.pairing)
         if sides.informed is not sides.before:
             self.matching = Matching(sides.informed, sides.after)
         self.matching_by_same_guess = Matching(sides.guessing, sides.after) if sides.guessing else None
         self.file = cache(lambda name: ChangedFile(name, revision.tree, revision.now))
+        self.edit_list = EditList(stated_edits, revision, self.file)
         self.changed = [display_name(Path(path)) for path in revision.changed]
         self.parts = cache(lambda system: LostParts(self.matching.pair(system), self.file, self.changed))
         self.edits = cache(self.edits_of)
         checks = (rule.definition for rule in self.after.report.rules if isinstance(rule.definition, Check))
         self.codes_of_changes = frozenset(check.code for check in checks if check.subject in CHANGE_SUBJECTS)
-        self.repairs = Repairs(sides, self.matching, self.edits, self.parts)
+        self.repairs = Repairs(sides, self.matching, self.edits, self.parts, self._weakened_in_manifests)
         had_manifests = request.others.replaced or any(not source.is_other for source in sides.before.sources)
         self.adds_first_manifest = not had_manifests and request.allow_new_ignores
         self.in_other_parents: set[str] = set()
@@ -75,4 +88,43 @@ class JudgedChange:
             name for side in (self.before, self.after) for draft in side.drafts.values() for name in draft.files
         }
         changed = [name for name in self.changed if name in read_files]
-        return Edits(pair, self.file, changed, RevertTrials(pair, self._request, self._settings_of, link))
+        return Edits(pair, self.file, changed, RevertTrials(pair, self.request, self.settings_of, link))
+
+    def differs_only_by_form(self, finding: ReportedFinding) -> bool:
+        """Return whether a finding comes or goes although no fact changes: a name or an order decides a tie."""
+        if not finding.harm or not self.stated_edits.has_same_facts:
+            return False
+        # A plug-in may judge names, or blocks of its own.
+        rules = (rule for rule in self.after.report.rules if rule.definition.code == finding.code)
+        return all(rule.distribution == BUILT_IN for rule in rules)
+
+    def edits_that_hide(self, finding: ReportedFinding) -> list[JudgedEdit]:
+        """Return the deleted or eased values with which `uneased` has this finding; all, if no single one shows it."""
+        edits = self.stated_edits.saying_less
+        if len(edits) == 1:
+            return edits
+        route = route_steps(finding.path)
+        nearest_first = sorted(edits, key=lambda edit: edit.change.route[:2] != route[:2])
+        showing = [edit for edit in nearest_first if self.edits(edit.pair.name).reverting.shows(edit.change, finding)]
+        return showing or nearest_first
+
+    def is_advised(self, edit: JudgedEdit) -> bool:
+        """Return whether the edit writes what the Fix of a warning or an error asked for, and that finding is gone."""
+        new = edit.change.new
+        advice = (words for route, words in self._followed_advice if overlap(route, edit.change.route))
+        return new is not None and any(as_text(new.data) in words for words in advice)
+
+    @cached_property
+    def _followed_advice(self) -> list[tuple[tuple[str, ...], list[str]]]:
+        """Return the route and the words of each value that a gone warning or error has advised."""
+        return [
+            (self.matching.pair_of(old).moved(route_steps(value.path)), re.split(r"[\s{}:,]+", value.value))
+            for old in self.matching.gone
+            if old.severity >= WARNING
+            for value in old.advised
+        ]
+
+    def _weakened_in_manifests(self) -> set[tuple[str, str]]:
+        """Return the system and name of each component or topic whose stated safeguards the change weakens."""
+        edits = (edit for edit in self.stated_edits.stated if edit.has_effect("weakened") and not self.is_advised(edit))
+        return {(edit.pair.name, edit.component) for edit in edits}

@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING
 from archlint.engine.acceptance.undecided import UnevaluatedPlaces
 from archlint.engine.comparing.deciding.retired_work import Retirement
 from archlint.engine.comparing.deciding.weakenings import weakened_components
-from archlint.engine.comparing.edits.fields import THERE, ChangedField, overlap
+from archlint.engine.comparing.edits.fields import ChangedField, overlap
+from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.comparing.matching.findings import Matching
 from archlint.engine.fingerprint import Route, route_steps
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
@@ -27,14 +28,20 @@ class Repairs:
     """Tells the findings that are fixed from those that are only gone."""
 
     def __init__(
-        self, sides: Sides, matching: Matching, edits: Callable[[str], Edits], parts: Callable[[str], LostParts]
+        self,
+        sides: Sides,
+        matching: Matching,
+        edits: Callable[[str], Edits],
+        parts: Callable[[str], LostParts],
+        weakened_in_manifests: Callable[[], set[tuple[str, str]]],
     ) -> None:
         self._sides = sides
         self._matching = matching
         self._edits = edits
         self._parts = parts
         # Before repeated weakenings are dropped from the report.
-        self._weakened = weakened_components(self._sides.after.report.findings)
+        weakened_in_files = weakened_components(self._sides.after.report.findings)
+        self._weakened = cache(lambda: weakened_in_files | weakened_in_manifests())
         self._retirement = cache(lambda system: Retirement(self._matching.pair(system), self._edits(system).fields))
 
     def is_fixed(self, old: ReportedFinding) -> bool:
@@ -54,7 +61,7 @@ class Repairs:
             return False
         if old.code in MANIFEST_ERRORS:
             return old.file in self._sides.after.report.sources
-        pair = self._matching.pair_of_old(old.system)
+        pair = self._matching.pair_of(old)
         if not self._was_checked_again(old, pair.name):
             return False
         return not self._may_follow_from_weakening(pair.name, pair.renamed(old.component))
@@ -70,6 +77,8 @@ class Repairs:
         report = self._sides.after.report
         if system not in report.scope.systems or old.fingerprint in self._hidden_by_manifest:
             return False
+        if old.fingerprint in self.hidden_by_edits:
+            return False
         if any((other.system, other.component) == (old.system, old.component) for other in self.no_longer_judged):
             return False
         # A sum over all components, such as the cost, falls when one of them loses its figure.
@@ -80,7 +89,7 @@ class Repairs:
 
     def _may_follow_from_weakening(self, system: str, component: str) -> bool:
         """Return whether a finding on this component may be gone only because the change weakens a safeguard."""
-        weakened = {name for weakened_system, name in self._weakened if weakened_system == system}
+        weakened = {name for weakened_system, name in self._weakened() if weakened_system == system}
         if not weakened:
             return False
         # A finding also goes when its check compares the component with a neighbour that is now as weak.
@@ -89,7 +98,7 @@ class Repairs:
 
     def _goes_with_retired_work(self, old: ReportedFinding) -> bool:
         """Return whether an old finding is gone only because the change deletes work or switches it off."""
-        pair = self._matching.pair_of_old(old.system)
+        pair = self._matching.pair_of(old)
         retirement = self._retirement(pair.name)
         if retirement.takes_subject_of(old):
             return True
@@ -108,6 +117,26 @@ class Repairs:
         return {finding.fingerprint for finding in Matching(self._sides.informed, self._sides.restored).old.values()}
 
     @cached_property
+    def hidden_by_edits(self) -> dict[str, ReportedFinding]:
+        """Return the old findings that are gone only with a deleted or eased value, by fingerprint.
+
+        Each is given as the newer revision has it with the old values.
+        """
+        uneased = self._sides.uneased
+        if uneased is None or not self._matching.gone:
+            return {}
+        matching = Matching(self._sides.informed, uneased)
+        newer = (*uneased.report.findings, *uneased.report.subsumed)
+        kept = {old.fingerprint: finding for finding in newer if (old := matching.old.get(finding.fingerprint))}
+        # If the old values do not fit the new manifest, nothing shows that a finding is gone without them.
+        untried = self._sides.after.report.scope.systems - uneased.report.scope.systems
+        return {
+            old.fingerprint: kept.get(old.fingerprint, old)
+            for old in self._matching.gone
+            if old.fingerprint in kept or self._matching.pair_of(old).name in untried
+        }
+
+    @cached_property
     def no_longer_judged(self) -> list[ReportedFinding]:
         """Return the old findings that are gone only because their check now misses a value."""
         return list(_no_longer_judged(self._matching, self._sides.after.report, self._edits))
@@ -123,7 +152,7 @@ def _no_longer_judged(matching: Matching, report: Report, edits: Callable[[str],
 
     lost_values = cache(lambda system: _lost_values(edits(system).fields))
     for finding in matching.gone:
-        pair = matching.pair_of_old(finding.system)
+        pair = matching.pair_of(finding)
         if not unevaluated_places(finding.code).touches(pair.name, finding.path):
             continue
         route = pair.moved(route_steps(finding.path))

@@ -12,7 +12,6 @@ from archlint.engine.comparing.matching.findings import Matching
 from archlint.engine.judging import empty_system, run_file_checks
 from archlint.engine.priority import by_urgency
 from archlint.engine.reporting import add_outcomes, report_file_finding
-from archlint.engine.request import Request
 from archlint.engine.results import ReportedFinding
 from archlint.engine.running.file_checks import FileSubject, FileSubjects
 from archlint.plugin import Severity
@@ -21,7 +20,6 @@ from archlint.production.parts import Origin, Part, SourceFile
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.new_findings import Comparison
-    from archlint.engine.configuration.settings import SettingsOf
 
 
 class _UnparsedFile(SourceFile):
@@ -30,18 +28,31 @@ class _UnparsedFile(SourceFile):
         return ()
 
 
-def add_blind_spots(comparison: Comparison, request: Request, settings_of: SettingsOf) -> None:
-    """Run the checks of lost parts and of removed manifest facts, and add their findings to the comparison."""
+def add_blind_spots(comparison: Comparison) -> set[str]:
+    """Run the checks of lost parts and of removed manifest facts, and add their findings to the comparison.
+
+    Return the manifests whose removed facts hide a finding.
+    """
+    less_stated = list(_less_stated(comparison))
     findings: list[ReportedFinding] = []
-    subjects = (*_lost_parts(comparison), *_less_stated(comparison))
-    for manifest, name, file, spot in subjects:
-        (system,) = empty_system(name, manifest).systems.values()
-        subject = FileSubject(system, ("files", file), None, None, (spot,))
-        settings = settings_of(manifest)
-        outcomes = run_file_checks(FileSubjects(system, {type(spot).__name__: [subject]}), settings, request, {})
-        comparison.after.report = add_outcomes(comparison.after.report, outcomes, settings.checks)
-        findings += map(report_file_finding, outcomes.raised)
+    for manifest, system, file, subject in (*_lost_parts(comparison), *less_stated):
+        findings += findings_on(comparison, (subject,), system, manifest, file)
     comparison.add(findings)
+    return {manifest for manifest, *_ in less_stated}
+
+
+def findings_on(
+    comparison: Comparison, arguments: tuple[object, ...], system_name: str, manifest: str, key: str
+) -> list[ReportedFinding]:
+    """Run the checks that visit the first of the arguments, and return their findings under this key."""
+    (system,) = empty_system(system_name, manifest).systems.values()
+    subject = FileSubject(system, ("files", key), None, None, arguments)
+    settings = comparison.settings_of(manifest)
+    kind = type(arguments[0]).__name__
+    by_kind = {check.subject: [subject] for check in settings.checks if kind in check.subject.split(" | ")}
+    outcomes = run_file_checks(FileSubjects(system, by_kind), settings, comparison.request, {})
+    comparison.after.report = add_outcomes(comparison.after.report, outcomes, settings.checks)
+    return list(map(report_file_finding, outcomes.raised))
 
 
 def _lost_parts(comparison: Comparison) -> Iterator[tuple[str, str, str, LostPart]]:
@@ -94,6 +105,11 @@ def _hidden_findings(comparison: Comparison, restored: Side) -> list[ReportedFin
 def _first_edit(comparison: Comparison, name: str) -> Origin:
     """Return the start of the first changed line of a file, or of line 1 if none has changed."""
     file = comparison.file(name)
-    line = min((*file.replaced, *file.deleted.values()), default=1)
+    return line_origin(comparison, name, min((*file.replaced, *file.deleted.values()), default=1))
+
+
+def line_origin(comparison: Comparison, name: str, line: int) -> Origin:
+    """Return the start of a line in the newer state of a file."""
+    file = comparison.file(name)
     start = sum(len(text) + 1 for text in file.new[: line - 1])
     return Origin(_UnparsedFile(name, "\n".join(file.new)), start, start)

@@ -9,30 +9,37 @@ from archlint.engine.acceptance.accepted import Accepted
 from archlint.engine.causes import distinct_findings
 from archlint.engine.comparing.deciding.change import JudgedChange
 from archlint.engine.comparing.deciding.lost_volumes import merge_lost_volumes
+from archlint.engine.comparing.deciding.older_acceptances import with_moved_ignores_as_old, with_unused_as_info
 from archlint.engine.comparing.deciding.reasons import REPAIR, Reason, why_not_new
 from archlint.engine.comparing.deciding.shared_acceptances import without_shared_acceptance
 from archlint.engine.comparing.deciding.waiver_dates import WaiverDates
 from archlint.engine.comparing.deciding.weakenings import repairing_cuts, repeated_weakenings
+from archlint.engine.comparing.edits.stated_edits import StatedEdits
+from archlint.engine.comparing.loading.sides import Side, Sides
+from archlint.engine.comparing.matching.pairing import Pairing
 from archlint.engine.comparing.matching.risks import is_worse
+from archlint.engine.lazy_rows import LazyRows
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.results import EvidenceRow, Report, ReportedFinding, Since, Suppressed
+from archlint.engine.results import EvidenceRow, Report, ReportedFinding, Since, Suppressed, UnjudgedFinding
 from archlint.plugin import ERROR, WARNING
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.comparing.loading.sides import Sides
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.request import Request
     from archlint.files.revision import Difference
 
 SUPPRESSOR_NAME = "new-since"
+_MAX_HIDING_EDITS = 2
 
 
 class Comparison(JudgedChange):
     """Suppresses each finding that is not new for one of the `REASONS`."""
 
-    def __init__(self, revision: Difference, sides: Sides, request: Request, settings_of: SettingsOf) -> None:
-        super().__init__(revision, sides, request, settings_of)
+    def __init__(
+        self, revision: Difference, sides: Sides, stated_edits: StatedEdits, request: Request, settings_of: SettingsOf
+    ) -> None:
+        super().__init__(revision, sides, stated_edits, request, settings_of)
         self._reasons: dict[str, Reason | None] = {}
 
     @property
@@ -68,12 +75,17 @@ class Comparison(JudgedChange):
         report = self.after.report
         if not any(finding.suppressed and finding.suppressed.shared_in for finding in report.findings):
             return
-        allows_new = self._request.allow_new_ignores
+        allows_new = self.request.allow_new_ignores
         findings = []
         for finding in report.findings:
             narrowed = without_shared_acceptance(finding, self, allows_new)
             findings.append(finding if narrowed is finding or self._reason(narrowed) else narrowed)
         self.after.report = replace(report, findings=tuple(findings))
+
+    def follow_acceptances(self) -> None:
+        """Count an ignore that only moves as old. One that the change leaves unused is information, as is a waiver."""
+        report = with_moved_ignores_as_old(self.after.report, self.matching_as_written)
+        self.after.report = with_unused_as_info(report, self.before.report, self.matching_as_written)
 
     def drop_repeated_weakenings(self) -> None:
         """Remove the findings on weakenings, cuts and lost volumes that repeat another finding or go with a fix."""
@@ -83,6 +95,26 @@ class Comparison(JudgedChange):
         repeated |= repairing_cuts(new, filter(self.repairs.is_fixed, self.matching.gone))
         remaining = [finding for finding in report.findings if finding.fingerprint not in repeated]
         self.after.report = replace(report, findings=tuple(merge_lost_volumes(remaining, new, self.matching)))
+
+    def with_former_fingerprints(self, report: Report) -> Report:
+        """Return the report with the old fingerprint of each finding on a renamed thing, so that a baseline has it."""
+        matching = self.matching_as_written
+        if not matching.pairing.has_renames:
+            return report
+        findings = []
+        for finding in report.findings:
+            old = matching.old.get(finding.fingerprint)
+            findings.append(replace(finding, earlier=(*finding.earlier, old.fingerprint)) if old else finding)
+        return replace(report, findings=tuple(findings))
+
+    def new_in(self, trial: Side) -> list[ReportedFinding]:
+        """Return the findings that would be new if the newer revision were this trial."""
+        sides = Sides(self.before, self.informed, trial, None)
+        edits = StatedEdits(Pairing(self.before, trial), is_first=False)
+        comparison = Comparison(self.revision, sides, edits, self.request, self.settings_of)
+        # A trial has lost the comments of its manifests, so the older revision says what these accept.
+        older = comparison.matching_as_written.old
+        return [new for new in comparison.new if not (new.fingerprint in older and older[new.fingerprint].suppressed)]
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         """Return a suppression with the reason why the finding is not new, or None if it is new."""
@@ -117,9 +149,9 @@ class Comparison(JudgedChange):
             fixed=distinct_findings(fixed),
             revealed=revealed,
             accepted_worse=tuple(filter(self._is_accepted_and_worse, findings)),
-            no_longer_judged=distinct_findings(
-                finding for finding in self.repairs.no_longer_judged if finding.severity >= WARNING
-            ),
+            no_longer_judged=tuple(self._unjudged_findings()),
+            edits=LazyRows(self.edit_list.all),
+            named_edits=tuple(self.edit_list.named()),
             is_same=bool(self.revision.commit) and not self.revision.changed and not report.assumptions,
             cut_off=frozenset(self._callers_of_lost_hosts()),
             prolonged_waivers=tuple(waivers.prolonged),
@@ -129,13 +161,21 @@ class Comparison(JudgedChange):
         broken = {error.partition(":")[0] for error in self.before.report.source_errors}
         old = [error for error in report.source_errors if error.partition(":")[0] in broken]
         errors = tuple(error for error in report.source_errors if error not in old)
-        notes = (*report.notes, *old, *self._notes_on_lost_verdicts(since))
+        # Reports show the others next to their edits.
+        unexplained = (unjudged.text for unjudged in since.no_longer_judged if not unjudged.edits)
+        notes = (*report.notes, *old, *unexplained)
         return replace(report, findings=findings, since=since, source_errors=errors, notes=notes)
 
-    def _notes_on_lost_verdicts(self, since: Since) -> Iterator[str]:
-        """Yield a note for each old finding whose check now misses a value."""
-        for finding in since.no_longer_judged:
-            yield f"{finding.code} is no longer judged: it now needs an unknown value. Before: {finding.message}"
+    def _unjudged_findings(self) -> Iterator[UnjudgedFinding]:
+        """Yield the old warnings and errors that are gone because their check misses a value, or has an eased one."""
+        hidden = self.repairs.hidden_by_edits
+        missing = {old.fingerprint for old in self.repairs.no_longer_judged}
+        gone = (old for old in self.matching.gone if old.fingerprint in missing or old.fingerprint in hidden)
+        for old in distinct_findings(old for old in gone if old.severity >= WARNING):
+            edits = self.edits_that_hide(hidden[old.fingerprint]) if old.fingerprint in hidden else ()
+            if old.harm or not edits:  # a mistake in the manifest itself does go with its line
+                listed = tuple(edit for edit, _ in self.edit_list.grouped(edits))
+                yield UnjudgedFinding(old, listed[:_MAX_HIDING_EDITS], old.fingerprint in missing)
 
     def _callers_of_lost_hosts(self) -> Iterator[tuple[str, str]]:
         """Yield the system and name of each component that calls a host which the change removes."""
@@ -169,8 +209,9 @@ class Comparison(JudgedChange):
             pair = self.matching.pair(finding.system)
             for name in (finding.component, pair.decided.get(finding.component, finding.component)):
                 worst[pair.name, name] = max(finding.severity, worst.get((pair.name, name), -1))
-        for finding in filter(self.repairs.is_fixed, self.matching.gone):
-            pair = self.matching.pair_of_old(finding.system)
+        gone = (finding for finding in self.matching.gone if not self.differs_only_by_form(finding))
+        for finding in filter(self.repairs.is_fixed, gone):
+            pair = self.matching.pair_of(finding)
             names = (finding.component, pair.renamed(finding.component))
             if all(finding.severity > worst.get((pair.name, name), -1) for name in names):
                 yield finding

@@ -48,6 +48,10 @@ def _existed_before(finding: ReportedFinding, change: JudgedChange) -> bool:
     return change.matching_as_written.existed_before(finding)
 
 
+def _has_same_facts(finding: ReportedFinding, change: JudgedChange) -> bool:
+    return change.differs_only_by_form(finding)
+
+
 def _is_merged(finding: ReportedFinding, change: JudgedChange) -> bool:
     """Return whether the finding is not new for another parent of the merge."""
     return finding.fingerprint in change.in_other_parents
@@ -225,6 +229,7 @@ REPAIR = Reason("repair", "it is what is left of a worse finding", _is_left_by_r
 REASONS = (
     # The same risk, no worse: nobody needs to hear of it.
     Reason("existed", "stood at {revision}", _existed_before, is_listed=False, for_changes=True),
+    Reason("same facts", "only names or the form have changed", _has_same_facts, is_listed=False),
     # Production had the risk, whatever the change edits.
     Reason("merged", "the branch that is merged has it", _is_merged, for_changes=True),
     Reason("first manifest", "the change adds the first manifest", _is_in_first_manifest),

@@ -6,7 +6,8 @@ from collections.abc import Mapping
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from archlint.engine.comparing.edits.fields import THERE, ChangedField
+from archlint.engine.comparing.edits.fields import ChangedField
+from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.comparing.matching.risks import risk_of
 from archlint.engine.fingerprint import ALARMS, COMPONENT, Route
 
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
 _COUNT_FIELDS = (("replicas",), ("nodes",), ("replicas", "max"), ("nodes", "max"))
 _SCHEDULE_FIELDS = (("every",), ("at",))
 _EDGE_FIELDS = ("calls", "publishes", "consumes")
+_WORK_FIELDS = (*_EDGE_FIELDS, "depends_on", "operations", "topics")
 _ENTRY_SECTIONS = ("clients", "networks")
 
 
@@ -30,14 +32,14 @@ class Retirement:
 
     @cached_property
     def components(self) -> set[str]:
-        """Return the names of the components and flows that are deleted or scaled to 0, or lose a trigger."""
+        """Return the names of the components and flows that are deleted or scaled to 0, or lose work."""
         names = {route[1] for route in self._fields if route[1:] and self._ends_work(route)}
         # A draft has one component for the versions of a workload, and none for some workloads.
         before = self._pair.revisions.before if self._pair.revisions else None
         return names | {address.name for address in self._deleted_addresses if before and before.workload_at(address)}
 
     def _ends_work(self, route: Route) -> bool:
-        """Return whether this edited field deletes a component or flow, scales it to 0, or removes its trigger."""
+        """Return whether this edited field deletes a component or flow, scales it to 0, or takes work from it."""
         field = self._fields[route]
         if route[0] not in (COMPONENT, "flows"):
             return False
@@ -49,7 +51,11 @@ class Retirement:
             )
         if not _is_deleted(field):
             return False
-        return len(route) == 2 or (self._is_trigger(route) and not self._gains_edge(route))
+        if len(route) == 2 or route[2] == "topics":
+            return True
+        # A manifest cannot show whether a link is gone, or only no longer stated.
+        is_stated = field.old is not None and not field.old.version.is_drafted(field.old.path)
+        return (self._is_trigger(route) or (is_stated and _is_work(route))) and not self._gains_edge(route)
 
     def _is_trigger(self, route: Route) -> bool:
         """Return whether the route is a subscription to a queue, or a call by which requests enter the system."""
@@ -99,5 +105,5 @@ def _is_deleted(field: ChangedField) -> bool:
 
 
 def _is_work(route: Route) -> bool:
-    """Return whether the route is a component, a flow or an edge, and not something like a waiver or a probe."""
-    return route[0] in (COMPONENT, "flows") and (len(route) == 2 or route[2] in _EDGE_FIELDS)
+    """Return whether the route is a component, a topic, a flow or an edge, and not something like a probe."""
+    return route[0] in (COMPONENT, "flows") and (len(route) == 2 or route[2] in _WORK_FIELDS)

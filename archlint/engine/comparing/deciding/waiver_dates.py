@@ -26,7 +26,8 @@ class WaiverDates:
         self._codes = {rule.definition.name: rule.definition.code for rule in report.rules}
         older: dict[str, list[DatedWaiver]] = {}
         for waiver in _waivers_in(change.before.written, change.before.report):
-            older.setdefault(change.matching.pair_of_old(waiver.system).name, []).append(waiver)
+            system = change.matching.pairing.new_name(waiver.system)
+            older.setdefault(system, []).append(waiver)
         newer = list(_waivers_in(change.after.written, report))
         self.prolonged: list[DatedWaiver] = []
         self._replaced: list[DatedWaiver] = []

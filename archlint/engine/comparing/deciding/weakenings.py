@@ -45,7 +45,7 @@ def repeated_weakenings(
         return set()
     reported: set[_Line] = set()
     for finding in new:
-        if not _may_repeat(finding) and finding.severity >= WARNING:
+        if not _may_repeat(finding) and finding.severity >= WARNING and finding.harm:
             reported |= _edited_lines(finding, edits_of(finding))
     repeated = set()
     for finding in sorted(weakenings, key=_precedence):

@@ -8,9 +8,10 @@ from functools import cached_property
 from itertools import islice
 from typing import TYPE_CHECKING
 
-from archlint.engine.comparing.edits.fields import THERE, ChangedField, changed_fields, overlap, texts_in
+from archlint.engine.comparing.edits.fields import ChangedField, differences, overlap, single_values, texts_in
 from archlint.engine.comparing.edits.lines import HEADING, ChangedFile, ChangedValue, safe_to_show, stated_on
 from archlint.engine.comparing.edits.secrets import open_values
+from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.fingerprint import COMPONENT, Route, route_steps
 from archlint.engine.results import Edit, ReportedFinding
 from archlint.manifest.text.credentials import names_a_secret
@@ -35,20 +36,20 @@ class Edits:
         self._pair = pair
         self._file = file
         self._changed = changed
-        self._reverting = reverting
+        self.reverting = reverting
 
     @cached_property
     def fields(self) -> dict[Route, ChangedField]:
         """Return the fields of the system that differ between the revisions, by their new route."""
-        return changed_fields(self._pair)
+        return single_values(self._pair, differences(self._pair))
 
     @cached_property
     def _routes_by_edit(self) -> dict[Edit, list[Route]]:
         """Return each edit with the routes of the fields that it changes."""
         routes: dict[Edit, list[Route]] = {}
         for route, field in self.fields.items():
-            old = self._pair.old.line_of(field.old.path) if field.old and self._pair.old else None
-            new = self._pair.new.line_of(field.new.path) if field.new and self._pair.new else None
+            old = field.old.version.line_of(field.old.path) if field.old else None
+            new = field.new.version.line_of(field.new.path) if field.new else None
             if edit := self._edit_for_field(route, field.old.text if field.old else "", old, new):
                 routes.setdefault(edit, []).append(route)
         return routes
@@ -218,7 +219,7 @@ class Edits:
     def _are_cause(self, edits: Sequence[Edit], finding: ReportedFinding) -> bool | None:
         """Return whether rolling back these edits removes or eases the finding; None if that cannot be tried."""
         fields = [self.fields[route] for edit in edits for route in self._routes_by_edit[edit]]
-        return self._reverting.is_cause(fields, finding)
+        return self.reverting.is_cause(fields, finding)
 
     def _edits_at_routes(self, wanted_routes: Sequence[Route]) -> list[Edit]:
         """Return the edits that change a field at, below or above one of these routes."""
@@ -302,7 +303,7 @@ class Edits:
     @cached_property
     def _open_values(self) -> set[str]:
         """Return the values that the older revision states outside of secrets."""
-        values = {"true", "false", *(text for _, text in texts_in(self._pair.old.data if self._pair.old else {}))}
+        values = {"true", "false", *(texts_in(self._pair.old) if self._pair.old else ())}
         if self._pair.old_draft is not None:
             values |= open_values(self._pair.old_draft.production)
         return values

@@ -6,23 +6,21 @@ from collections.abc import Callable, Sequence
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
+from archlint.engine.comparing.edits.fields import ChangedField, taken_back
+from archlint.engine.comparing.loading.rewriting import rewritten
 from archlint.engine.comparing.matching.risks import Risk, has_less_exposure, risk_of
 from archlint.engine.judging import SystemChecker
 from archlint.engine.linting import Linked, link_files, load_catalogue
 from archlint.engine.reporting import Checked, build_report
 from archlint.manifest.loading import Loaded, load_document
-from archlint.manifest.routes import item_name
-from archlint.manifest.text.tree import ABSENT, TreeCopy, value_at
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.comparing.edits.fields import ChangedField
     from archlint.engine.comparing.matching.systems import Pair
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.request import Request
     from archlint.engine.results import ReportedFinding
     from archlint.knowledge.catalogue import Catalogue
-    from archlint.manifest.text.problems import Path
 
 _WORK_BUDGET = 1_500
 """How many components may be linked in total. Counting work, not time, gives the same edits on a slow machine."""
@@ -63,6 +61,11 @@ class RevertTrials:
             and has_less_exposure(reverted_finding, current_finding)
         )
 
+    def shows(self, field: ChangedField, finding: ReportedFinding) -> bool:
+        """Return whether the system has the finding, at least as bad, with the old value of this field."""
+        reverted = self._findings((field,), finding.code).get(_risk_without_field(finding), [])
+        return any(other.severity >= finding.severity and not has_less_exposure(other, finding) for other in reverted)
+
     def _run_check(self, fields: tuple[ChangedField, ...], code: str) -> dict[Risk, list[ReportedFinding]]:
         """Run one check on the system with these fields rolled back, and return its findings by risk."""
         if (linked := self._linked(fields)) is None:
@@ -93,14 +96,8 @@ class RevertTrials:
         """Link the newer system with these fields rolled back. Return None if it is invalid or the budget is spent."""
         if (fields and self._work_left < self._trial_cost) or self._pair.old is None or self._pair.new is None:
             return None
-        tree = TreeCopy(self._pair.new.data)
-        # From the end, so that the indexes of the other items stay.
-        for path in reversed([field.new.path for field in fields if field.new and not field.old]):
-            _remove_and_prune(tree, path)
-        for old in (field.old for field in fields if field.old):
-            if not self._restore(tree, old.path, self._pair.old.data):
-                return None
-        document = replace(self._pair.new.document, data=tree.data)
+        rewrites = (taken_back(field, self._pair) for field in fields)
+        document = replace(self._pair.new.document, data=rewritten(self._pair.new.data, rewrites))
         loaded = load_document(document)
         linked = self._link(loaded) if self._link else link_files([loaded], self._request, self._catalogue)
         size = sum(len(system.components) for system in linked.analyses.systems.values()) if self._link else 0
@@ -116,42 +113,6 @@ class RevertTrials:
         unchanged = self._linked(()) if problems and self._link else None
         return len(problems) <= (len(unchanged.workspace.problems[file]) if unchanged else 0)
 
-    def _restore(self, tree: TreeCopy, old_path: Path, old_data: object) -> bool:
-        """Put an old value back into the tree, and return whether that was possible.
-
-        Its component may have another name now, and its list item another index.
-        """
-        path: Path = ()
-        for depth, step in enumerate(old_path, 1):
-            if isinstance(step, str):
-                path = (*path, self._pair.renamed(step) if depth == 2 else step)
-                continue
-            item = value_at(old_data, old_path[:depth])
-            current = value_at(tree.data, path)
-            items = current if isinstance(current, list) else []
-            if depth == len(old_path):
-                tree.put(path, [*items, item])
-                return True
-            names = list(map(item_name, items))
-            if (name := self._pair.renamed(item_name(item) or "")) not in names:
-                return False
-            path = (*path, names.index(name))
-        if any(
-            isinstance(value_at(tree.data, path[:index]), list) != isinstance(step, int)
-            for index, step in enumerate(path)
-        ):
-            return False
-        tree.put(path, value_at(old_data, old_path))
-        return True
-
 
 def _risk_without_field(finding: ReportedFinding) -> Risk:
     return replace(risk_of(finding), field=())
-
-
-def _remove_and_prune(tree: TreeCopy, path: Path) -> None:
-    """Remove a field, and the mappings and lists that become empty, up to its component."""
-    if value_at(tree.data, path) is not ABSENT:
-        tree.remove(path)
-        if len(path) > 3 and not value_at(tree.data, path[:-1]):
-            _remove_and_prune(tree, path[:-1])

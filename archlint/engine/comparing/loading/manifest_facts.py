@@ -6,24 +6,23 @@ removes.
 
 from __future__ import annotations
 
-import json
 import os
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from archlint.engine.comparing.loading.rewriting import data_of, with_data
+from archlint.engine.comparing.loading.versions import Data, mappings_in
 from archlint.engine.reporting import system_name_in
 from archlint.engine.teams.links import Described
 from archlint.files.discovery import Source
 from archlint.manifest.layering import EDGE_KEYS
 from archlint.manifest.layers import DEPLOYED, FROM, MISREAD
 from archlint.manifest.routes import item_name
-from archlint.manifest.text.reader import read
 from archlint.system.build import COMPONENT_SECTIONS
 
 if TYPE_CHECKING:
     from archlint.files.tree import Tree
 
-Data = dict[str, Any]
 _DEMANDS = frozenset({"load", "peak", "average", "capacity", "connections", "slo", "tier", "requires"})
 """The fields on what a system must serve and promise, and the figures that this is compared with."""
 _NON_FACT_KEYS = frozenset({"waivers", MISREAD, DEPLOYED, FROM})
@@ -63,7 +62,7 @@ class ManifestChanges:
             )
             if informed != old:
                 changed[old_name or name] = informed
-        return _replace_sources(self._old, changed)
+        return with_data(self._old, changed)
 
     def new_with_old_facts(self, tree: Tree) -> list[Source] | None:
         """Return the new manifests with the demands that the change removes put back, or None if it removes none."""
@@ -74,12 +73,12 @@ class ManifestChanges:
                 restored[FROM] = _choose_from_field(old, new, name, tree)
                 if restored != new:
                     changed[name] = restored
-        return _replace_sources(self._new, changed)
+        return with_data(self._new, changed)
 
 
 def _data_by_file(sources: Sequence[Source]) -> dict[str, Data]:
     """Return the parsed content of each manifest, by file name."""
-    return {source.name: read(source.content, source.name).data or {} for source in sources}
+    return {source.name: data_of(source) for source in sources}
 
 
 def former_file(name: str, before: Mapping[str, Data], after: Mapping[str, Data]) -> str:
@@ -97,14 +96,6 @@ def former_file(name: str, before: Mapping[str, Data], after: Mapping[str, Data]
     added = after.keys() - before.keys()
     is_renamed = len(removed) == len(added) == 1 and os.path.dirname(removed[0]) == os.path.dirname(name)
     return removed[0] if is_renamed else ""
-
-
-def _replace_sources(sources: Sequence[Source], changed: dict[str, Data]) -> list[Source] | None:
-    """Return the sources with the changed manifests replaced or added, or None if nothing is changed."""
-    texts = {
-        name: Source(name, json.dumps(data, ensure_ascii=False, default=str).encode()) for name, data in changed.items()
-    }
-    return list(({source.name: source for source in sources} | texts).values()) if texts else None
 
 
 def _merge_missing(data: Any, other: Any, only: Container[str] | None, path: tuple[str, ...] = ()) -> Any:
@@ -137,12 +128,6 @@ def renamed_flows(old: Data, new: Data) -> dict[str, str]:
     entries = {str(flow.get("entry")): name for name, flow in mappings_in(new) if name not in old}
     removed = ((name, str(flow.get("entry"))) for name, flow in mappings_in(old) if name not in new)
     return {name: entries[entry] for name, entry in removed if entry in entries}
-
-
-def mappings_in(section: object) -> Iterator[tuple[str, Data]]:
-    """Yield the name and fields of each entry of a section that is a mapping. An invalid manifest may have others."""
-    if isinstance(section, dict):
-        yield from ((name, fields) for name, fields in section.items() if isinstance(fields, dict))
 
 
 def _without_components(data: Data, components: Container[str]) -> Data:

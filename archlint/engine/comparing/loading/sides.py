@@ -2,81 +2,98 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from collections.abc import Container, Mapping, Sequence
+from functools import cache, cached_property
+from typing import TYPE_CHECKING
 
-from archlint.engine.comparing.loading.manifest_facts import former_file, mappings_in
+from archlint.engine.comparing.loading.manifest_facts import former_file
+from archlint.engine.comparing.loading.versions import Version
+from archlint.engine.linting import link_files, load_catalogue
 from archlint.engine.reporting import system_name_in
 from archlint.files.inventory import Contents
+from archlint.manifest.loading import load_document
 from archlint.manifest.text.reader import Document, read
 from archlint.records import dataclass, replace
-from archlint.system.build import COMPONENT_SECTIONS
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.loading.added_loads import JoinedSystems
     from archlint.engine.live.joining import Joined
+    from archlint.engine.request import Request
     from archlint.engine.results import Report
     from archlint.files.discovery import Source
-    from archlint.manifest.text.problems import Path
-
-
-Kind = tuple[str, str]
-"""The section of a component, and its technology without the version."""
-
-
-@dataclass(frozen=True, slots=True)
-class Version:
-    """One system in one revision. With a draft, the document is the joined one."""
-
-    document: Document
-    draft: Joined | None
-    is_written: bool
-
-    @property
-    def data(self) -> dict[str, Any]:
-        """Return the parsed content of the document, or {} if it has none."""
-        return self.document.data or {}
-
-    def kinds(self) -> dict[str, Kind]:
-        """Return the section and technology of each component, by name. Services and jobs get no technology."""
-        kinds: dict[str, Kind] = {}
-        for section in COMPONENT_SECTIONS:
-            for name, fields in mappings_in(self.data.get(section)):
-                technology = "" if section in ("services", "jobs") else str(fields.get("technology", ""))
-                kinds[name] = section, technology.partition("@")[0]
-        return kinds
-
-    def line_of(self, path: Path) -> tuple[str, int] | None:
-        """Return the file and line that state a field, or None if no real file does."""
-        if self.draft is not None and (origin := self.draft.origin(path)) is not None:
-            return (origin.file.name, origin.place.line) if origin.file.path else None
-        return (self.document.name, self.document.spans.place_of(path, "key").line) if self.is_written else None
+    from archlint.system.elements import System
 
 
 class Side:
-    """One checked revision. `written` are its manifests as their files have them; `sources` may have added facts."""
+    """One checked revision. `written` are its manifests as their files have them; `sources` may have added facts.
 
-    def __init__(self, report: Report, sources: Sequence[Source], drafts: Mapping[str, Joined]) -> None:
+    `systems` are the linked systems of the run, if it has kept them. Others are read again when they are needed.
+    """
+
+    def __init__(
+        self,
+        report: Report,
+        sources: Sequence[Source],
+        drafts: Mapping[str, Joined],
+        request: Request,
+        systems: Sequence[System] = (),
+    ) -> None:
         self.report = report
         self.sources = sources
         self.drafts = drafts
+        self.request = request
         self.written = sources
+        # With `--set`, they are not what the manifests state.
+        is_as_stated = not request.overrides and request.scale_load is None
+        self._linked = {system.document.name: system for system in systems if is_as_stated}
+        self._version_of = cache(self._read_version)
 
     @cached_property
     def versions(self) -> dict[str, Version]:
-        """Return each system's document and draft, by name. Manifests are parsed only now: results may be cached."""
-        written = {source.name: source for source in self.written}
-        versions: dict[str, Version] = {}
-        for source in self.sources:
-            draft = self.drafts.get(source.name)
-            document = draft.document if draft else read(source.content, source.name)
-            file = written.get(source.name)
-            if file is not None and file != source:
-                document = replace(read(file.content, file.name), data=document.data, layers=document.layers)
-            is_written = file is not None and not self.report.drafted
-            versions.setdefault(system_name_in(document.data) or "", Version(document, draft, is_written))
+        """Return each system's version, by name. Manifests are parsed only now: results may be cached."""
+        return self._by_name(self.sources)
+
+    def versions_unlike(self, other: Side, left_out: Container[str] = ()) -> dict[str, Version]:
+        """Return the versions of the own manifests that have a draft, or that the other side has not like this."""
+        same = set(other.sources)
+        own = (source for source in self.sources if not source.is_other and source.name not in left_out)
+        versions = self._by_name([source for source in own if source not in same or source.name in self.drafts])
+        versions.pop("", None)  # it does not parse
         return versions
+
+    def outside_of(self, after: Side) -> set[str]:
+        """Return the manifests that still exist, and that the newer side has not read. It reads only its own paths."""
+        sites = self.report.scope.sites
+        read = {source.name for source in after.sources}
+        read |= {site.manifest for system, site in sites.items() if system in after.report.scope.sites}
+        return {
+            source.name for source in self.sources if source.name not in read and after.request.tree.has(source.name)
+        }
+
+    def _by_name(self, sources: Sequence[Source]) -> dict[str, Version]:
+        versions: dict[str, Version] = {}
+        for version in map(self._version_of, sources):
+            versions.setdefault(version.name, version)
+        return versions
+
+    def _read_version(self, source: Source) -> Version:
+        draft = self.drafts.get(source.name)
+        linked = draft or self._linked.get(source.name)
+        document = linked.document if linked else read(source.content, source.name)
+        file = self._written_by_name.get(source.name)
+        if file is not None and file != source:
+            document = replace(read(file.content, file.name), data=document.data, layers=document.layers)
+        return Version(document, draft, file is not None and not self.report.drafted, self._link)
+
+    @cached_property
+    def _written_by_name(self) -> dict[str, Source]:
+        return {source.name: source for source in self.written}
+
+    def _link(self, document: Document) -> System | None:
+        if document.name in self._linked:
+            return self._linked[document.name]
+        linked = link_files([load_document(document)], self.request, load_catalogue(self.request))
+        return next(iter(linked.workspace.systems.values()), None)
 
     @property
     def inventory(self) -> Contents:
@@ -113,7 +130,8 @@ class Sides:
 
     `informed` is the older revision with the facts that the change adds to a live manifest. `restored` is the newer
     revision with the facts that the change removes, or None if there are none. `guessing` is `informed` with the
-    entries that the newer revision guesses, or None if both have the same.
+    entries that the newer revision guesses, or None if both have the same. `uneased` is the newer revision with each
+    stated value put back that the change deletes or eases, or None if there is none.
     """
 
     before: Side
@@ -123,6 +141,7 @@ class Sides:
     guessing: Side | None = None
     joined: JoinedSystems | None = None
     """The systems that references join with the changed ones, if the run has several."""
+    uneased: Side | None = None
 
 
 def system_of(draft: Joined) -> str:

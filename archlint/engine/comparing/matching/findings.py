@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable
-from functools import cached_property
+from functools import cache, cached_property, partial
 
 from archlint.engine.comparing.loading.sides import Side
+from archlint.engine.comparing.matching.pairing import Pairing
 from archlint.engine.comparing.matching.risks import (
     Risk,
     has_less_exposure,
@@ -16,7 +17,9 @@ from archlint.engine.comparing.matching.risks import (
     without_name_of_domain,
 )
 from archlint.engine.comparing.matching.systems import Pair
+from archlint.engine.fingerprint import route_steps
 from archlint.engine.results import ReportedFinding
+from archlint.records import replace
 
 _IDENTITIES: tuple[Callable[[Risk], Hashable], ...] = (
     lambda risk: risk,
@@ -39,19 +42,19 @@ class Matching:
     `old` has the old finding by the fingerprint of the new one. `gone` are the old findings without a match.
     """
 
-    def __init__(self, before: Side, after: Side) -> None:
+    def __init__(self, before: Side, after: Side, pairing: Pairing | None = None) -> None:
         self._before = before
         self._after = after
-        self._names = before.new_system_names(after)
-        self._pairs: dict[str, Pair] = {}
+        self.pairing = pairing or Pairing(before, after)
+        self._pair_between = cache(partial(Pair, self.pairing))
         self.old: dict[str, ReportedFinding] = {}
         older = (*before.report.findings, *before.report.subsumed)
-        self._unmatched = {
-            id(finding): (risk_of(finding, self.pair_of_old(finding.system)), finding) for finding in older
-        }
+        self._unmatched = {id(finding): (risk_of(finding, self.pair_of(finding)), finding) for finding in older}
         newer = [(risk_of(finding), finding) for finding in (*after.report.findings, *after.report.subsumed)]
         for identity in _IDENTITIES:
             self._match(newer, identity)
+        if self.pairing.has_renames:
+            self._match(newer, self._without_changed_names)
         self._match_hosts([finding for _, finding in newer])
         self.gone = [finding for finding in before.report.findings if self.is_gone(finding)]
 
@@ -68,6 +71,9 @@ class Matching:
                 if match := next((before for before in free if fits(finding, before)), None):
                     self.old[finding.fingerprint] = match
                     del self._unmatched[id(match)]
+
+    def _without_changed_names(self, risk: Risk) -> Risk:
+        return replace(risk, key=self.pairing.without_changed_names(risk.key), field=())
 
     def _match_hosts(self, newer: list[ReportedFinding]) -> None:
         """Match the unmatched findings on a host that are the same risk under another code or component."""
@@ -106,17 +112,16 @@ class Matching:
         """Return the old findings by the newer names of their system and component."""
         groups: dict[tuple[str, str], list[ReportedFinding]] = {}
         for finding in self._before.report.findings:
-            pair = self.pair_of_old(finding.system)
+            pair = self.pair_of(finding)
             groups.setdefault((pair.name, pair.renamed(finding.component)), []).append(finding)
         return groups
 
     def pair(self, system: str) -> Pair:
         """Return both revisions of the system that has this name in the newer one."""
-        if system not in self._pairs:
-            old_name = next((old for old, new in self._names.items() if new == system), system)
-            self._pairs[system] = Pair(self._before, old_name, self._after, system)
-        return self._pairs[system]
+        return self._pair_between(self.pairing.old_name(system), system)
 
-    def pair_of_old(self, system: str) -> Pair:
-        """Return both revisions of the system that has this name in the older one."""
-        return self.pair(self._names.get(system, system))
+    def pair_of(self, old: ReportedFinding) -> Pair:
+        """Return the system of an older finding, paired with the system that has its subject now."""
+        pairing = self.pairing
+        system = pairing.moved(old.system, route_steps(old.path))[0] if pairing.has_renames else old.system
+        return self._pair_between(old.system, system)

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Hashable, Mapping
 from typing import TYPE_CHECKING
 
-from archlint.engine.comparing.loading.manifest_facts import mappings_in
+from archlint.engine.comparing.loading.versions import mappings_in
 
 if TYPE_CHECKING:
     from archlint.production.changes import Revisions

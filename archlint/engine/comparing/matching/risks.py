@@ -15,7 +15,7 @@ from archlint.plugin import ERROR, Trait
 from archlint.records import dataclass
 
 if TYPE_CHECKING:
-    from archlint.engine.comparing.loading.sides import Version
+    from archlint.engine.comparing.loading.versions import Version
     from archlint.engine.comparing.matching.systems import Pair
     from archlint.engine.results import ReportedFinding
     from archlint.traits import LimitKind

@@ -102,7 +102,9 @@ class _Original:
         report = self._comparison.report
         sources = {self._renamed(name, copy): text for name, text in report.sources.items()}
         before, after = (
-            Side(replace(side.report, inventory=self._inventory_for(copy, side)), side.sources, side.drafts)
+            Side(
+                replace(side.report, inventory=self._inventory_for(copy, side)), side.sources, side.drafts, side.request
+            )
             for side in self._sides
         )
         return replace(self._comparison, report=replace(report, sources=sources), before=before, after=after)

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from archlint.engine.acceptance.suppression import recount_findings
 from archlint.engine.comparing.deciding.change import Compared
+from archlint.engine.lazy_rows import LazyRows
 from archlint.engine.results import Report, ReportedFinding, Since, Suppressed
 from archlint.files.inventory import ProductionPair
 from archlint.importers.selection.environments import production_of
@@ -182,6 +183,7 @@ def _merge_since(since: Since, other: Since) -> Since:
         fixed=_union(since.fixed, other.fixed),
         revealed=_union(since.revealed, other.revealed),
         accepted_worse=_union(since.accepted_worse, other.accepted_worse),
+        edits=LazyRows(lambda: dict.fromkeys((*since.edits, *(edit for edit in other.edits if not edit.is_stated)))),
     )
 
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.suppression import recount_findings
 from archlint.engine.between_systems import link_towards, routes_around, subject_of
-from archlint.engine.comparing.edits.fields import THERE
+from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.comparing.teams.broken_references import broken_by_change, reference_of, removal_edits
 from archlint.engine.comparing.teams.own_ignores import ignores_at
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
@@ -100,6 +100,8 @@ class Authors:
             return None if self._is_excused(finding) else self._at_removal(finding)
         is_new = finding.suppressed is None and self._comparison.suppress(finding) is None
         if not is_new or not self._is_joined(finding.system):
+            return finding
+        if finding.address is None and finding.code in self._comparison.codes_of_changes:  # it is at its edit
             return finding
         if not self._is_bystander(finding.system):
             return self._in_edited_system(self._with_added_load(finding))

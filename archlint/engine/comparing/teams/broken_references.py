@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from archlint.engine.comparing.edits.fields import THERE
+from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.fingerprint import COMPONENT
 from archlint.engine.results import Edit, ReportedAlternative, ReportedFinding
 from archlint.manifest.routes import RouteError, parse_route, resolve

@@ -1,0 +1,147 @@
+"""Judges the edits of manifests: weaker and deleted safeguards, and what a change hides by saying less."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Container, Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.causes import distinct_findings
+from archlint.engine.comparing.deciding.hidden_findings import findings_on, line_origin
+from archlint.engine.comparing.edits.effects import MEASURABLE
+from archlint.engine.comparing.loading.values import as_text
+from archlint.engine.comparing.matching.findings import Matching
+from archlint.engine.fingerprint import Route, fingerprint, route_steps
+from archlint.engine.priority import by_urgency
+from archlint.plugin import WARNING
+from archlint.production.blind_spots import LessStated
+from archlint.production.changes import Revisions
+from archlint.production.edited_fields import EditedField
+from archlint.production.model import Production
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.comparing.deciding.new_findings import Comparison
+    from archlint.engine.comparing.edits.stated_edits import JudgedEdit
+    from archlint.engine.comparing.loading.rewriting import Rewrite
+    from archlint.engine.comparing.loading.sides import Side
+    from archlint.engine.listed_edits import ListedEdit
+    from archlint.engine.results import ReportedFinding
+
+CheckRewritten = Callable[[Sequence["Rewrite"]], "Side | None"]
+"""Checks the newer revision with other values."""
+_Group = tuple["ListedEdit", list["JudgedEdit"]]
+
+
+class ManifestFindings:
+    """Runs the checks of changes on the stated edits of a comparison."""
+
+    def __init__(self, comparison: Comparison, check_rewritten: CheckRewritten) -> None:
+        self._comparison = comparison
+        self._edits = comparison.stated_edits
+        self._check_rewritten = check_rewritten
+
+    def findings(self, reported: Container[str]) -> list[ReportedFinding]:
+        """Return the findings. `reported` are the manifests of which a finding says already that they hide a risk."""
+        return [*self._on_edited_fields(), *self._on_hidden_risks(reported)]
+
+    def _on_edited_fields(self) -> Iterator[ReportedFinding]:
+        judged = [edit for edit in self._edits.stated if edit.has_effect("weakened", "cut", "replaced")]
+        groups = self._comparison.edit_list.grouped(edit for edit in judged if not self._comparison.is_advised(edit))
+        shown = self._shown_by_worst_values(groups)
+        for listed, edits in groups:
+            if listed.effect != "weakened" or listed.effect_name or listed in shown:
+                subject = self._subject(listed, edits[0], shown.get(listed, ""))
+                yield from self._judge(listed, edits[0], subject, Revisions(Production(), Production()))
+
+    def _subject(self, listed: ListedEdit, edit: JudgedEdit, shown: str) -> EditedField:
+        assert edit.effect is not None
+        worst = ", ".join(f"`{'.'.join((listed.field, *keys))}: {as_text(data)}`" for keys, data in edit.effect.worst)
+        return EditedField(
+            at=line_origin(self._comparison, listed.file, listed.line),
+            effect=edit.effect.kind,
+            name=edit.effect.name,
+            field=listed.field,
+            owner=listed.owners,
+            text=listed.text,
+            before=listed.before or "",
+            is_deleted=listed.after is None,
+            worst=worst,
+            shown=shown,
+        )
+
+    def _shown_by_worst_values(self, groups: Sequence[_Group]) -> dict[ListedEdit, str]:
+        """Return the message of the worst new finding that each deleted safeguard would give with its worst value.
+
+        Only those are tried that are no warning by their name.
+        """
+        tried = [group for group in groups if group[0].after is None and not group[0].effect_name]
+        edits = [edit for _, members in tried for edit in members if edit in self._edits.saying_less]
+        uneased = self._comparison.uneased
+        worst = self._check_rewritten(self._edits.put_back(edits)) if edits and uneased else None
+        if worst is None or uneased is None:
+            return {}
+        with_old_values = Matching(uneased, worst)
+        shown: dict[ListedEdit, str] = {}
+        for finding in self._only_in(worst):
+            if not with_old_values.existed_before(finding):
+                nearest = max(tried, key=lambda group: max(_nearness(edit, finding) for edit in group[1]))
+                shown.setdefault(nearest[0], finding.message)
+        return shown
+
+    def _on_hidden_risks(self, reported: Container[str]) -> Iterator[ReportedFinding]:
+        """Yield a finding for each edit that hides a risk which the same change adds."""
+        comparison = self._comparison
+        hidden: dict[ListedEdit, tuple[JudgedEdit, list[str]]] = {}
+        for finding in self._only_in(comparison.uneased) if comparison.uneased else ():
+            listed, edits = comparison.edit_list.grouped(comparison.edits_that_hide(finding))[0]
+            hidden.setdefault(listed, (edits[0], []))[1].append(finding.message)
+        for listed, (edit, messages) in hidden.items():
+            if listed.file not in reported:
+                at = line_origin(comparison, listed.file, listed.line)
+                is_of_figure = listed.effect_name in MEASURABLE
+                yield from self._judge(listed, edit, LessStated(at, tuple(messages), listed.text, is_of_figure))
+
+    def _only_in(self, trial: Side) -> list[ReportedFinding]:
+        """Return the new warnings and errors of a trial that the change itself neither shows nor has accepted."""
+        comparison = self._comparison
+        as_written = Matching(trial, comparison.after)
+        seen = {
+            old.fingerprint
+            for finding in comparison.after.report.findings
+            if (old := as_written.old.get(finding.fingerprint))
+            if finding.suppressed or (finding.severity >= WARNING and not comparison.suppress(finding))
+        }
+        new = (finding for finding in comparison.new_in(trial) if finding.harm and finding.severity >= WARNING)
+        return sorted(distinct_findings(finding for finding in new if finding.fingerprint not in seen), key=by_urgency)
+
+    def _judge(self, listed: ListedEdit, edit: JudgedEdit, *arguments: object) -> Iterator[ReportedFinding]:
+        """Yield the findings on a subject, each at the field of its edit."""
+        version = edit.spot.version
+        document = version.document
+        is_in_defaults = listed.other_owners and edit.change.new is None
+        path = ("defaults",) if is_in_defaults else version.written_path(edit.spot.path)
+        route = edit.change.route
+        for finding in findings_on(self._comparison, arguments, edit.pair.name, document.name, listed.path):
+            yield replace(
+                finding,
+                file=document.name,
+                place=document.spans.place_of(path, "key"),
+                excerpt=None,
+                path=listed.path,
+                component=edit.component,
+                fingerprint=fingerprint(finding.code, edit.pair.name, listed.path, listed.field),
+                edits=self._comparison.edits(edit.pair.name).at_routes([route], finding)[:1],
+            )
+
+
+def _nearness(edit: JudgedEdit, finding: ReportedFinding) -> int:
+    """Return how many steps the route of an edit shares with the nearest field that the finding or its Fix names."""
+    routes = (finding.path, *(value.path for value in finding.advised))
+    return max(_shared_steps(edit.change.route, route_steps(route)) for route in routes)
+
+
+def _shared_steps(route: Route, other: Route) -> int:
+    differing = (
+        index for index, (step, other_step) in enumerate(zip(route, other, strict=False)) if step != other_step
+    )
+    return next(differing, min(len(route), len(other)))

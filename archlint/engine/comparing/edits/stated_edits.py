@@ -1,0 +1,292 @@
+"""The edits of a change with their effects, and the values with which a trial takes them back."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import cache, cached_property
+from typing import TYPE_CHECKING
+
+from archlint.analysis.technology import does
+from archlint.engine.comparing.edits.effects import MEASURABLE, Effect, effect_of, is_known_technology, safeguards_in
+from archlint.engine.comparing.edits.fields import ChangedField, differences, taken_back
+from archlint.engine.comparing.edits.owners import Owner, owner_of
+from archlint.engine.comparing.loading.rewriting import Rewrite, Spot
+from archlint.engine.comparing.loading.values import Field, element_at
+from archlint.engine.comparing.matching.parts import Part, part_at, references_in
+from archlint.engine.comparing.matching.systems import Pair, changed_pairs
+from archlint.engine.fingerprint import COMPONENT, Route
+from archlint.manifest.text.tree import value_at
+from archlint.records import dataclass
+from archlint.system.elements import Component, stated
+
+if TYPE_CHECKING:
+    from archlint.engine.comparing.matching.pairing import Pairing
+
+
+@dataclass(frozen=True, slots=True)
+class JudgedEdit:
+    """A change of one system with its effect. `is_stated` means that a manifest makes it, and no deployment file."""
+
+    pair: Pair
+    change: ChangedField
+    effect: Effect | None
+    is_stated: bool
+
+    @property
+    def shown_at(self) -> Spot:
+        """Return the spot by which reports name the edit. A thing that is gone has only its old one."""
+        old = self.change.old
+        return Spot(old.version, old.path) if old and old.is_whole and self.change.new is None else self.spot
+
+    @property
+    def owner(self) -> Owner:
+        return owner_of(self.shown_at.path)
+
+    @property
+    def spot(self) -> Spot:
+        """Return where the edit is in the newer revision, or in the older if its system is gone."""
+        spot = self.change.new_spot or self.change.old_spot
+        assert spot is not None
+        return spot
+
+    @property
+    def component(self) -> str:
+        """Return the name of the component or topic that the edit is in, or ""."""
+        part = part_at(self.pair.name, self.change.route)
+        return part.name if part and part.namespace == COMPONENT else ""
+
+    def has_effect(self, *kinds: str) -> bool:
+        return self.effect is not None and self.effect.kind in kinds
+
+    @property
+    def says_less(self) -> bool:
+        """Return whether the edit deletes or eases a value that can be put back."""
+        change = self.change
+        is_deleted = change.old is not None and change.new is None and self.effect is not None
+        return (is_deleted or self.has_effect("eased")) and change.old_spot is not None and change.new_spot is not None
+
+
+class StatedEdits:
+    """The edits of all systems of a change. `stated` has those that manifests make, and `of` all of one system.
+
+    A manifest is about the first production, so its edits are judged only if the comparison `is_first`.
+    """
+
+    def __init__(self, pairing: Pairing, is_first: bool) -> None:
+        self._is_first = is_first
+        self.pairing = pairing
+        self.of = cache(_edits_of)
+        scopes = (side.report.scope.systems for side in (pairing.before, pairing.after))
+        self._valid_before, self._valid_after = scopes
+
+    @cached_property
+    def pairs(self) -> list[Pair]:
+        """Return the systems that the change may edit. One whose manifest has an error on a side is left out."""
+        after = self.pairing.after
+        is_all_read = len(self._valid_after) >= len(after.sources)
+        return [
+            pair
+            for pair in changed_pairs(self.pairing)
+            if pair.old is None or pair.old_name in self._valid_before
+            if (pair.name in self._valid_after if pair.new else is_all_read)
+        ]
+
+    @cached_property
+    def stated(self) -> list[JudgedEdit]:
+        edited = (pair for pair in self.pairs if self._is_first and _has_edited_manifest(pair))
+        return [edit for pair in edited for edit in self.of(pair) if edit.is_stated]
+
+    @cached_property
+    def saying_less(self) -> list[JudgedEdit]:
+        """Return the stated edits that a trial puts back: deleted and eased values, but no retired work."""
+        return [edit for edit in self.stated if edit.says_less and not self._is_retired(edit)]
+
+    @cached_property
+    def has_same_facts(self) -> bool:
+        """Return whether the change gives plain manifests only other names or another form."""
+        pairing = self.pairing
+        pairs = changed_pairs(pairing)
+        if not pairs or len(self.pairs) < len(pairs) or pairing.after.drafts or pairing.after.report.assumptions:
+            return False
+        if any(pair.old is None or pair.new is None or pair.old.draft or self.of(pair) for pair in pairs):
+            return False
+        parts = pairing.former.items()
+        has_moves = any(pairing.new_name(old.system) != new.system for new, old in parts)
+        return not has_moves and not any(_has_reordered_calls(pairing, old, new) for new, old in parts)
+
+    def measurements(self) -> list[Rewrite]:
+        """Return each figure with a new `measured` origin, for the older revision."""
+        leaves = (leaf for edit in self.stated for leaf in edit.change.leaves() if is_newly_measured(leaf))
+        return [
+            Rewrite(leaf.old_spot, leaf.new.data, leaf.new.origin.text)
+            for leaf in leaves
+            if leaf.old_spot and leaf.new and leaf.new.origin and not _is_promise(leaf)
+        ]
+
+    def put_back(self, worst: Sequence[JudgedEdit] = ()) -> list[Rewrite]:
+        """Return the old values of the edits that say less. The deleted safeguards of `worst` get their worst value."""
+        rewrites = [taken_back(edit.change, edit.pair) for edit in self.saying_less]
+        for edit in worst:
+            assert edit.effect is not None
+            spot = edit.spot
+            rewrites += (Rewrite(Spot(spot.version, (*spot.path, *keys)), data) for keys, data in edit.effect.worst)
+        return rewrites
+
+    def _is_retired(self, edit: JudgedEdit) -> bool:
+        """Return whether a deleted value goes with the work that it is about, or a flow gives way to others."""
+        old = edit.change.old
+        if old is None or edit.change.new is not None:
+            return False
+        key = old.path[-1] if isinstance(old.path[-1], str) else ""
+        targets = (target for _, target in references_in(old.data, old.version, key))
+        if any(target in self.pairing.old_parts and not self._stays(target) for target in targets):
+            return True
+        if not (old.is_whole and old.path[0] == "flows"):
+            return False
+        flow = Part(old.version.name, "flows", str(old.path[1]))
+        return any(_replaces_flow(other, old) or _ends_link_of(other, flow) for other in self.of(edit.pair))
+
+    def _stays(self, old: Part) -> bool:
+        return self.pairing.new_part(old) in self.pairing.new_parts
+
+
+def _has_edited_manifest(pair: Pair) -> bool:
+    if pair.new is None or not pair.new.is_written:
+        return False
+    return pair.old is None or pair.old.document.text != pair.new.document.text
+
+
+def _has_reordered_calls(pairing: Pairing, old: Part, new: Part) -> bool:
+    """Return whether a component makes its calls in another order. That decides which of them comes first."""
+    before, after = pairing.old_field(old), pairing.new_field(new)
+    operations = [field.inner["operations"].inner if "operations" in field.inner else {} for field in (before, after)]
+    callers = [(before, after), *((caller, operations[1][name]) for name, caller in operations[0].items())]
+    lists = ((old_caller.inner.get("calls"), caller.inner.get("calls")) for old_caller, caller in callers)
+    items = (item for old_calls, calls in lists for item in pairing.paired_items(old_calls, calls, new.system))
+    return any(item.old and item.new and item.old.path[-1] != item.new.path[-1] for item in items)
+
+
+def _replaces_flow(edit: JudgedEdit, flow: Field) -> bool:
+    added = edit.change.new
+    if edit.change.old is not None or added is None or not added.is_whole or added.path[0] != "flows":
+        return False
+    return bool(added.data.get("entry") == edit.pair.renamed(str(flow.data.get("entry"))))
+
+
+def _ends_link_of(edit: JudgedEdit, flow: Part) -> bool:
+    link = edit.change.old
+    if link is None or edit.change.new is not None or not link.is_whole:
+        return False
+    return any(target == flow for _, target in references_in(link.data, link.version))
+
+
+def _edits_of(pair: Pair) -> list[JudgedEdit]:
+    changes = differences(pair)
+    judge = _Judge(pair, changes)
+    return [JudgedEdit(pair, change, judge.effect_of(change), _is_stated(change)) for change in changes]
+
+
+def _is_stated(change: ChangedField) -> bool:
+    return not any(field.version.is_drafted(field.path) for field in (change.old, change.new) if field)
+
+
+def is_newly_measured(change: ChangedField) -> bool:
+    """Return whether the new value is a figure with a `measured` origin that the old value did not have."""
+    new = change.new
+    if new is None or new.origin is None or not new.origin.is_measured or not isinstance(new.value, int | float):
+        return False
+    return change.old is None or change.old.origin is None or change.old.origin.text != new.origin.text
+
+
+def _is_promise(change: ChangedField) -> bool:
+    effect = effect_of(change) if change.has_other_value else None
+    return isinstance(change.either.value, bool) or (
+        effect is not None and effect.kind == "eased" and effect.name not in MEASURABLE
+    )
+
+
+def _is_newly_doubted(change: ChangedField) -> bool:
+    """Return whether a value that was a fact becomes an estimate or a default, or one that nearly all keep."""
+    if change.old is None or change.new is None or (new := change.new.origin) is None:
+        return False
+    old = change.old.origin
+    was_assumed = old is not None and (old.is_default or old.is_estimate)
+    was_common = old is not None and old.is_common
+    return (new.is_common and not was_common) or ((new.is_default or new.is_estimate) and not was_assumed)
+
+
+class _Judge:
+    """Decides the effect of each change of a system. Some depend on the other changes."""
+
+    def __init__(self, pair: Pair, changes: Sequence[ChangedField]) -> None:
+        self._pair = pair
+        self._changes = {change.route: change for change in changes}
+
+    def effect_of(self, change: ChangedField) -> Effect | None:
+        if change.either.is_whole and not owner_of(change.either.path).keys:
+            is_fact = change.new is None and change.route[0] not in (COMPONENT, "teams")
+            return Effect("deleted") if is_fact else None
+        effect = effect_of(change) if change.has_other_value else None
+        if is_newly_measured(change) and not _is_promise(change):
+            return Effect("measured")
+        if effect is None:
+            return Effect("eased", "origin") if _is_newly_doubted(change) else None
+        if effect.kind == "replaced":
+            return effect if _needs_new_table(change) and not self._has_other_technology(change) else None
+        if effect.kind == "eased" and self._is_of_other_key(change):
+            return None
+        if effect.kind == "weakened" and self._is_given_otherwise(change, effect):
+            return Effect("deleted") if change.new is None else Effect("weakened")
+        return effect
+
+    def _is_of_other_key(self, change: ChangedField) -> bool:
+        """Return whether the figure is of a partition key that takes the place of another."""
+        return change.route[-2:-1] == ("partition_key",) and (*change.route[:-1], "name") in self._changes
+
+    def _has_other_technology(self, change: ChangedField) -> bool:
+        """Return whether the component gets another technology that archlint knows, and not only another version."""
+        edit = self._changes.get((*change.route[:2], "technology"))
+        if edit is None or edit.new is None or not is_known_technology(edit.new):
+            return False
+        return edit.old is None or edit.old.text.partition("@")[0] != edit.new.text.partition("@")[0]
+
+    def _is_given_otherwise(self, change: ChangedField, effect: Effect) -> bool:
+        """Return whether another field now gives a safeguard that goes, or another technology may bring its own."""
+        if change.new is None and effect.name not in ("backups", "") and self._has_other_technology(change):
+            return True
+        if change.new is None and _is_stated_by_settings(change):
+            return True
+        if change.new is not None and change.new.data != "none":
+            return False
+        near = set(self._parts_near(change))
+        added = (other for other in self._changes.values() if other.old is None and other.new and effect.name)
+        return any(effect.name in safeguards_in(other) and near & set(self._parts_near(other)) for other in added)
+
+    def _parts_near(self, change: ChangedField) -> Iterator[Route]:
+        """Yield the route of the change's component; for a link, that of its target in its place."""
+        field = change.either
+        owner = owner_of(field.path)
+        if not owner.is_link:
+            yield change.route[:2]
+            return
+        link = value_at(field.version.merged, owner.path)
+        for key, target in references_in(link, field.version):
+            if key in ("to", "from"):
+                yield target.route[:2]
+
+
+def _is_stated_by_settings(deleted: ChangedField) -> bool:
+    """Return whether a setting still gives a deleted field its old value, as a plan gives a store its standby."""
+    if deleted.old is None or deleted.new_spot is None:
+        return False
+    owner = owner_of(deleted.new_spot.path)
+    element = element_at(deleted.new_spot.version, owner.path)
+    leaves = deleted.old.leaves()
+    return element is not None and all(
+        stated(element.spec, ".".join((*owner.keys, *keys))) == leaf.value for keys, leaf in leaves
+    )
+
+
+def _needs_new_table(change: ChangedField) -> bool:
+    store = element_at(change.either.version, change.either.path[:2])
+    return isinstance(store, Component) and bool(does(store, "keeps-its-partition-key"))

@@ -1,0 +1,163 @@
+"""Pairs the parts that a change removes with those that it adds, where only a manifest says what they are."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
+from functools import cache
+from typing import TYPE_CHECKING
+
+from archlint.engine.comparing.loading.values import Field, field_at
+from archlint.engine.comparing.matching.parts import NAMESPACES, TOPICS, Part, references_in, target_of
+from archlint.engine.comparing.matching.renames import pair_by_words
+from archlint.manifest.text.tree import value_at
+
+if TYPE_CHECKING:
+    from archlint.engine.comparing.loading.versions import Version
+    from archlint.manifest.text.problems import Path
+
+Located = Mapping[Part, tuple["Version", "Path"]]
+_Key = Callable[["_Revision", Part], Hashable]
+_UNPAIRED = "?"
+
+
+class _Revision:
+    """The parts of one revision. `unpaired` are those that the other has not; `names` gives the others their new name.
+
+    A description of a part uses the new names, so that it is equal in both revisions.
+    """
+
+    def __init__(self, parts: Located, unpaired: Iterable[Part], names: Callable[[Part], Part]) -> None:
+        self.parts = parts
+        self.unpaired = dict.fromkeys(unpaired)
+        self.names = names
+        self._field = cache(lambda part: field_at(*parts[part]))
+        self._users: dict[Part, list[tuple[str, Part]]] = {}
+        for part, (version, path) in parts.items():
+            for key, target in references_in(value_at(version.merged, path), version):
+                self._users.setdefault(target, []).append((key, part))
+            if part.broker:
+                self._users.setdefault(part.broker, []).append((TOPICS, part))
+
+    def kind(self, part: Part) -> Hashable:
+        """Return what a part cannot change and stay the same thing: its section, and the technology of a store."""
+        version, path = self.parts[part]
+        if part.broker:
+            return TOPICS
+        return version.kinds().get(part.name, path[0]) if part.namespace != path[0] else path[0]
+
+    def facts(self, part: Part) -> frozenset[Hashable]:
+        """Return each field of a part with its value. A topic also has its broker."""
+        fields = self._field(part).inner
+        facts = {(key, self._described(key, field)) for key, field in fields.items() if key != TOPICS}
+        return frozenset({*facts, ("broker", self._label(part.broker))} if part.broker else facts)
+
+    def users(self, part: Part) -> frozenset[Hashable]:
+        """Return the parts that refer to this one, each with the key of its reference."""
+        return frozenset(Counter((key, self._label(user)) for key, user in self._users.get(part, ())).items())
+
+    def entry(self, part: Part) -> Hashable:
+        """Return the entry of a flow, and None for any other part."""
+        entry = self._field(part).inner.get("entry")
+        return entry and self._described("entry", entry)
+
+    def _described(self, key: str, field: Field) -> Hashable:
+        if field.is_mapping:
+            return frozenset((name, self._described(name, inner)) for name, inner in field.inner.items())
+        if field.is_list:
+            return frozenset(self._described(key, item) for item in field.items)
+        if key not in NAMESPACES:
+            return field.value
+        names = field.value if isinstance(field.value, tuple) else (field.value,)
+        return frozenset(self._label(target_of(str(name), NAMESPACES[key], field.version)) for name in names)
+
+    def _label(self, part: Part) -> Hashable:
+        if part in self.unpaired:
+            return _UNPAIRED, self.kind(part)
+        # A word such as `none` is no name, so it is the same in each system.
+        return self.names(part) if part in self.parts else part.name
+
+
+class Likeness:
+    """Adds to `pairs` the new part of each removed one. Where two pairings are possible, it makes neither.
+
+    `new_part` returns the part of the newer revision for an older one, by the `pairs` so far.
+    """
+
+    def __init__(
+        self,
+        sides: tuple[Located, Located],
+        unpaired: tuple[Iterable[Part], Iterable[Part]],
+        pairs: dict[Part, Part],
+        new_part: Callable[[Part], Part],
+    ) -> None:
+        self._old = _Revision(sides[0], unpaired[0], new_part)
+        self._new = _Revision(sides[1], unpaired[1], lambda part: part)
+        self._pairs = pairs
+
+    def pair(self) -> None:
+        """Pair by the surest sign that gives a pair, then start again: each pair tells more about its neighbours."""
+        while self._old.unpaired and self._new.unpaired and (found := next(filter(None, self._attempts()), None)):
+            for old, new in found.items():
+                self._pairs[old] = new
+                del self._old.unpaired[old], self._new.unpaired[new]
+
+    def _attempts(self) -> Iterator[Mapping[Part, Part]]:
+        yield self._topics_of_paired_brokers()
+        yield self._unique(lambda side, part: None if part.broker else part.name)  # it moves to another manifest
+        yield self._unique(lambda side, part: (side.facts(part), side.users(part)))
+        yield self._unique(lambda side, part: side.entry(part))
+        with_same_users = self._unique(lambda side, part: side.users(part) or None)
+        yield {old: new for old, new in with_same_users.items() if self._are_similar(old, new)}
+        yield self._by_words()
+        without_users = self._unique(lambda side, part: None if side.users(part) else "unused")
+        yield {old: new for old, new in without_users.items() if self._use_the_same(old, new)}
+
+    def _topics_of_paired_brokers(self) -> dict[Part, Part]:
+        followed = {part: self._old.names(part) for part in self._old.unpaired if part.broker in self._pairs}
+        return {old: new for old, new in followed.items() if new in self._new.unpaired}
+
+    def _unique(self, key: _Key) -> dict[Part, Part]:
+        """Return the pairs of one kind whose key no other part has. A key of None pairs nothing."""
+        old, new = (_by_key(side, key) for side in (self._old, self._new))
+        return {parts[0]: new[name][0] for name, parts in old.items() if len(parts) == len(new.get(name, ())) == 1}
+
+    def _are_similar(self, old: Part, new: Part) -> bool:
+        """Return whether at least half of the facts of the part that states fewer are equal in both."""
+        before = self._old.facts(old)
+        after = self._new.facts(new)
+        return 2 * len(before & after) >= min(len(before), len(after))
+
+    def _use_the_same(self, old: Part, new: Part) -> bool:
+        """Return whether two similar parts need the same other part, as two workers that read one topic do."""
+        before, after = (
+            {side.names(target) for _, target in _references_of(side.parts, part) if target in side.parts}
+            for side, part in ((self._old, old), (self._new, new))
+        )
+        return bool(before) and (before <= after or after <= before) and bool(after) and self._are_similar(old, new)
+
+    def _by_words(self) -> dict[Part, Part]:
+        """Return the pairs within one system whose names share their words."""
+        pairs: dict[Part, Part] = {}
+        for system, namespace in dict.fromkeys(part[:2] for part in self._new.unpaired):
+            removed = {
+                part.name: part for part in self._old.unpaired if self._old.names(part)[:2] == (system, namespace)
+            }
+            added = {part.name: part for part in self._new.unpaired if part[:2] == (system, namespace)}
+            old_kinds = {name: self._old.kind(part) for name, part in removed.items()}
+            new_kinds = {name: self._new.kind(part) for name, part in added.items()}
+            pairs |= {removed[old]: added[new] for old, new in pair_by_words(old_kinds, new_kinds).items()}
+        return pairs
+
+
+def _by_key(side: _Revision, key: _Key) -> dict[Hashable, list[Part]]:
+    groups: dict[Hashable, list[Part]] = {}
+    for part in side.unpaired:
+        if (value := key(side, part)) is not None:
+            groups.setdefault((side.kind(part), value), []).append(part)
+    return groups
+
+
+def _references_of(parts: Located, part: Part) -> Iterator[tuple[str, Part]]:
+    version, path = parts[part]
+    return references_in(value_at(version.merged, path), version)

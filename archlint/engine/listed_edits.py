@@ -1,0 +1,70 @@
+"""What a change does to a system, edit by edit, as reports show it."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from archlint.records import dataclass
+
+EditKind = Literal["added", "gone", "renamed", "changed"]
+EffectKind = Literal["replaced", "weakened", "cut", "eased", "deleted", "raised", "measured"]
+"""What an edit means, the most severe first. knowledge/manifest_edits.tsv says which field has which effect."""
+
+
+@dataclass(frozen=True, slots=True)
+class ListedEdit:
+    """One edit. It is of a `field` of its `owner`, or without one, of the whole owner: a service, a call, a flow.
+
+    `before` and `after` are the values as they are written, or the names of what is renamed. A side that does not have
+    the field or the thing has None. `path` is the route in the newer revision, or in the older for what is gone.
+    """
+
+    kind: EditKind
+    system: str
+    path: str
+    noun: str
+    owner: str
+    field: str
+    before: str | None
+    after: str | None
+    file: str
+    line: int
+    effect: EffectKind | None = None
+    effect_name: str = ""
+    """The safeguard or the cut; or what is eased: `objective`, `load`, `capacity`, `harm` and so on."""
+    default: str = ""
+    """For a deleted field: what the language says in its place, such as `true` for `required`."""
+    origin: str = ""
+    """Where the new value is from, if the change says that anew."""
+    unchanged_source: str = ""
+    """The file that the origin of a new safeguard names, if the change leaves that file as it is."""
+    other_owners: tuple[str, ...] = ()
+    """Those that get the same edit from the same line of `defaults`."""
+    links: tuple[tuple[str, str], ...] = ()
+    """For a link or a flow that comes or goes: the source and the target of each arrow."""
+    has_moved: bool = False
+    """Whether what is renamed goes to another manifest."""
+    is_stated: bool = True
+    """Whether a manifest states it. Else it follows from deployment files."""
+
+    @property
+    def owners(self) -> str:
+        """Return the owner, and how many more there are."""
+        if len(self.other_owners) > 2:
+            return f"{self.owner} and {len(self.other_owners):,} more"
+        *first, last = (self.owner, *self.other_owners)
+        return f"{', '.join(first)} and {last}" if first else last
+
+    @property
+    def text(self) -> str:
+        """Return the edit of a field in words, such as "`replicas` of web goes from 3 to 1"."""
+        subject = f"`{self.field}` of {self.owners}" if self.field else self.owners
+        origin = f" ({self.origin})" if self.origin else ""
+        if self.after is None:
+            default = f", so it is {self.default}" if self.default else ""
+            return f"{subject} is no longer stated (it was {self.before}){default}"
+        if self.before is None:
+            return f"{subject} is now {self.after}{origin}"
+        if self.before == self.after:
+            return f"{subject} stays {self.after}, and is now {self.origin}"
+        return f"{subject} goes from {self.before} to {self.after}{origin}"

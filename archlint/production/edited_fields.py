@@ -1,0 +1,26 @@
+"""A field of a manifest that a change edits. The comparison of two revisions finds it; checks report it."""
+
+from __future__ import annotations
+
+from archlint.production.parts import Origin
+from archlint.records import dataclass
+
+
+@dataclass(frozen=True, slots=True)
+class EditedField:
+    """A field that a change weakens, cuts or replaces: that is its `effect`. `name` is the safeguard or the cut.
+
+    `text` is the edit in words. `before` is the old value. For a deleted field, `worst` is the value in whose place it
+    is judged, and `shown` is the finding that this value would give, unless the safeguard's name says the harm.
+    """
+
+    at: Origin
+    effect: str
+    name: str
+    field: str
+    owner: str
+    text: str
+    before: str
+    is_deleted: bool = False
+    worst: str = ""
+    shown: str = ""

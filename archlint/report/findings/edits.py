@@ -1,0 +1,122 @@
+"""Says in words what a change does to its systems: in one line, and edit by edit."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from typing import TYPE_CHECKING, get_args
+
+from archlint.engine.listed_edits import EffectKind
+from archlint.phrases import listed
+
+if TYPE_CHECKING:
+    from archlint.engine.listed_edits import ListedEdit
+    from archlint.engine.results import Report, Since
+
+_MOST_ON_SCREEN = 10
+_EFFECTS = get_args(EffectKind)
+_KINDS = ("added", "gone", "renamed", "changed")
+_VERBS = {"added": "added", "gone": "removed", "renamed": "renamed"}
+_PLURALS = {
+    "publish": "publishes",
+    "dependency": "dependencies",
+    "capacity": "capacities",
+    "availability": "availabilities",
+    "technology": "technologies",
+    "kind of change": "kinds of change",
+}
+_SUMMARIES = {
+    "replaced": ("table", "replaced"),
+    "weakened": ("safeguard", "weakened"),
+    "cut": ("limit", "cut"),
+    "deleted": ("fact", "deleted"),
+    "raised": ("capacity", "raised"),
+    "measured": ("figure", "measured"),
+}
+_EASED_SUMMARIES = {
+    "objective": ("objective", "lowered"),
+    "load": ("load", "lowered"),
+    "capacity": ("capacity", "raised"),
+    "availability": ("availability", "raised"),
+    "harm": ("risk", "declared harmless"),
+    "technology": ("technology", "made unknown"),
+    "origin": ("figure", "doubted"),
+}
+
+
+def by_importance(edits: Iterable[ListedEdit]) -> list[ListedEdit]:
+    """Return the edits with an effect first, then whole things that come, go or are renamed, then other values."""
+
+    def rank(edit: ListedEdit) -> tuple[int, int]:
+        if edit.effect is not None:
+            return 0, _EFFECTS.index(edit.effect)
+        return (2, 0) if edit.field else (1, _KINDS.index(edit.kind))
+
+    return sorted(edits, key=rank)
+
+
+def summary_line(edits: Sequence[ListedEdit]) -> str:
+    """Return a line such as "1 service and 2 calls added, 1 objective lowered"."""
+    whole_first = sorted(by_importance(edits), key=lambda edit: (bool(edit.field), not edit.field and bool(edit.links)))
+    nouns_by_verb: dict[str, Counter[str]] = {}
+    for noun, verb in map(_noun_and_verb, whole_first):
+        nouns_by_verb.setdefault(verb, Counter())[noun] += 1
+    return ", ".join(
+        f"{listed([_counted(count, noun) for noun, count in nouns.items()])} {verb}"
+        for verb, nouns in nouns_by_verb.items()
+    )
+
+
+def _noun_and_verb(edit: ListedEdit) -> tuple[str, str]:
+    if not edit.field:
+        return edit.noun, _verb(edit)
+    if edit.effect == "eased":
+        return _EASED_SUMMARIES[edit.effect_name]
+    if edit.effect == "weakened" and edit.after is None:
+        return "safeguard", "deleted"
+    if edit.effect is not None:
+        return _SUMMARIES[edit.effect]
+    return "value", "stated" if edit.kind == "added" else "changed"
+
+
+def _verb(whole: ListedEdit) -> str:
+    return "moved" if whole.has_moved else _VERBS[whole.kind]
+
+
+def _counted(count: int, noun: str) -> str:
+    return f"{count:,} {noun if count == 1 else _PLURALS.get(noun, noun + 's')}"
+
+
+def label_of(edit: ListedEdit) -> str:
+    """Return the word that starts the line of an edit, such as "Weakened" or "Added"."""
+    if not edit.field:
+        return _verb(edit).capitalize()
+    if edit.effect is None:
+        return "Stated" if edit.kind == "added" else "Changed"
+    if edit.after is None:
+        return "Deleted"
+    return _noun_and_verb(edit)[1].capitalize() if edit.effect == "eased" else edit.effect.capitalize()
+
+
+def sentence_of(edit: ListedEdit) -> str:
+    """Return an edit in words, without its label and its place."""
+    if edit.field:
+        source = f", but its origin {edit.unchanged_source} did not change" if edit.unchanged_source else ""
+        return edit.text + source
+    if edit.kind == "renamed":
+        return f"{edit.noun} {edit.before} is now {edit.after}"
+    facts = (edit.after or edit.before or "{}").removeprefix("{").removesuffix("}")
+    name = edit.owner if edit.owner.startswith(f"{edit.noun} ") else f"{edit.noun} {edit.owner}"
+    return f"{name}, with `{facts}`" if facts else name
+
+
+def named_edit_lines(report: Report, since: Since) -> Iterator[str]:
+    """Yield a line for each edit that weakens, eases or deletes something, unless a shown finding says it."""
+    shown = (*report.unsuppressed, *report.newly_accepted)
+    said = {finding.path for finding in shown if finding.key == finding.path}
+    explained = {edit for unjudged in since.no_longer_judged for edit in unjudged.edits}
+    edits = [edit for edit in by_importance(since.named_edits) if edit.path not in said and edit not in explained]
+    for edit in edits[:_MOST_ON_SCREEN]:
+        yield f"{label_of(edit)}: {edit.file}:{edit.line} {sentence_of(edit)}."
+    if len(edits) > _MOST_ON_SCREEN:
+        yield f"And more: {summary_line(edits[_MOST_ON_SCREEN:])} (--format markdown lists them)."
