@@ -208,6 +208,11 @@ def test_the_default_image_of_a_chart(check, chart, version, values, expected):
     assert_says(check(files), expected, "OPS105")
 
 
+def test_the_image_of_an_init_container(check):
+    init = "initContainers: [{name: prepare, image: 'public.ecr.aws/bitnami/nginx:latest'}], containers:"
+    assert_says(check({"k8s/web.yaml": deployment().replace("containers:", init)}), ["2026-06-10"], "OPS105")
+
+
 def test_the_image_of_a_task(check):
     containers = 'jsonencode([{name = "web", image = "public.ecr.aws/bitnami/nginx:latest"}])'
     text = resource("aws_ecs_task_definition", f"container_definitions = {containers}")
