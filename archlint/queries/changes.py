@@ -76,18 +76,19 @@ def changed_figures(request: Request, since: Since) -> ChangedFigures:
 
 def _with_new_names(before: _Side, edits: Iterable[ListedEdit]) -> _Side:
     """Return the older side with each renamed system, flow and component under its new name."""
-    renames = [edit for edit in edits if edit.kind == "renamed" and edit.before]
+    renames = [edit for edit in edits if edit.kind == "renamed"]
     systems = {str(edit.before): edit.system for edit in renames if edit.noun == "system"}
-    new_keys = {}
-    for edit in (edit for edit in renames if edit.noun == "flow"):
-        system, _, name = str(edit.before).rpartition("/")
-        new_keys[systems.get(system, system) or edit.system, name] = edit.system, edit.owner
-    names = {(edit.system, str(edit.before)): edit.owner for edit in renames if edit.noun not in ("flow", "system")}
+    names = {}
+    for edit in renames:
+        system, _, name = str(edit.before).partition("/") if edit.has_moved else (edit.system, "", str(edit.before))
+        names[edit.noun == "flow", systems.get(system, system), name] = edit.system, edit.owner
     flows = {}
     for (old_system, name), flow in before.flows.items():
         system = systems.get(old_system, old_system)
-        wall = flow.wall and replace(flow.wall, component=names.get((system, flow.wall.component), flow.wall.component))
-        flows[new_keys.get((system, name), (system, name))] = replace(flow, wall=wall)
+        wall = flow.wall
+        if wall is not None and (new := names.get((False, system, wall.component))):
+            wall = replace(wall, component="/".join(new).removeprefix(f"{system}/"))
+        flows[names.get((True, system, name), (system, name))] = replace(flow, wall=wall)
     bills = {systems.get(system, system): bill for system, bill in before.bills.items()}
     return replace(before, flows=flows, bills=bills)
 

@@ -163,12 +163,14 @@ def test_a_safeguard_may_move_to_another_field(gate):
 
 
 @pytest.mark.tier("ci")
-def test_another_technology_may_bring_its_own_copies_but_no_backup(gate):
+def test_a_provider_may_bring_its_own_copies_but_no_backup(gate):
     own = "    nodes: 2\n    replication: sync\n    failover: {automatic: true}\n    connections: 200\n"
     change(("technology: postgresql", "technology: spanner"), (own, ""))
     assert gate() == []
     edit(FILE, BACKUP, "")
     assert [finding["path"] for finding in gate()] == ["datastores.orders.backup"]
+    write({FILE: SHOP.replace("technology: postgresql", "technology: mysql").replace(own, "")})
+    assert "CHG007" in codes(gate())
 
 
 @pytest.mark.tier("ci")

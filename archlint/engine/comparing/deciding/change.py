@@ -18,10 +18,11 @@ from archlint.engine.comparing.edits.stated_edits import JudgedEdit, StatedEdits
 from archlint.engine.comparing.loading.sides import Side, Sides
 from archlint.engine.comparing.loading.values import as_text
 from archlint.engine.comparing.matching.findings import Matching
-from archlint.engine.fingerprint import route_steps
+from archlint.engine.fingerprint import Route, route_steps
 from archlint.engine.plugins import BUILT_IN
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.files.discovery import display_name
+from archlint.manifest.text.tree import value_at
 from archlint.plugin import WARNING, Check
 from archlint.records import dataclass
 
@@ -31,6 +32,8 @@ if TYPE_CHECKING:
     from archlint.engine.request import Request
     from archlint.engine.results import Report, ReportedFinding
     from archlint.files.revision import Difference
+
+_MOST_TRIED = 20
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,14 +102,17 @@ class JudgedChange:
         return all(rule.distribution == BUILT_IN for rule in rules)
 
     def edits_that_hide(self, finding: ReportedFinding) -> list[JudgedEdit]:
-        """Return the deleted or eased values with which `uneased` has this finding; all, if no single one shows it."""
+        """Return the deleted or eased values with which `uneased` has this finding.
+
+        If no single one shows it, or too many would have to be tried, return the nearest.
+        """
         edits = self.stated_edits.saying_less
         if len(edits) == 1:
             return edits
         route = route_steps(finding.path)
-        nearest_first = sorted(edits, key=lambda edit: edit.change.route[:2] != route[:2])
-        showing = [edit for edit in nearest_first if self.edits(edit.pair.name).reverting.shows(edit.change, finding)]
-        return showing or nearest_first
+        nearest = sorted(edits, key=lambda edit: _distance(edit, route))[:_MOST_TRIED]
+        showing = [edit for edit in nearest if self.edits(edit.pair.name).reverting.shows(edit.change, finding)]
+        return showing or nearest[:1]
 
     def is_advised(self, edit: JudgedEdit) -> bool:
         """Return whether the edit writes what the Fix of a warning or an error asked for, and that finding is gone."""
@@ -115,7 +121,7 @@ class JudgedChange:
         return new is not None and any(as_text(new.data) in words for words in advice)
 
     @cached_property
-    def _followed_advice(self) -> list[tuple[tuple[str, ...], list[str]]]:
+    def _followed_advice(self) -> list[tuple[Route, list[str]]]:
         """Return the route and the words of each value that a gone warning or error has advised."""
         return [
             (self.matching.pair_of(old).moved(route_steps(value.path)), re.split(r"[\s{}:,]+", value.value))
@@ -128,3 +134,10 @@ class JudgedChange:
         """Return the system and name of each component or topic whose stated safeguards the change weakens."""
         edits = (edit for edit in self.stated_edits.stated if edit.has_effect("weakened") and not self.is_advised(edit))
         return {(edit.pair.name, edit.component) for edit in edits}
+
+
+def _distance(edit: JudgedEdit, route: Route) -> tuple[bool, bool]:
+    """Return a sort key: first the edits of the route's own part or of a flow that enters there; safeguards last."""
+    entry = value_at(edit.spot.version.merged, (*edit.spot.path[:2], "entry"))
+    is_near = edit.change.route[:2] == route[:2] or (entry,) == route[1:2]
+    return not is_near, edit.has_effect("weakened")

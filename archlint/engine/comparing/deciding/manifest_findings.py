@@ -75,7 +75,8 @@ class ManifestFindings:
         Only those are tried that are no warning by their name.
         """
         tried = [group for group in groups if group[0].after is None and not group[0].effect_name]
-        edits = [edit for _, members in tried for edit in members if edit in self._edits.saying_less]
+        put_back = {edit.change for edit in self._edits.saying_less}
+        edits = [edit for _, members in tried for edit in members if edit.change in put_back]
         uneased = self._comparison.uneased
         worst = self._check_rewritten(self._edits.put_back(edits)) if edits and uneased else None
         if worst is None or uneased is None:

@@ -8,7 +8,14 @@ from functools import cached_property
 from itertools import islice
 from typing import TYPE_CHECKING
 
-from archlint.engine.comparing.edits.fields import ChangedField, differences, overlap, single_values, texts_in
+from archlint.engine.comparing.edits.fields import (
+    ChangedField,
+    differences,
+    line_of_deletion,
+    overlap,
+    single_values,
+    texts_in,
+)
 from archlint.engine.comparing.edits.lines import HEADING, ChangedFile, ChangedValue, safe_to_show, stated_on
 from archlint.engine.comparing.edits.secrets import open_values
 from archlint.engine.comparing.loading.values import THERE
@@ -48,9 +55,7 @@ class Edits:
         """Return each edit with the routes of the fields that it changes."""
         routes: dict[Edit, list[Route]] = {}
         for route, field in self.fields.items():
-            old = field.old.version.line_of(field.old.path) if field.old else None
-            new = field.new.version.line_of(field.new.path) if field.new else None
-            if edit := self._edit_for_field(route, field.old.text if field.old else "", old, new):
+            if edit := self._edit_for_field(field):
                 routes.setdefault(edit, []).append(route)
         return routes
 
@@ -308,19 +313,21 @@ class Edits:
             values |= open_values(self._pair.old_draft.production)
         return values
 
-    def _edit_for_field(
-        self, route: Route, value: str, old: tuple[str, int] | None, new: tuple[str, int] | None
-    ) -> Edit | None:
+    def _edit_for_field(self, field: ChangedField) -> Edit | None:
         """Return the edit for a changed field, or None if it has no line.
 
         The edit uses the key of the file if one figure on its line differs, else the name of the manifest's field.
         """
+        route = field.route
+        value = field.old.text if field.old else ""
+        old = field.old.version.line_of(field.old.path) if field.old else None
+        new = field.new.version.line_of(field.new.path) if field.new else None
         before: dict[str, str] = {}
         if old and old[1] not in self._file(old[0]).old_secrets:
             before = stated_on(self._file(old[0]).old, old[1])
         is_written = new is not None and new[1] in self._file(new[0]).replaced
-        if old and not is_written and (line := self._file(old[0]).deleted.get(old[1])):
-            new, keys = (old[0], line), list(before.keys() - {HEADING})
+        if not is_written and (deletion := line_of_deletion(field, self._file)):
+            new, keys = deletion, list(before.keys() - {HEADING})
         elif new is None:
             return None
         else:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.loading.rewriting import NEW_ITEM, Rewrite, Spot
@@ -15,6 +15,7 @@ from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.records import dataclass
 
 if TYPE_CHECKING:
+    from archlint.engine.comparing.edits.lines import ChangedFile
     from archlint.engine.comparing.loading.versions import Version
     from archlint.engine.comparing.matching.systems import Pair
     from archlint.manifest.text.problems import Path
@@ -105,6 +106,22 @@ def taken_back(change: ChangedField, pair: Pair) -> Rewrite:
     data = pair.pairing.translated(old.data, change.route[-1], old.version, pair.name)
     has_other_origin = new is not None and new.origin is not None and _origin_text(new) != _origin_text(old)
     return Rewrite(spot, data, (_origin_text(old) or "read") if has_other_origin else "")
+
+
+def line_of_deletion(change: ChangedField, file: Callable[[str], ChangedFile]) -> tuple[str, int] | None:
+    """Return the file and line at which the old value's line is deleted or replaced, or None if it stays.
+
+    Many lines may be replaced at once. So if a manifest writes the line of the field's owner anew, that line counts.
+    """
+    old = change.old.version.line_of(change.old.path) if change.old else None
+    if change.old is None or old is None or (line := file(old[0]).deleted.get(old[1])) is None:
+        return None
+    spot = change.new_spot
+    is_stated_field = not change.old.is_whole and not change.old.version.is_drafted(change.old.path)
+    owner = spot.version.line_of(spot.path) if spot and is_stated_field else None
+    if owner is not None and (owner[0] != old[0] or owner[1] in file(owner[0]).replaced):
+        return owner
+    return old[0], line
 
 
 def overlap(route: Route, other: Route) -> bool:

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.edits.effects import effect_of, safeguards_in
-from archlint.engine.comparing.edits.fields import SETTINGS, ChangedField
+from archlint.engine.comparing.edits.fields import SETTINGS, ChangedField, line_of_deletion
 from archlint.engine.comparing.edits.lines import ChangedFile, safe_to_show
 from archlint.engine.comparing.edits.owners import Owner, ends_of, label_of, owner_of
 from archlint.engine.comparing.edits.stated_edits import JudgedEdit, StatedEdits
@@ -64,13 +64,11 @@ class EditList:
             default = _default_behind(edit.change)
             key = (listed.system, default, listed.before, listed.after, listed.effect) if default else number
             groups.setdefault(key, []).append((listed, edit))
-        return [
-            (
-                replace(group[0][0], other_owners=tuple(other.owner for other, _ in group[1:])),
-                [edit for _, edit in group],
-            )
-            for group in groups.values()
-        ]
+        listed_groups = []
+        for (first, edit), *others in groups.values():
+            owners = tuple(listed.owner for listed, _ in others)
+            listed_groups.append((replace(first, other_owners=owners), [edit, *(other for _, other in others)]))
+        return listed_groups
 
     def _listed(self, edit: JudgedEdit) -> ListedEdit:
         change, owner = edit.change, edit.owner
@@ -103,9 +101,8 @@ class EditList:
         old = change.old.version.line_of(change.old.path) if change.old else None
         new = spot.version.line_of(change.new.path if change.new else spot.path) if spot else None
         is_written = change.new is not None and new is not None and new[1] in self._file(new[0]).replaced
-        has_moved = change.old and spot and change.old.version.document.name != spot.version.document.name
-        if old and not is_written and not has_moved and (line := self._file(old[0]).deleted.get(old[1])):
-            return old[0], line
+        if not is_written and (deletion := line_of_deletion(change, self._file)):
+            return deletion
         return new or old or (change.either.version.document.name, 1)
 
     def _of_system(self, pair: Pair) -> Iterator[ListedEdit]:
@@ -128,12 +125,11 @@ class EditList:
             follows_broker = old.broker and pairing.new_part(old.broker) == new.broker and old_path[3:] == path[3:]
             if version is not pair.new or follows_broker or (old_path == path and not has_moved):
                 continue
-            names = (
-                (old.name, new.name)
-                if old_path[0] == path[0]
-                else (f"{old_path[0]}.{old.name}", f"{path[0]}.{new.name}")
-            )
-            before, after = (f"{old.system}/{names[0]}", f"{new.system}/{names[1]}") if has_moved else names
+            before, after = old.name, new.name
+            if has_moved:
+                before, after = f"{old.system}/{before}", f"{new.system}/{after}"
+            elif old_path[0] != path[0]:
+                before, after = f"{old_path[0]}.{before}", f"{path[0]}.{after}"
             owner = owner_of(path)
             file, line = version.line_of(path) or (version.document.name, 1)
             route = format_route(path, version.merged)
@@ -173,11 +169,10 @@ def _links_of(whole: ChangedField) -> Iterator[ChangedField]:
         for member in members:
             spot = Spot(member.version, member.path)
             route = (*whole.route, key, "")
-            yield (
-                ChangedField(route, None, member, None, spot)
-                if whole.new
-                else ChangedField(route, member, None, spot, None)
-            )
+            if whole.new:
+                yield ChangedField(route, None, member, None, spot)
+            else:
+                yield ChangedField(route, member, None, spot, None)
 
 
 def _excuses_of(added: JudgedEdit) -> Iterator[JudgedEdit]:
@@ -215,9 +210,10 @@ def _shown(field: Field) -> str:
         left_out = _LISTED_APART | _ONLY_FOR_CHECKS if field.version.draft else _LISTED_APART
         data = {key: value for key, value in data.items() if key not in left_out}
     text = without_credentials(as_text(data))
-    return (
-        text if len(text) <= _MAX_VALUE_LENGTH else f"{text[:_MAX_VALUE_LENGTH].rpartition(', ')[0] or text[:40]}, ..."
-    )
+    if len(text) <= _MAX_VALUE_LENGTH:
+        return text
+    start = text[:_MAX_VALUE_LENGTH]
+    return f"{start.rpartition(', ')[0] or start}, ..."
 
 
 def _default_in_its_place(change: ChangedField) -> str:
@@ -233,7 +229,8 @@ def _default_in_its_place(change: ChangedField) -> str:
 
 
 def _new_origin(change: ChangedField) -> str:
-    new = change.new and change.new.origin
+    leaves = (leaf.origin for _, leaf in change.new.leaves()) if change.new and not change.new.is_whole else ()
+    new = next(filter(None, leaves), None)
     old = change.old and change.old.origin
     return without_credentials(new.text)[:_MAX_VALUE_LENGTH] if new and not (old and old.text == new.text) else ""
 

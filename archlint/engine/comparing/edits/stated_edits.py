@@ -2,22 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
-from archlint.analysis.technology import does
-from archlint.engine.comparing.edits.effects import MEASURABLE, Effect, effect_of, is_known_technology, safeguards_in
+from archlint.engine.comparing.edits.effects import Effect
 from archlint.engine.comparing.edits.fields import ChangedField, differences, taken_back
+from archlint.engine.comparing.edits.judging import ChangeJudge, is_measurement
 from archlint.engine.comparing.edits.owners import Owner, owner_of
 from archlint.engine.comparing.loading.rewriting import Rewrite, Spot
-from archlint.engine.comparing.loading.values import Field, element_at
+from archlint.engine.comparing.loading.values import Field
 from archlint.engine.comparing.matching.parts import Part, part_at, references_in
 from archlint.engine.comparing.matching.systems import Pair, changed_pairs
-from archlint.engine.fingerprint import COMPONENT, Route
-from archlint.manifest.text.tree import value_at
+from archlint.engine.fingerprint import COMPONENT
 from archlint.records import dataclass
-from archlint.system.elements import Component, stated
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.matching.pairing import Pairing
@@ -116,11 +114,11 @@ class StatedEdits:
 
     def measurements(self) -> list[Rewrite]:
         """Return each figure with a new `measured` origin, for the older revision."""
-        leaves = (leaf for edit in self.stated for leaf in edit.change.leaves() if is_newly_measured(leaf))
+        leaves = (leaf for edit in self.stated for leaf in edit.change.leaves() if is_measurement(leaf))
         return [
             Rewrite(leaf.old_spot, leaf.new.data, leaf.new.origin.text)
             for leaf in leaves
-            if leaf.old_spot and leaf.new and leaf.new.origin and not _is_promise(leaf)
+            if leaf.old_spot and leaf.new and leaf.new.origin
         ]
 
     def put_back(self, worst: Sequence[JudgedEdit] = ()) -> list[Rewrite]:
@@ -182,111 +180,9 @@ def _ends_link_of(edit: JudgedEdit, flow: Part) -> bool:
 
 def _edits_of(pair: Pair) -> list[JudgedEdit]:
     changes = differences(pair)
-    judge = _Judge(pair, changes)
+    judge = ChangeJudge(changes)
     return [JudgedEdit(pair, change, judge.effect_of(change), _is_stated(change)) for change in changes]
 
 
 def _is_stated(change: ChangedField) -> bool:
     return not any(field.version.is_drafted(field.path) for field in (change.old, change.new) if field)
-
-
-def is_newly_measured(change: ChangedField) -> bool:
-    """Return whether the new value is a figure with a `measured` origin that the old value did not have."""
-    new = change.new
-    if new is None or new.origin is None or not new.origin.is_measured or not isinstance(new.value, int | float):
-        return False
-    return change.old is None or change.old.origin is None or change.old.origin.text != new.origin.text
-
-
-def _is_promise(change: ChangedField) -> bool:
-    effect = effect_of(change) if change.has_other_value else None
-    return isinstance(change.either.value, bool) or (
-        effect is not None and effect.kind == "eased" and effect.name not in MEASURABLE
-    )
-
-
-def _is_newly_doubted(change: ChangedField) -> bool:
-    """Return whether a value that was a fact becomes an estimate or a default, or one that nearly all keep."""
-    if change.old is None or change.new is None or (new := change.new.origin) is None:
-        return False
-    old = change.old.origin
-    was_assumed = old is not None and (old.is_default or old.is_estimate)
-    was_common = old is not None and old.is_common
-    return (new.is_common and not was_common) or ((new.is_default or new.is_estimate) and not was_assumed)
-
-
-class _Judge:
-    """Decides the effect of each change of a system. Some depend on the other changes."""
-
-    def __init__(self, pair: Pair, changes: Sequence[ChangedField]) -> None:
-        self._pair = pair
-        self._changes = {change.route: change for change in changes}
-
-    def effect_of(self, change: ChangedField) -> Effect | None:
-        if change.either.is_whole and not owner_of(change.either.path).keys:
-            is_fact = change.new is None and change.route[0] not in (COMPONENT, "teams")
-            return Effect("deleted") if is_fact else None
-        effect = effect_of(change) if change.has_other_value else None
-        if is_newly_measured(change) and not _is_promise(change):
-            return Effect("measured")
-        if effect is None:
-            return Effect("eased", "origin") if _is_newly_doubted(change) else None
-        if effect.kind == "replaced":
-            return effect if _needs_new_table(change) and not self._has_other_technology(change) else None
-        if effect.kind == "eased" and self._is_of_other_key(change):
-            return None
-        if effect.kind == "weakened" and self._is_given_otherwise(change, effect):
-            return Effect("deleted") if change.new is None else Effect("weakened")
-        return effect
-
-    def _is_of_other_key(self, change: ChangedField) -> bool:
-        """Return whether the figure is of a partition key that takes the place of another."""
-        return change.route[-2:-1] == ("partition_key",) and (*change.route[:-1], "name") in self._changes
-
-    def _has_other_technology(self, change: ChangedField) -> bool:
-        """Return whether the component gets another technology that archlint knows, and not only another version."""
-        edit = self._changes.get((*change.route[:2], "technology"))
-        if edit is None or edit.new is None or not is_known_technology(edit.new):
-            return False
-        return edit.old is None or edit.old.text.partition("@")[0] != edit.new.text.partition("@")[0]
-
-    def _is_given_otherwise(self, change: ChangedField, effect: Effect) -> bool:
-        """Return whether another field now gives a safeguard that goes, or another technology may bring its own."""
-        if change.new is None and effect.name not in ("backups", "") and self._has_other_technology(change):
-            return True
-        if change.new is None and _is_stated_by_settings(change):
-            return True
-        if change.new is not None and change.new.data != "none":
-            return False
-        near = set(self._parts_near(change))
-        added = (other for other in self._changes.values() if other.old is None and other.new and effect.name)
-        return any(effect.name in safeguards_in(other) and near & set(self._parts_near(other)) for other in added)
-
-    def _parts_near(self, change: ChangedField) -> Iterator[Route]:
-        """Yield the route of the change's component; for a link, that of its target in its place."""
-        field = change.either
-        owner = owner_of(field.path)
-        if not owner.is_link:
-            yield change.route[:2]
-            return
-        link = value_at(field.version.merged, owner.path)
-        for key, target in references_in(link, field.version):
-            if key in ("to", "from"):
-                yield target.route[:2]
-
-
-def _is_stated_by_settings(deleted: ChangedField) -> bool:
-    """Return whether a setting still gives a deleted field its old value, as a plan gives a store its standby."""
-    if deleted.old is None or deleted.new_spot is None:
-        return False
-    owner = owner_of(deleted.new_spot.path)
-    element = element_at(deleted.new_spot.version, owner.path)
-    leaves = deleted.old.leaves()
-    return element is not None and all(
-        stated(element.spec, ".".join((*owner.keys, *keys))) == leaf.value for keys, leaf in leaves
-    )
-
-
-def _needs_new_table(change: ChangedField) -> bool:
-    store = element_at(change.either.version, change.either.path[:2])
-    return isinstance(store, Component) and bool(does(store, "keeps-its-partition-key"))
