@@ -241,6 +241,7 @@ EXCUSES = {
     # 2 x 80/s cannot serve 200/s.
     "load": ([("replicas: 4", "replicas: 2")], ("peak: 200/s", "peak: 20/s")),
     "deleted load": ([("replicas: 4", "replicas: 2")], ("peak: 200/s, ", "")),
+    "share": ([("peak: 200/s", "peak: 300/s")], ("      - to: cards\n", "      - to: cards\n        share: 1%\n")),
     "capacity": ([("replicas: 4", "replicas: 2")], ("per_replica: 80/s", "per_replica: 800/s")),
     "harm": ([("{key: order_id}", "none")], ("duplicates: harmful", "duplicates: harmless")),
 }
@@ -249,7 +250,8 @@ EXCUSES = {
 @pytest.mark.parametrize("name", EXCUSES)
 def test_a_change_does_not_excuse_itself(gate, archlint, name):
     risk, excuse = EXCUSES[name]
-    change(excuse, before=SHOP.replace("peak: 100/s", "peak: 200/s"))
+    limited = SHOP.replace("sla: 99.95%}", "sla: 99.95%, rate_limit: 280/s}")
+    change(excuse, before=limited.replace("peak: 100/s", "peak: 200/s"))
     assert gate() == []
     assert re.search(
         r"(Lowered|Declared harmless|Deleted): archlint.yaml:\d+ `|is no longer judged: `", screen(archlint)

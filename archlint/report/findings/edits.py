@@ -37,6 +37,7 @@ _EASED_SUMMARIES = {
     "objective": ("objective", "lowered"),
     "load": ("load", "lowered"),
     "capacity": ("capacity", "raised"),
+    "time": ("time", "lowered"),
     "availability": ("availability", "raised"),
     "harm": ("risk", "declared harmless"),
     "technology": ("technology", "made unknown"),

@@ -12,6 +12,7 @@ from archlint.engine.comparing.loading.values import as_text
 from archlint.engine.comparing.matching.findings import Matching
 from archlint.engine.fingerprint import Route, fingerprint, route_steps
 from archlint.engine.priority import by_urgency
+from archlint.engine.results import Edit
 from archlint.plugin import WARNING
 from archlint.production.blind_spots import LessStated
 from archlint.production.changes import Revisions
@@ -121,7 +122,7 @@ class ManifestFindings:
         document = version.document
         is_in_defaults = listed.other_owners and edit.change.new is None
         path = ("defaults",) if is_in_defaults else version.written_path(edit.spot.path)
-        route = edit.change.route
+        shown_edit = Edit(listed.file, listed.line, listed.field or listed.owner, listed.before or "")
         for finding in findings_on(self._comparison, arguments, edit.pair.name, document.name, listed.path):
             yield replace(
                 finding,
@@ -131,7 +132,7 @@ class ManifestFindings:
                 path=listed.path,
                 component=edit.component,
                 fingerprint=fingerprint(finding.code, edit.pair.name, listed.path, listed.field),
-                edits=self._comparison.edits(edit.pair.name).at_routes([route], finding)[:1],
+                edits=(shown_edit,),
             )
 
 

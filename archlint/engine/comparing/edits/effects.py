@@ -19,7 +19,7 @@ from archlint.system.elements import Component
 if TYPE_CHECKING:
     from archlint.engine.listed_edits import EffectKind
 
-MEASURABLE = ("load", "capacity", "availability")
+MEASURABLE = ("load", "capacity", "time", "availability")
 """What is eased, and can be measured. A promise cannot."""
 _NOT_SET = "-"
 _WORST_VALUES = {"0": 0, "1": 1, "off": False}

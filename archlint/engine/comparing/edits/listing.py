@@ -179,7 +179,8 @@ def _excuses_of(added: JudgedEdit) -> Iterator[JudgedEdit]:
     """Yield an edit for each field of a new thing that eases a check, such as `duplicates: harmless`."""
     for key, field in added.change.new.inner.items() if added.change.new and added.is_stated else ():
         change = ChangedField((*added.change.route, key), None, field, None, Spot(field.version, field.path))
-        if (effect := effect_of(change)) is not None:
+        effect = effect_of(change)
+        if effect is not None and effect.name != "load":  # a new call has no older load
             yield replace(added, change=change, effect=effect)
 
 
