@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.matching.drafts import DraftPair
     from archlint.engine.comparing.matching.likeness import Located
 
-_SYSTEM_PREFIX = re.compile(r"[A-Za-z0-9_.-]+/")
+_SYSTEM_PREFIX = re.compile(r"(?<![A-Za-z0-9_.-])[A-Za-z0-9_.-]+/")
 
 
 class Pairing:
