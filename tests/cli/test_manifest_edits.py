@@ -359,6 +359,23 @@ def test_to_call_a_fact_a_guess_is_no_way_to_hide_a_risk(gate, archlint):
 
 
 @pytest.mark.tier("ci")
+def test_a_second_target_deletes_no_fact(archlint, gate):
+    change(("- to: cards", "- any_of: [cards, bank]"), ("externals:\n", "externals:\n  bank: {duplicates: harmful}\n"))
+    assert "Deleted" not in screen(archlint)
+    gate()
+    assert ("added", "web -> cards or bank", "any_of", None, "[cards, bank]") in edits(gate)
+
+
+@pytest.mark.tier("ci")
+def test_an_emptied_list_deletes_each_item(gate):
+    guard = "{action: remove-servers, on: [web], limit: none, minimum: none}"
+    change((guard, ""), before=f"{SHOP}guards: [{guard}]\n")
+    assert gate() == []
+    assert gate.report["since"]["fixed"] == []
+    assert [edit["kind"] for edit in gate.report["since"]["edits"]] == ["gone"]
+
+
+@pytest.mark.tier("ci")
 def test_a_weakening_that_a_fix_asks_for_passes(gate):
     timer = "  clock: {replicas: 3, singleton: true}\n  mailer:"
     change(("replicas: 3, singleton", "replicas: 1, singleton"), before=SHOP.replace("  mailer:", timer))

@@ -143,7 +143,7 @@ class _Walk:
             return
         for section in _UNNAMED_SECTIONS:
             sides = (self._old, self._new)
-            old, new = (field_at(side, (section,)) if section in side.merged else None for side in sides)
+            old, new = (field_at(side, (section,)) if side.merged.get(section, []) != [] else None for side in sides)
             if old or new:
                 spots = Spot(self._old, (section,)), Spot(self._new, (section,))
                 changes = self._compare(ChangedField((section,), old, new, *spots))
