@@ -60,8 +60,9 @@ class ChangedField:
             yield self
             return
         if self.old and self.new:  # one of them is a single value, such as `none`
-            single = (None if old else self.old), (None if new else self.new)
-            yield ChangedField(self.route, *single, self.old_spot, self.new_spot)
+            old_single = None if old else self.old
+            new_single = None if new else self.new
+            yield ChangedField(self.route, old_single, new_single, self.old_spot, self.new_spot)
         for key in old | new:
             yield from self.inside(key, old.get(key), new.get(key)).leaves()
 

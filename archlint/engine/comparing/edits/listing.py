@@ -99,7 +99,10 @@ class EditList:
         """Return the file and the line of an edit. What is gone stands where its old line was."""
         spot = change.new_spot
         old = change.old.version.line_of(change.old.path) if change.old else None
-        new = spot.version.line_of(change.new.path if change.new else spot.path) if spot else None
+        new = None
+        if spot is not None:
+            path = change.new.path if change.new else spot.path
+            new = spot.version.line_of(path)
         is_written = change.new is not None and new is not None and new[1] in self._file(new[0]).replaced
         if not is_written and (deletion := line_of_deletion(change, self._file)):
             return deletion
@@ -110,7 +113,7 @@ class EditList:
         version = pair.new or pair.old
         if version is None or not version.is_written or (pair.old and pair.new and pair.old_name == pair.name):
             return
-        kind: EditKind = "renamed" if pair.old and pair.new else "added" if pair.new else "gone"
+        kind = _kind_of_system(pair)
         before, after = (pair.old_name, pair.name) if kind == "renamed" else (None, None)
         file, line = (pair.new and pair.new.line_of(("system", "name"))) or (version.document.name, 1)
         yield ListedEdit(kind, pair.name, "system", "system", pair.name, "", before, after, file, line)
@@ -165,14 +168,22 @@ def _with_inner_edits(edits: Iterable[JudgedEdit]) -> Iterator[JudgedEdit]:
 def _links_of(whole: ChangedField) -> Iterator[ChangedField]:
     """Yield a change for each link and each operation of a thing that comes or goes."""
     for key, field in whole.either.inner.items():
-        members = field.items if key in EDGE_KEYS else list(field.inner.values()) if key == "operations" else []
-        for member in members:
+        for member in _members_of(key, field):
             spot = Spot(member.version, member.path)
             route = (*whole.route, key, "")
             if whole.new:
                 yield ChangedField(route, None, member, None, spot)
             else:
                 yield ChangedField(route, member, None, spot, None)
+
+
+def _members_of(key: str, field: Field) -> Iterable[Field]:
+    """Return the links or the operations that a field holds. Any other field has none."""
+    if key in EDGE_KEYS:
+        return field.items
+    if key == "operations":
+        return field.inner.values()
+    return ()
 
 
 def _excuses_of(added: JudgedEdit) -> Iterator[JudgedEdit]:
@@ -188,6 +199,12 @@ def _kind(change: ChangedField) -> EditKind:
     if change.old is None:
         return "added"
     return "gone" if change.new is None else "changed"
+
+
+def _kind_of_system(pair: Pair) -> EditKind:
+    if pair.old is None:
+        return "added"
+    return "gone" if pair.new is None else "renamed"
 
 
 def _bare(owner: Owner) -> str:

@@ -85,7 +85,7 @@ class RevertTrials:
     @cached_property
     def _trial_cost(self) -> int:
         """Return the cost of linking the system once, in components."""
-        return max(_MIN_TRIAL_COST, len(self._pair.new.kinds()) if self._pair.new else 0)
+        return max(_MIN_TRIAL_COST, len(self._pair.new.kinds) if self._pair.new else 0)
 
     @cached_property
     def _catalogue(self) -> Catalogue:

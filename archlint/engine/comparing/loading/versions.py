@@ -49,12 +49,9 @@ class Version:
         """Return the linked system, whose values have their units resolved, or None if it is not valid."""
         return self._link(self.document)
 
+    @cached_property
     def kinds(self) -> dict[str, Kind]:
         """Return the section and technology of each component, by name. Services and jobs get no technology."""
-        return self._kinds
-
-    @cached_property
-    def _kinds(self) -> dict[str, Kind]:
         kinds: dict[str, Kind] = {}
         for section in COMPONENT_SECTIONS:
             for name, fields in mappings_in(self.merged.get(section)):

@@ -52,5 +52,5 @@ class DraftPair:
         guesses = self.revisions.after.guesses()
         addresses = self._new_addresses.items()
         added = [name for name, address in addresses if name not in used_names and address not in guesses]
-        old_kinds = {name: self._old.kinds().get(name) for name in removed}
-        return pair_by_words(old_kinds, {name: self._new.kinds().get(name) for name in added})
+        old_kinds = {name: self._old.kinds.get(name) for name in removed}
+        return pair_by_words(old_kinds, {name: self._new.kinds.get(name) for name in added})

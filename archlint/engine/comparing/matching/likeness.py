@@ -44,7 +44,7 @@ class _Revision:
         version, path = self.parts[part]
         if part.broker:
             return TOPICS
-        return version.kinds().get(part.name, path[0]) if part.namespace != path[0] else path[0]
+        return version.kinds.get(part.name, path[0]) if part.namespace != path[0] else path[0]
 
     def facts(self, part: Part) -> frozenset[Hashable]:
         """Return each field of a part with its value. A topic also has its broker."""
@@ -134,7 +134,9 @@ class Likeness:
             {side.names(target) for _, target in _references_of(side.parts, part) if target in side.parts}
             for side, part in ((self._old, old), (self._new, new))
         )
-        return bool(before) and (before <= after or after <= before) and bool(after) and self._are_similar(old, new)
+        if not before or not after:
+            return False
+        return (before <= after or after <= before) and self._are_similar(old, new)
 
     def _by_words(self) -> dict[Part, Part]:
         """Return the pairs within one system whose names share their words."""

@@ -167,7 +167,9 @@ class Pairing:
         def renamed(text: str) -> str:
             return self.reference(text, COMPONENT, old.version, new_system) if old else text
 
-        return list(pair_items(old.items if old else (), new.items if new else (), renamed))
+        old_items = old.items if old else []
+        new_items = new.items if new else []
+        return list(pair_items(old_items, new_items, renamed))
 
     def without_changed_names(self, key: str) -> str:
         """Return the key of a finding with a `*` for each name that a renamed part has on either side.
@@ -210,5 +212,5 @@ def _is_same_file(old: Version, new: Version) -> bool:
 
 
 def _has_same_components(old: Version, new: Version) -> bool:
-    shared = old.kinds().items() & new.kinds().items()
-    return 2 * len(shared) > max(len(old.kinds()), len(new.kinds()))
+    shared = old.kinds.items() & new.kinds.items()
+    return 2 * len(shared) > max(len(old.kinds), len(new.kinds))

@@ -76,7 +76,7 @@ def part_at(system: str, route: Route) -> Part | None:
 def target_of(reference: str, namespace: str, version: Version) -> Part:
     """Return the part that a reference of this version names. A name of its own system wins."""
     first, _, rest = reference.partition("/")
-    if rest and (namespace != COMPONENT or first not in version.kinds()):
+    if rest and (namespace != COMPONENT or first not in version.kinds):
         return Part(first, namespace, rest)
     return Part(version.name, namespace, reference)
 

@@ -191,4 +191,4 @@ def _instances(version: Version, component: str) -> list[object]:
 
 def _values_by_component(version: Version, *field: str) -> Mapping[str, object]:
     """Return the value of one field for each component of the version."""
-    return {name: value_at(version.data, (section, name, *field)) for name, (section, _) in version.kinds().items()}
+    return {name: value_at(version.data, (section, name, *field)) for name, (section, _) in version.kinds.items()}

@@ -49,7 +49,7 @@ class Pair:
     def _renames(self) -> Mapping[str, str]:
         """Return the new name of each renamed part. Where a flow has the name of a component, the component counts."""
         renames = list(self.pairing.renames_in(self.old_name))
-        components = self.old.kinds() if renames and self.old else {}
+        components = self.old.kinds if renames and self.old else {}
         return {old.name: new.name for old, new in renames if old.namespace == COMPONENT or old.name not in components}
 
     def renamed(self, text: str) -> str:
@@ -107,11 +107,11 @@ class Pair:
         name = component.partition("/")[0]
         if self._is_changed:
             return Part(self.name, COMPONENT, name) not in self.pairing.former
-        return name not in self.old.kinds()
+        return name not in self.old.kinds
 
     def kind_of(self, component: str) -> Kind | None:
         """Return the section and technology of a component in the newer revision. A topic counts as its broker."""
-        return self.new.kinds().get(component.partition("/")[0]) if self.new else None
+        return self.new.kinds.get(component.partition("/")[0]) if self.new else None
 
 
 def changed_pairs(pairing: Pairing) -> list[Pair]:

@@ -54,7 +54,7 @@ def removal_edits(
     name, _, topic = reference.target.partition("/")
     route = (COMPONENT, name, "topics", topic) if topic else (COMPONENT, name)
     pair = change.matching.pair(reference.system)
-    if pair.old is None or name not in pair.old.kinds():
+    if pair.old is None or name not in pair.old.kinds:
         return ()  # it never was there
     removals = edits.at_routes([route], error)
     added = [other for other, field in edits.fields.items() if field.old is None and other[:-1] == route[:-1]]
@@ -62,7 +62,7 @@ def removal_edits(
         removal = Edit(removals[0].file, removals[0].line, reference.target, THERE)
         return removal, *(edit for edit in edits.at_routes(added, error) if not edit.before)
     # To its own system, what a draft has renamed is the same thing, and so no field differs.
-    is_renamed = pair.moved(route) != route or (pair.new is not None and name not in pair.new.kinds())
+    is_renamed = pair.moved(route) != route or (pair.new is not None and name not in pair.new.kinds)
     return (_renaming(reference, pair),) if is_renamed else ()
 
 
@@ -71,7 +71,7 @@ def _renaming(reference: Reference, pair: Pair) -> Edit:
     assert pair.new is not None
     new_name = pair.renamed(reference.target)
     component = new_name.partition("/")[0]
-    section, _ = pair.new.kinds().get(component, ("", ""))
+    section, _ = pair.new.kinds.get(component, ("", ""))
     file, line = pair.new.line_of((section, component)) or (pair.new.document.name, 1)
     return Edit(file, line, new_name, reference.target)
 
