@@ -23,8 +23,22 @@ _NOT_CACHED = object()
 
 @contextmanager
 def remembering() -> Iterator[None]:
-    """Turn on the cache of `once` functions for a block of code in which no system changes."""
-    token = _CACHE.set(defaultdict(dict))
+    """Turn on the cache of `once` functions for a block of code in which no system changes.
+
+    A block inside another one shares its cache.
+    """
+    outer = _CACHE.get()
+    token = _CACHE.set(defaultdict(dict) if outer is None else outer)
+    try:
+        yield
+    finally:
+        _CACHE.reset(token)
+
+
+@contextmanager
+def not_remembering() -> Iterator[None]:
+    """Turn off the cache of `once` functions for a block of code that may change a system."""
+    token = _CACHE.set(None)
     try:
         yield
     finally:

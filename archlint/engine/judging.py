@@ -9,6 +9,7 @@ from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.memo import remembering
 from archlint.analysis.requests.paths import with_callers
 from archlint.engine.priority import count_dependants, reach
 from archlint.engine.results import Fault
@@ -78,8 +79,9 @@ class SystemChecker:
         """
         outcomes = Outcomes()
         codes = {check.code for check in checks}
-        for settings, systems in self._groups.values():
-            outcomes.add(self._check_group(settings, systems, codes))
+        with remembering():  # the runs on other readings of a load ask the same of each element
+            for settings, systems in self._groups.values():
+                outcomes.add(self._check_group(settings, systems, codes))
         self.clear_in.update(outcomes.clear_in)
         self.fired_in.update(outcomes.fired_in)
         if len(self._analyses.systems) > 1:

@@ -306,7 +306,7 @@ def test_no_answer_is_tried_for_checks_that_do_not_run():
 
 
 def test_beyond_the_work_of_a_run_only_what_checks_missed_is_asked(monkeypatch):
-    monkeypatch.setattr(trials, "WORK", MIN_TRIAL_COST)
+    monkeypatch.setattr("archlint.engine.asking.questions.WORK", MIN_TRIAL_COST)
     asked = questions(writing())
     assert [one.path for one in asked if one.at_stake] == ["flows.buy.retries", "services.web.singleton"]  # one each
     assert [one.path for one in asked[1:] if not one.is_general] == ["datastores.db.zones"]
@@ -523,6 +523,42 @@ def test_the_text_tries_no_general_answer_where_three_specific_ones_give_finding
     assert len(shown(text)) == 3
     assert tried
     assert all(opening.specific for opening in tried)
+
+
+@pytest.fixture
+def tried(monkeypatch):
+    """The topics of the answers that are tried."""
+    topics = []
+    confirmed = trials.AnswerTrials.confirmed
+
+    def note_and_try(self, openings):
+        topics.extend(ordinary_answers()[opening.answer].topic for opening in openings)
+        return confirmed(self, openings)
+
+    monkeypatch.setattr(trials.AnswerTrials, "confirmed", note_and_try)
+    return topics
+
+
+def test_no_answer_is_tried_where_errors_fill_the_screen(tried):
+    found = report((SYSTEMS / "payments-risky.archlint.yaml").read_text("utf-8"))
+    assert "Worth stating next" not in render(found, "text", RenderOptions())
+    assert tried == []
+    assert any(question.at_stake for question in found.questions)
+
+
+def test_the_text_tries_no_answer_that_would_fit_any_system(tried):
+    found = report(writing())
+    assert "Worth stating next" in render(found, "text", RenderOptions())
+    assert "waiting" not in tried
+    assert "services.web.calls[db].timeout" in [question.path for question in found.questions if question.at_stake]
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("name", ["sock-shop", "opentelemetry-demo", "parcels"])
+def test_the_questions_on_the_three_risks_need_no_other_trials(name):
+    asked = questions((SYSTEMS / f"{name}.archlint.yaml").read_text("utf-8"))
+    on_risks = {question.path for question in asked.on_risks()}
+    assert on_risks == {question.path for question in asked if question.risk}
 
 
 def test_a_question_with_a_threshold_comes_before_one_that_fits_any_system():

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cached_property, lru_cache
 from itertools import chain, compress
 from typing import TYPE_CHECKING, Protocol
@@ -28,6 +28,7 @@ from archlint.analysis.settings.configuration import Setting, setting
 from archlint.analysis.settings.stated_settings import StatedSettings
 from archlint.analysis.technology import known_tier_in, platforms_of, protocols_of, running, server_of, technology_of
 from archlint.analysis.values import Unknown
+from archlint.knowledge.measures import MEASURES
 from archlint.records import NamedTuple
 from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Component, Element, System, stated
@@ -38,6 +39,9 @@ if TYPE_CHECKING:
     from archlint.knowledge.catalogue import Catalogue
     from archlint.knowledge.running import Running
     from archlint.knowledge.technology import Limit, Technology
+
+_RATES = ("per_second", "bytes_per_second")
+"""The dimensions of rates."""
 
 
 class Inputs(Protocol):
@@ -99,7 +103,7 @@ class Breach(NamedTuple):
     def throttles(self) -> bool:
         """Return whether the figure is a rate that is certainly above a hard limit."""
         measure = self.bound.limit.bounds
-        is_rate = measure is not None and measure.dimension in ("per_second", "bytes_per_second")
+        is_rate = measure is not None and measure.dimension in _RATES
         return is_rate and self.level == "hard" and self.measured.certain
 
     @property
@@ -190,13 +194,24 @@ class Measures:
         Returns None if neither its technology nor a protocol that it speaks is in the catalogue.
         """
         if component not in self._compared:
-            comparison = Comparison()
-            subjects = list(self._subjects(component))
-            for subject, limits in subjects:
-                _compare_all(subject, limits.rules_for(subject), comparison)
-            is_judged = bool(subjects) or self._compare_key_limits_of_server(component, comparison)
-            self._compared[component] = comparison if is_judged else None
+            self._compared[component] = self._compare(component, TechnologyLimits.rules_for)
         return self._compared[component]
+
+    def compare_rates(self, component: Component) -> Comparison | None:
+        """Return a comparison that has at least the rates. Sizes cost most of the work, as they need the mean loads."""
+        if component in self._compared:
+            return self._compared[component]
+        return self._compare(component, _rules_of_rates)
+
+    def _compare(
+        self, component: Component, rules_for: Callable[[TechnologyLimits, Subject], Iterable[Rules]]
+    ) -> Comparison | None:
+        comparison = Comparison()
+        subjects = self._subjects(component)
+        for subject, limits in subjects:
+            _compare_all(subject, rules_for(limits, subject), comparison)
+        is_judged = bool(subjects) or self._compare_key_limits_of_server(component, comparison)
+        return comparison if is_judged else None
 
     def _compare_key_limits_of_server(self, table: Component, comparison: Comparison) -> bool:
         """Compare a logical store with its server's limits on one key, and return whether the server has limits.
@@ -215,6 +230,7 @@ class Measures:
         subject = self.subject(component)
         return [] if subject is None else list(_figures_of_measure(subject, measure))
 
+    @once
     def subject(self, component: Component) -> Subject | None:
         """Return the component with the facts of its technology, or None if that is not in the catalogue."""
         limits = self._limits_of(component)
@@ -288,7 +304,11 @@ class Measures:
     def _accounts(self) -> Accounts:
         return Accounts(self.inputs.systems, self.inputs.geography, self.subject)
 
-    def _subjects(self, component: Component) -> Iterator[tuple[Subject, TechnologyLimits]]:
+    @once
+    def _subjects(self, component: Component) -> list[tuple[Subject, TechnologyLimits]]:
+        return list(self._find_subjects(component))
+
+    def _find_subjects(self, component: Component) -> Iterator[tuple[Subject, TechnologyLimits]]:
         """Yield the component with the limits of its technology, of what it runs on, and of each of its protocols."""
         limits = self._limits_of(component)
         slugs = set()
@@ -351,6 +371,10 @@ def _limits_in_setup(
 
     setup = Setting(running_as.mode, running_as.version, tier)
     return TechnologyLimits(technology.with_keys_set(keys, setup) if keys else technology, setup)
+
+
+def _rules_of_rates(limits: TechnologyLimits, subject: Subject) -> list[Rules]:
+    return [rules for rules in limits.rules_for(subject) if MEASURES[rules.measure].dimension in _RATES]
 
 
 def _limits_one_key(rules: Rules) -> bool:

@@ -25,6 +25,7 @@ from archlint.analysis.load.plausibility import (
     states_order,
 )
 from archlint.analysis.load.rate_limits import admitted
+from archlint.analysis.memo import once
 from archlint.analysis.protections.model import Shortfall
 from archlint.analysis.settings.meanings import counts_for, switch_for
 from archlint.analysis.technology import behaves, is_home_made, is_log, mode_of
@@ -246,6 +247,7 @@ def _pace_as_member(consume: Consume) -> Pace | None:
     )
 
 
+@once
 def pace_of(consume: Consume) -> Pace | None:
     """Return the messages per second of one consumer, as far as its slots and its order allow; None if unknown."""
     pace = _stated_pace(consume)
@@ -458,6 +460,7 @@ def _time_of_calls(consume: Consume) -> float:
     return time_in_calls(service)
 
 
+@once
 def most_handled(consume: Consume) -> float:
     """Return the messages a second that the consumers of one service can take; infinity if unknown.
 

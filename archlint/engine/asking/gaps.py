@@ -79,6 +79,7 @@ class Opening:
 
     `answer` is its index in `ordinary_answers()`. `partner` has the answer that is tried together with it. `specific`
     are the paths at which something stated in this system points to the risk. `value` is the answer, as YAML.
+    `may_have_threshold` means that its question may name the value at which the finding begins.
     """
 
     answer: int
@@ -89,6 +90,7 @@ class Opening:
     partner: Opening | None = None
     specific: tuple[tuple[str | int, ...], ...] = ()
     value: str = ""
+    may_have_threshold: bool = False
 
     @property
     def with_partner(self) -> tuple[Opening, ...]:
@@ -251,7 +253,14 @@ class GapFinder:
             reach=self._reach(places[0][0]),
             specific=tuple(path for element, path in places if element in specific_elements),
             value=self._value_of(answer),
+            may_have_threshold=self._may_have_threshold(answer, [path for _, path in places]),
         )
+
+    def _may_have_threshold(self, answer: OrdinaryAnswer, paths: Sequence[Path]) -> bool:
+        """Return whether stated figures may give the answer a threshold: of a ceiling, a capacity or its finding."""
+        if answer.topic == "partition" or "{threshold}" in answer.stake:
+            return True
+        return any(needed_capacity(self._system, path, self._analyses) for path in paths)
 
     def _value_of(self, answer: OrdinaryAnswer) -> str:
         """Return the answer to try. For `SAME`, it is what another element states; of a list, its first item."""

@@ -9,9 +9,8 @@ from functools import cache, cached_property
 from itertools import chain, zip_longest
 from typing import TYPE_CHECKING, overload
 
-from archlint.engine.asking.trials import affordable
-from archlint.engine.asking.wording import route_pattern
 from archlint.engine.results import Question
+from archlint.engine.trial_budget import TrialBudget
 from archlint.knowledge.questions import RISKS, joint_questions, ordinary_answers
 from archlint.phrases import listed
 from archlint.plugin import INFO
@@ -21,6 +20,8 @@ if TYPE_CHECKING:
     from archlint.engine.asking.gaps import Gaps, Missed, Opening
     from archlint.engine.asking.trials import AnswerTrials, Confirmed, Place
 
+WORK = 1_200
+"""How many components the trials of a run may link in total: so many for the screen, and again for the full list."""
 _MAX_PLACES = 5
 """The most places that one question names."""
 
@@ -73,7 +74,7 @@ class Questions(LazyQuestions):
     def __init__(
         self, systems: Sequence[str], gaps_of: Callable[[str], Gaps], trials: Callable[[], AnswerTrials]
     ) -> None:
-        super().__init__(self._ranked)
+        super().__init__(lambda: self._ranked(self._affordable))
         self._systems = systems
         self.gaps_of = gaps_of
         self._trials = cache(trials)
@@ -85,12 +86,22 @@ class Questions(LazyQuestions):
         """
         yield from (question for question in self._basic_questions if not question.is_general)
         risks = [opening for opening in self._affordable if _topic(opening.answer) in RISKS and not _is_rare(opening)]
-        specific = [opening for opening in risks if opening.specific or _may_have_threshold(opening)]
+        specific = [opening for opening in risks if opening.specific or _is_about_ceiling(opening)]
         for openings, last_stage in ((specific, Stage.SPECIFIC), (risks, Stage.USUAL)):
             for stage, question in _rank_confirmed(self._trials().confirmed(openings)):
                 if stage <= last_stage:
                     yield question
-        yield from (question for question in self if not question.is_general)
+        # Any system gets the questions of the other topics, unless they have a threshold or a stated reason.
+        usual = [opening for opening in self._affordable if not _is_rare(opening)]
+        topics = {_topic(opening.answer) for opening in usual if opening.specific or opening.may_have_threshold}
+        raised = [opening for opening in usual if _topic(opening.answer) in (*RISKS, *topics)]
+        yield from (question for question in self._ranked(raised) if not question.is_general)
+
+    def on_risks(self) -> list[Question]:
+        """Return the questions on the three risks, in order. Answers on other topics are not tried for that."""
+        openings = [opening for opening in self._affordable if _topic(opening.answer) in RISKS]
+        confirmed = [question for _, question in _rank_confirmed(self._trials().confirmed(openings))]
+        return [question for question in _merge_duplicates(_specific_first(confirmed)) if question.risk]
 
     @cached_property
     def _gaps(self) -> list[Gaps]:
@@ -105,7 +116,7 @@ class Questions(LazyQuestions):
     @cached_property
     def _affordable(self) -> list[Opening]:
         """Return the openings that fit into the work budget for trials."""
-        return list(affordable(self._openings))
+        return list(_within_budget(self._openings))
 
     @property
     def _basic_questions(self) -> list[Question]:
@@ -127,18 +138,35 @@ class Questions(LazyQuestions):
     def _plans(self) -> list[Question]:
         return [question for system in self._gaps for question in system.plans]
 
-    def _ranked(self) -> tuple[Question, ...]:
-        """Run all affordable trials, and return all questions, the most important first."""
+    def _ranked(self, openings: Sequence[Opening]) -> tuple[Question, ...]:
+        """Try these openings, and return their questions and those that need no trial, the most important first."""
+        from archlint.engine.asking.wording import route_pattern
+
         trials = self._trials()
         untried = (opening for opening in self._openings if opening not in self._affordable)
         untried_risks = {route_pattern(opening.paths[0]) for opening in untried if _may_be_raised(opening)}
-        confirmed = [question for _, question in _rank_confirmed(trials.confirmed(self._affordable))]
+        confirmed = [question for _, question in _rank_confirmed(trials.confirmed(openings))]
         missed = (field for system in self._gaps for field in system.missed)
         possible = (field for field in missed if (field.question.system, field.question.path) not in trials.ruled_out)
         deadlines = (question for system in self._gaps for question in system.deadlines)
         questions = [*self._basic_questions, *confirmed, *self._plans, *self._of_plugins, *deadlines]
         questions += _each_field_once(possible, untried_risks)
-        return tuple(_merge_duplicates(sorted(questions, key=lambda question: question.is_general)))
+        return tuple(_merge_duplicates(_specific_first(questions)))
+
+
+def _specific_first(questions: Iterable[Question]) -> list[Question]:
+    return sorted(questions, key=lambda question: question.is_general)
+
+
+def _within_budget(openings: Iterable[Opening]) -> Iterator[Opening]:
+    """Yield the openings, in order, whose trials still fit into the work budget."""
+    # What only the full list has must not push a question off the screen.
+    of_screen = TrialBudget(WORK)
+    of_list = TrialBudget(WORK)
+    for opening in openings:
+        budget = of_list if _is_rare(opening) else of_screen
+        if budget.spend(opening.components):
+            yield opening
 
 
 def _is_rare(opening: Opening) -> bool:
@@ -267,7 +295,7 @@ def _topic(answer: int) -> str:
     return ordinary_answers()[answer].topic
 
 
-def _may_have_threshold(opening: Opening) -> bool:
+def _is_about_ceiling(opening: Opening) -> bool:
     """Return whether the opening is about a ceiling, for which stated figures may give a threshold."""
     return _topic(opening.answer) == "partition"
 

@@ -11,6 +11,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from archlint.analysis.load.key_names import parts_of
+from archlint.analysis.memo import remembering
 from archlint.engine.asking.answered import is_out_of_reach
 from archlint.engine.asking.attribution import answers_behind
 from archlint.engine.asking.capacities import needed_capacity
@@ -21,7 +22,6 @@ from archlint.engine.asking.wording import key_name_at, label_at, question_at, r
 from archlint.engine.judging import SystemChecker
 from archlint.engine.places import route_of
 from archlint.engine.results import Question, ReportedFinding
-from archlint.engine.trial_budget import TrialBudget
 from archlint.knowledge.questions import RISKS, OrdinaryAnswer, field_questions, ordinary_answers
 from archlint.manifest.routes import format_route
 from archlint.manifest.text.reader import read
@@ -36,9 +36,6 @@ if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.running.outcomes import Outcomes, Raised
     from archlint.manifest.text.reader import Document
-
-WORK = 1_200
-"""How many components the trials of a run may link in total: so many for the screen, and again for the full list."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -238,7 +235,9 @@ class AnswerTrials:
         from archlint.engine.asking.thresholds import thresholds_in
 
         if file not in self._thresholds_by_file:
-            self._thresholds_by_file[file] = thresholds_in(self._analyses_of(self._document_of(file)))
+            analyses = self._analyses_of(self._document_of(file))
+            with remembering():
+                self._thresholds_by_file[file] = thresholds_in(analyses)
         return self._thresholds_by_file[file]
 
     def _is_new(self, raised: Raised) -> bool:
@@ -256,17 +255,6 @@ class AnswerTrials:
             severity = WARNING if finding.assumes and finding.origins else finding.severity
             severities[key] = max(severities.get(key, INFO), severity)
         return severities
-
-
-def affordable(openings: Iterable[Opening]) -> Iterator[Opening]:
-    """Yield the openings, in order, whose trials still fit into the work budget."""
-    # What only the full list has must not push a question off the screen.
-    of_screen = TrialBudget(WORK)
-    of_list = TrialBudget(WORK)
-    for opening in openings:
-        budget = of_list if ordinary_answers()[opening.answer].raised_by == "few" else of_screen
-        if budget.spend(opening.components):
-            yield opening
 
 
 def _with_answers(document: Document, openings: Iterable[Opening]) -> Document:

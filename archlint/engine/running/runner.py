@@ -13,11 +13,11 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from archlint.analysis.load.known_load import KnownLoad
-from archlint.analysis.memo import remembering
+from archlint.analysis.memo import not_remembering, remembering
 from archlint.engine.results import Fault
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.running.subjects import is_file_subject, is_subject, mentioned_near, subjects_of
-from archlint.engine.running.time_limit import TimedOut, Timers
+from archlint.engine.running.time_limit import CHECK_TIMEOUT, TimedOut, Timers
 from archlint.engine.running.visiting import SubjectGroups, Visit, is_built_in
 from archlint.plugin import Check, Element, Evaluation, Options
 
@@ -26,9 +26,6 @@ if TYPE_CHECKING:
     from archlint.engine.running.file_checks import FileSubjects
     from archlint.engine.running.snapshot import Snapshot
     from archlint.system.elements import System
-
-CHECK_TIMEOUT = 30.0
-"""Seconds that one check may take for all its subjects, unless the run says otherwise."""
 
 COMPONENTS_PER_TIMEOUT = 1_000
 """Built-in checks get the timeout once for each system, and once more for each so many components.
@@ -119,7 +116,8 @@ class _CheckRunner:
         with remembering(), self._timers:
             self._run_built_in_checks(built_in)
         for check in of_plugins:
-            with self._timers:  # it may set signal handlers of its own
+            # It may change the model, and set signal handlers of its own.
+            with not_remembering(), self._timers:
                 self._run_plugin_check(check)
 
     def _run_built_in_checks(self, checks: Iterable[Check]) -> None:

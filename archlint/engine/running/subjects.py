@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable
 from functools import cache
 from itertools import chain
 
+from archlint.analysis.memo import once
 from archlint.analysis.technology import catalogue_of, known_technology, running, technology_of
 from archlint.manifest.fast_path.specs import Spec
 from archlint.manifest.text.comments import may_have_directives
@@ -55,6 +56,7 @@ def may_accept_findings(system: System) -> bool:
 _SCALARS = frozenset({str, int, float, bool})
 
 
+@once
 def mentioned_in(system: System) -> set[str]:
     """Return all keys that the manifest states, also as `parent.key`, and the words for its technologies.
 

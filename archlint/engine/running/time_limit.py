@@ -23,6 +23,9 @@ if TYPE_CHECKING:
 else:  # `signal` tries each handler as a member of an enum, which takes longer than most checks
     import _signal as signal
 
+CHECK_TIMEOUT = 30.0
+"""Seconds that one check may take for all its subjects, unless the run says otherwise."""
+
 WALL_TIME_FACTOR = 10
 """How many times the limit may pass in real time."""
 

@@ -39,7 +39,7 @@ def other_question_lines(report: Report, options: RenderOptions, *, after_first:
         return []
     shown = first_questions(report.questions, report.findings) if after_first else []
     lines: list[str] = []
-    for first, *same in _questions_left(report, shown):
+    for first, *same in _questions_left(report.questions, shown):
         lines += _one_question_lines(first, options)
         if same:
             lines.append("  The same question for:")
@@ -47,11 +47,11 @@ def other_question_lines(report: Report, options: RenderOptions, *, after_first:
     return [paint("Other questions", "strong", options.color), *lines, ""] if lines else []
 
 
-def _questions_left(report: Report, shown: Iterable[Question]) -> list[list[Question]]:
+def _questions_left(questions: Iterable[Question], shown: Iterable[Question]) -> list[list[Question]]:
     """Return the questions that are not shown, those on the three risks first. Each has a list of its places."""
     asked = {(question.system, path) for question in shown for path in (question.path, *question.other_paths)}
     groups: dict[Hashable, list[Question]] = {}
-    for question in sorted(report.questions, key=lambda question: not question.risk):
+    for question in sorted(questions, key=lambda question: not question.risk):
         if (question.system, question.path) in asked:
             continue
         asked.update((question.system, path) for path in question.other_paths)
@@ -62,7 +62,8 @@ def _questions_left(report: Report, shown: Iterable[Question]) -> list[list[Ques
 
 def _count_of_risks_left(report: Report, shown: Iterable[Question], options: RenderOptions) -> Iterator[str]:
     """Yield the line that says how many questions on the three risks only the full list has."""
-    count = sum(1 for first, *_ in _questions_left(report, shown) if first.risk)
+    questions = report.questions.on_risks() if isinstance(report.questions, Questions) else report.questions
+    count = sum(1 for first, *_ in _questions_left(questions, shown) if first.risk)
     if count:
         left = "1 question is" if count == 1 else f"{count:,} questions are"
         text = f"{left} left on duplicate writes, single points and partitions (--show-unknown)."

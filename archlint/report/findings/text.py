@@ -86,12 +86,20 @@ def _with_questions(body: _Body) -> tuple[list[str], list[str]] | None:
     options = body.options
     technologies, remarks = _split_unknown_technologies(body.remarks, body.report)
     notes = _blocks(technologies, body.sources, options)
-    questions = question_lines(body.report, options)
-    room = max(_LEAST_ROOM, body.room - len(notes) - len(questions))
-    shown, rest = _rows_that_fit(body.rows, room, body.sources, options, body.counted(remarks))
-    if any(fails_run(row.finding, options.fail_on) for row in rest):
+
+    def finding_lines(beside: Sequence[str]) -> list[str] | None:
+        room = max(_LEAST_ROOM, body.room - len(notes) - len(beside))
+        shown, rest = _rows_that_fit(body.rows, room, body.sources, options, body.counted(remarks))
+        if any(fails_run(row.finding, options.fail_on) for row in rest):
+            return None
+        return [*shown, *notes, *_not_shown_lines(rest, options)]
+
+    # Questions cost trials. So first see whether the findings leave them any room.
+    if (alone := finding_lines(beside=())) is None:
         return None
-    return [*shown, *notes, *_not_shown_lines(rest, options)], questions
+    questions = question_lines(body.report, options)
+    lines = finding_lines(beside=questions) if questions else alone
+    return None if lines is None else (lines, questions)
 
 
 def _only_failing(body: _Body) -> list[str]:

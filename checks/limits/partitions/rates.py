@@ -87,7 +87,7 @@ def passed_rates(component: Component, analyses: Analyses) -> Iterator[PassedLim
 
     If there are none, yield the limits exceeded in a tier that is not stated, or in a surge.
     """
-    comparison = analyses.measures.compare(component)
+    comparison = analyses.measures.compare_rates(component)
     if comparison is None:
         raise NotApplicable
     if keeps_partitions(component, analyses):
