@@ -8,10 +8,9 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterator, Sequence
-from typing import Literal, TypeAlias
+from typing import TYPE_CHECKING, Literal, TypeAlias
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.cascades.catching_up import brake_of
 from archlint.analysis.duplicates.redelivery import acknowledges_late, delivery_of
 from archlint.analysis.formulas.thresholds import exceeds
@@ -25,7 +24,6 @@ from archlint.analysis.operations.buffers import (
     refuses_without_memory,
     waits_in_memory,
 )
-from archlint.analysis.operations.outage_timeline import Timeline
 from archlint.analysis.primitives.deliveries import deliveries_of, lease_of, usual, usual_deliveries
 from archlint.analysis.primitives.messages import expiry_of, keeps_expired
 from archlint.analysis.requests.kinds import may_be_for
@@ -35,6 +33,10 @@ from archlint.analysis.timing.retries import time_of_deliveries
 from archlint.analysis.values import Known
 from archlint.records import dataclass
 from archlint.system.elements import NONE, Component, Consume, Send, Topic, given
+
+if TYPE_CHECKING:
+    from archlint.analysis.cascades.answers import FailureRates
+    from archlint.analysis.operations.outage_timeline import Timeline
 
 Fate: TypeAlias = Literal["dead letters", "dropped", "refused", "dropped or refused", "given up"]
 """`refused`: the topic takes no new messages. `given up`: nothing states whether there is a dead-letter queue."""

@@ -15,7 +15,6 @@ from archlint.engine import exit_codes
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.paths import with_slashes
 from archlint.files.tree import DISK, Tree
-from archlint.importers import PROMETHEUS
 from archlint.records import replace
 from archlint.report.style import visible
 
@@ -135,6 +134,7 @@ def objective_for(objective: str | None, source: str | None) -> str | None:
 
 def requested_sources(source: str | None, paths: tuple[str, ...], further: tuple[str, ...]) -> list[Asked]:
     """Return the sources of a command line: the first with its paths, and each `--with SOURCE=PATH`."""
+    from archlint.importers import PROMETHEUS
     from archlint.importers.importing import Asked
 
     if source is None:

@@ -8,7 +8,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.drafts import Drafts
-from archlint.engine.live.errors import JoinError
 from archlint.engine.other_systems import DRAFTED
 from archlint.engine.registry import Registry
 from archlint.engine.request import Request
@@ -157,6 +156,7 @@ def _load_source(source: Source, request: Request, drafts: Drafts, overrides: Ov
     if source is not request.stand_in and (alone := load_document(document)).manifest is None:
         return alone
     from archlint.engine.live.drafting import draft_for
+    from archlint.engine.live.errors import JoinError
 
     try:
         draft = drafts.of[source.name] = draft_for(document, request)

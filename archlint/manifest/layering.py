@@ -11,6 +11,7 @@ from typing import Any, Protocol
 
 from archlint.manifest.layers import DEPLOYED, FROM, MISREAD, Copy, Layers
 from archlint.manifest.matching import Matching, Node
+from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.names import normal
 from archlint.manifest.origins import ORIGINS
 from archlint.manifest.routes import format_route, item_name
@@ -19,7 +20,6 @@ from archlint.manifest.text.short_forms import COMPONENTS
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.records import replace
 
-EDGE_KEYS = ("calls", "depends_on", "publishes", "consumes")
 _PROBES_KEY = "health_check"
 _TEAM_FIELDS = ("description", "owner", "tier", "staff_only")
 _GUESSED_CALL_FIELDS = ("required", "async", "access")

@@ -11,6 +11,9 @@ from archlint.records import NamedTuple
 
 Shape = Literal["one", "named", "list"]
 
+EDGE_KEYS = ("calls", "depends_on", "publishes", "consumes")
+"""The keys of a component that list what it uses."""
+
 
 class Section(NamedTuple):
     """A top-level key of the manifest: its model, and whether it holds one, a mapping of names, or a list."""

@@ -9,11 +9,9 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.deciding.fixed_findings import Repairs
 from archlint.engine.comparing.deciding.lost_parts import LostParts
-from archlint.engine.comparing.edits.causes import Edits
 from archlint.engine.comparing.edits.fields import overlap
 from archlint.engine.comparing.edits.lines import ChangedFile
 from archlint.engine.comparing.edits.listing import EditList
-from archlint.engine.comparing.edits.reverting import LinkWithOthers, RevertTrials
 from archlint.engine.comparing.edits.stated_edits import JudgedEdit, StatedEdits
 from archlint.engine.comparing.loading.sides import Side, Sides
 from archlint.engine.comparing.loading.values import as_text
@@ -27,6 +25,8 @@ from archlint.plugin import WARNING, Check
 from archlint.records import dataclass
 
 if TYPE_CHECKING:
+    from archlint.engine.comparing.edits.causes import Edits
+    from archlint.engine.comparing.edits.reverting import LinkWithOthers
     from archlint.engine.comparing.matching.systems import Pair
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.other_systems import Unread
@@ -89,6 +89,9 @@ class JudgedChange:
 
     def edits_of(self, system: str, link: LinkWithOthers | None = None) -> Edits:
         """Return the edits of one system, in the changed files that a draft has read. `link` is for their trials."""
+        from archlint.engine.comparing.edits.causes import Edits
+        from archlint.engine.comparing.edits.reverting import RevertTrials
+
         pair = self.matching.pair(system)
         read_files = {
             name for side in (self.before, self.after) for draft in side.drafts.values() for name in draft.files

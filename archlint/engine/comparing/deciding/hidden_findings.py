@@ -13,7 +13,6 @@ from archlint.engine.judging import empty_system, run_file_checks
 from archlint.engine.priority import by_urgency
 from archlint.engine.reporting import add_outcomes, report_file_finding
 from archlint.engine.results import ReportedFinding
-from archlint.engine.running.file_checks import FileSubject, FileSubjects
 from archlint.plugin import Severity
 from archlint.production.blind_spots import LessStated, LostPart
 from archlint.production.parts import Origin, Part, SourceFile
@@ -45,6 +44,8 @@ def findings_on(
     comparison: Comparison, arguments: tuple[object, ...], system_name: str, manifest: str, key: str
 ) -> list[ReportedFinding]:
     """Run the checks that visit the first of the arguments, and return their findings under this key."""
+    from archlint.engine.running.file_checks import FileSubject, FileSubjects
+
     (system,) = empty_system(system_name, manifest).systems.values()
     subject = FileSubject(system, ("files", key), None, None, arguments)
     settings = comparison.settings_of(manifest)

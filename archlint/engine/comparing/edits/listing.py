@@ -18,7 +18,7 @@ from archlint.engine.comparing.loading.values import Field, as_text, field_at
 from archlint.engine.comparing.matching.parts import TOPICS
 from archlint.engine.listed_edits import EditKind, ListedEdit
 from archlint.files.discovery import repository_root
-from archlint.manifest.layering import EDGE_KEYS
+from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.routes import format_route
 from archlint.manifest.text.credentials import HIDDEN, names_a_secret, without_credentials
 from archlint.records import replace

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.matching.parts import NAMED_SECTIONS, TOPICS
-from archlint.manifest.layering import EDGE_KEYS
+from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.routes import item_name
 from archlint.manifest.text.tree import value_at
 from archlint.records import NamedTuple

@@ -6,9 +6,7 @@ import os
 from collections.abc import Sequence
 from contextlib import suppress
 
-from archlint.engine.acceptance.baseline_file import read_baseline
 from archlint.engine.configuration.file import ConfigurationFile
-from archlint.engine.configuration.repaired import without_added_suppressions, without_unknown_selectors
 from archlint.engine.configuration.search import Configuration, Configurations
 from archlint.engine.configuration.settings import verify, verify_required_plugins
 from archlint.engine.registration import load_registry
@@ -67,6 +65,8 @@ class ChangeConfigurations(Configurations):
                 if is_other_choice:
                     _verify_choice(before, self._older.tree)
                 return before
+        from archlint.engine.configuration.repaired import without_added_suppressions, without_unknown_selectors
+
         self.left_out.append(
             f"the configuration at {self._files.label.removesuffix(':')} does not load, so the new one decides, "
             "without the suppressions that it adds"
@@ -132,6 +132,8 @@ def _load_file(key: str, path: str, files: Files) -> None:
     if key == "rules":
         load_registry(rules=[path], source=files, deferred=True)
     else:
+        from archlint.engine.acceptance.baseline_file import read_baseline
+
         read_baseline(path, load_registry(deferred=True), must_exist=not DISK.is_file(path), files=files)
 
 

@@ -16,8 +16,8 @@ from archlint.engine.reporting import system_name_in
 from archlint.engine.teams.links import Described
 from archlint.files.discovery import Source
 from archlint.files.paths import with_slashes
-from archlint.manifest.layering import EDGE_KEYS
 from archlint.manifest.layers import DEPLOYED, FROM, MISREAD
+from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.routes import item_name
 from archlint.system.build import COMPONENT_SECTIONS
 
