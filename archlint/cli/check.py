@@ -41,15 +41,14 @@ from archlint.cli.sources import (
 from archlint.engine import exit_codes
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.hook import is_hook, is_push
-from archlint.files.shell import shell_words
 from archlint.files.tree import DISK
 from archlint.records import replace
 from archlint.report import FORMATS, TEXT_FORMATS, RenderOptions, render
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
+    from archlint.engine.request import Request
     from archlint.engine.results import Report
-    from archlint.engine.session import Request
     from archlint.queries.changes import ChangedFigures
 
 PROFILES = ("starter", "standard", "strict")
@@ -215,7 +214,7 @@ def command(
     if settings.given("fail_on_not_judged") and new_since is None:
         raise UsageError("--fail-on-not-judged goes with --new-since: it is about the files of a change")
     # After the parameters are known to be right: importing the engine is most of a small run.
-    from archlint.engine.session import Request, exit_code
+    from archlint.engine.request import Request
     from archlint.files.discovery import READ_AT_MOST
 
     formats = {settings.format, *(output.format for output in outputs)}
@@ -269,8 +268,10 @@ def command(
     request = with_sources(request, source, further, objective_for(objective, source))
     if show_accepted:
         return _show_accepted(request, settings, color)
+    # All other output lists or counts the older findings.
+    shows_only_verdict = settings.format == "text" and not (outputs or statistics or show_unknown)
     with progress("checking"):
-        report = _run_checks(request)
+        report = (_pass_unrelated_change(request) if shows_only_verdict else None) or _run_checks(request)
     print_source_errors(report)
     report = replace(report, notes=(*settings.left_out(report), *report.notes))
     if (manual := settings.manual()) is not None:
@@ -294,7 +295,7 @@ def command(
         show_notes(
             [f"{manifest} is not read with --from; `archlint check` reads it, and these files too if it has `from`"]
         )
-    code = exit_code(report, settings.fail_on)
+    code = exit_codes.exit_code(report, settings.fail_on)
     if code and settings.revision is not None and settings.revision.newer.is_hook:
         action = "push" if is_push(os.environ) else "commit"
         to_stderr(f"In an emergency, such as a revert: SKIP=archlint-changes git {action}")
@@ -342,6 +343,14 @@ def _fixable_errors(request: Request, report: Report) -> int:
     return fixable_errors(request)
 
 
+def _pass_unrelated_change(request: Request) -> Report | None:
+    if request.revision is None:
+        return None
+    from archlint.engine.comparing.unrelated_change import report_of_unrelated_change
+
+    return report_of_unrelated_change(request)
+
+
 def _run_checks(request: Request) -> Report:
     from archlint.engine.session import run
 
@@ -355,6 +364,7 @@ def _suggest_from_option(report: Report, request: Request) -> None:
     """Print how to read a path with `--from`, if it is another tool's file and was read as a manifest."""
     if any(finding.code == "MAN002" and not finding.path.partition(".")[2] for finding in report.findings):
         from archlint.cli.hints import source_of
+        from archlint.files.shell import shell_words
 
         for path in request.paths:
             if source := source_of(Path(path)):

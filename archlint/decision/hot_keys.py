@@ -10,9 +10,8 @@ from functools import cache, cached_property
 from archlint.analysis.analyses import Analyses
 from archlint.decision.drafting.fields import Fields
 from archlint.decision.quantities import exact_share
-from archlint.engine.linting import settings_finder
 from archlint.engine.registration import load_registry
-from archlint.engine.request import Request
+from archlint.engine.request import Request, settings_finder
 from archlint.engine.running.outcomes import Raised
 from archlint.engine.running.runner import run_checks
 from archlint.engine.running.subsumption import without_subsumed

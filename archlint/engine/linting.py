@@ -11,7 +11,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.filling import read_settings
 from archlint.engine.acceptance.admission import Admits, admit_all
 from archlint.engine.asking.questions import Questions
-from archlint.engine.configuration.settings import CommandLine, SettingsFinder, SettingsOf, verify_required_plugins
+from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.drafts import Drafts
 from archlint.engine.judging import SystemChecker, all_checks
 from archlint.engine.offers import with_offers_as_info
@@ -23,7 +23,6 @@ from archlint.engine.results import Fault, Report
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS, may_accept_findings
 from archlint.engine.scope import group_by_system
-from archlint.engine.selection import Layer, split_selectors
 from archlint.engine.texts import load_sources, validate_extension_blocks
 from archlint.engine.uncompared_ceilings import uncompared_ceilings, without_limits
 from archlint.files.discovery import Source
@@ -280,22 +279,6 @@ def answer_trials(
         return link_files([load_document(document, known=validation_cache)], Request(report.today), catalogue).analyses
 
     return AnswerTrials(document_of, analyses_of, settings_of, chain(report.findings, report.subsumed))
-
-
-def settings_finder(request: Request, registry: Registry) -> SettingsFinder:
-    """Return the object that finds each manifest's settings, from the command line and the configuration files.
-
-    Raises UsageError if the command line names an unknown selector or profile, or if a required plug-in is missing.
-    """
-    if request.configurations is not None:
-        verify_required_plugins(request.configurations.of_run(), registry)
-    layer = Layer(
-        select=split_selectors(request.select) if request.select else None,
-        extend_select=split_selectors(request.extend_select),
-        ignore=split_selectors(request.ignore),
-    )
-    command_line = CommandLine(layer, request.profile)
-    return SettingsFinder(registry, command_line, request.configurations, request.others.settings_from)
 
 
 def load_catalogue(request: Request) -> Catalogue:

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.engine.linting import load_and_link, settings_finder
+from archlint.engine.linting import load_and_link
 from archlint.engine.registration import load_registry
 from archlint.engine.reporting import build_report
-from archlint.engine.request import Request
+from archlint.engine.request import Request, settings_finder
 from archlint.engine.results import Report
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.teams.accounting import with_others_named, without_findings_in_copies

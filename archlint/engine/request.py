@@ -7,14 +7,17 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from archlint.engine.configuration.settings import CommandLine, SettingsFinder, verify_required_plugins
 from archlint.engine.other_systems import NO_OTHERS, Others
-from archlint.engine.running.runner import CHECK_TIMEOUT
+from archlint.engine.running.time_limit import CHECK_TIMEOUT
+from archlint.engine.selection import Layer, split_selectors
 from archlint.files.discovery import STANDARD_INPUT, Source
 from archlint.files.tree import DISK, Tree
 from archlint.records import dataclass, field, replace
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.search import Configurations
+    from archlint.engine.registry import Registry
     from archlint.files.gitignore import Rules
     from archlint.files.inventory import ProductionPair
     from archlint.files.revision import Revision
@@ -125,3 +128,19 @@ def with_files(request: Request, files: FromFiles) -> Request:
     )
     folder = path if os.path.isdir(path) else os.path.dirname(path)
     return replace(request, from_files=files, stand_in=Source(os.path.join(folder, "archlint.yaml"), STAND_IN_MANIFEST))
+
+
+def settings_finder(request: Request, registry: Registry) -> SettingsFinder:
+    """Return the object that finds each manifest's settings, from the command line and the configuration files.
+
+    Raises UsageError if the command line names an unknown selector or profile, or if a required plug-in is missing.
+    """
+    if request.configurations is not None:
+        verify_required_plugins(request.configurations.of_run(), registry)
+    layer = Layer(
+        select=split_selectors(request.select) if request.select else None,
+        extend_select=split_selectors(request.extend_select),
+        ignore=split_selectors(request.ignore),
+    )
+    command_line = CommandLine(layer, request.profile)
+    return SettingsFinder(registry, command_line, request.configurations, request.others.settings_from)

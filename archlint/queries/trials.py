@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from archlint.analysis.analyses import Analyses
-from archlint.engine.linting import check_sources, settings_finder
+from archlint.engine.linting import check_sources
 from archlint.engine.loading import load_workspace
 from archlint.engine.registration import load_registry
-from archlint.engine.request import Request
+from archlint.engine.request import Request, settings_finder
 from archlint.engine.results import ReportedFinding
 from archlint.engine.teams.reading import read_with_others
 from archlint.files.errors import UsageError

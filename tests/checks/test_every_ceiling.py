@@ -10,8 +10,9 @@ import pytest
 import yaml
 
 from archlint.engine.acceptance.admission import admit_all
-from archlint.engine.linting import check_linked, load_and_link, settings_finder
+from archlint.engine.linting import check_linked, load_and_link
 from archlint.engine.registration import load_registry
+from archlint.engine.request import settings_finder
 from archlint.engine.running.partial_loads import grows_with_load
 from archlint.engine.session import Request
 from archlint.files.discovery import Source

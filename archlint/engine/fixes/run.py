@@ -11,8 +11,9 @@ from archlint.engine.fixes.plan import alternative_to_try
 from archlint.engine.fixes.second_changes import TryValues, complete_fix
 from archlint.engine.fixes.trials import FixTrials
 from archlint.engine.fixes.values import UnfitValueError
-from archlint.engine.linting import Linked, load_and_link, settings_finder
+from archlint.engine.linting import Linked, load_and_link
 from archlint.engine.priority import by_urgency
+from archlint.engine.request import settings_finder
 from archlint.engine.results import TriedFix
 from archlint.engine.trial_budget import TrialBudget
 from archlint.files.live_manifests import is_live
