@@ -15,7 +15,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo test test-quick test-long test-ci test-real test-coverage test-all style lint schemas docs release bench lab clean
+.PHONY: help demo test test-quick test-long test-ci test-real test-coverage test-all style lint schemas budget docs release bench lab clean
 
 help: ## show the targets
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  \1\t\2/p' Makefile | expand -t 14
@@ -65,6 +65,9 @@ lint: style ## style, types and layers
 schemas: $(VENV)/.dev ## regenerate from the code: schemas/, archlint/manifest/fast_path/compiled.py, the manual page
 	$(BIN)/python tools/schemas.py
 	$(BIN)/python tools/manual_page.py
+
+budget: $(VENV)/.dev ## write the work of ordinary runs as the new budget; needs Python 3.11
+	$(BIN)/python tools/work_budget.py
 
 docs: | $(BIN)/python ## build the manual as a site that opens from the disk: build/manual/site/index.html
 	$(PIP) install --editable ".[docs]"
