@@ -18,7 +18,7 @@ from archlint.engine.running import visiting
 from archlint.files import keys
 from archlint.knowledge import catalogue
 
-pytest_plugins = ["tests.needs", "tests.tiers"]
+pytest_plugins = ["tests.command_line", "tests.needs", "tests.tiers"]
 
 # No test has a clock: on a busy machine these two fail tests that are right. Each run draws the same examples.
 settings.register_profile("no-clock", deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow])
@@ -32,6 +32,8 @@ def pytest_configure() -> None:
     os.environ["ARCHLINT_NO_CACHE"] = "1"  # the tests of the cache have folders of their own
     os.environ["ARCHLINT_TODAY"] = "2026-12-29"  # waivers and the support of versions end, and prices age
     os.environ["COLUMNS"] = ""  # readline exports 80, at which reports of child processes would wrap
+    for name in ("ARCHLINT_FORMAT", "NO_COLOR", "FORCE_COLOR"):  # they would change what a command prints
+        os.environ.pop(name, None)
     gc.set_threshold(5_000, 100, 100)
     visiting.NOTHING_TO_COMPUTE = ()  # a division by zero is a fault; test_extremes.py allows it again
     plugins._entry_points_in_folder = read_once(plugins._entry_points_in_folder, sys.path)

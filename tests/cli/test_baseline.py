@@ -13,7 +13,7 @@ from archlint.engine.results import Fault, Report
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from tests.cli.conftest import Run
+    from tests.command_line import Run
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -20,9 +20,9 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.manifest.text.tree import TreeCopy
 from archlint.testing import lint
-from tests.cli import teams
-from tests.cli.teams import BILLING, SHOP
-from tests.cli.test_own_catalogue import TECHNOLOGY
+from tests.engine.teams import teams
+from tests.engine.teams.teams import BILLING, SHOP
+from tests.knowledge.test_own_catalogue import TECHNOLOGY
 
 pytestmark = pytest.mark.tier("ci")
 

@@ -14,7 +14,7 @@ from archlint.cli.guard.old_reports import is_report
 from archlint.report import FORMATS
 
 if TYPE_CHECKING:
-    from tests.cli.conftest import Run
+    from tests.command_line import Run
 
 pytestmark = pytest.mark.tier("ci")
 

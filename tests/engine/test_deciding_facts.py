@@ -15,7 +15,7 @@ from archlint.manifest.text.tree import TreeCopy
 from archlint.manifest.text.writing import flow
 from archlint.plugin import WARNING
 from archlint.testing import lint
-from tests.checks.additions import SPECS, elements_of
+from tests.checks.properties.additions import SPECS, elements_of
 from tests.fixture_cases import all_cases
 
 RISKS = (

@@ -1,0 +1,129 @@
+"""A finding is fixed only if its thing still does its work, and the risk is gone."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from tests.checks.changes.test_lost_links import cluster, project, service, workload
+from tests.checks.changes.test_weakened_safeguards import change
+from tests.engine.comparing.test_gate import FILES, codes, commit, gate, repository, write  # noqa: F401
+from tests.engine.comparing.test_gate_properties import SYSTEMS, read
+
+pytestmark = pytest.mark.tier("ci")
+
+# ruff: noqa: F811
+BLOCK = r"(?m)^( +)[\w-]+:\n(?=(?:\1 .*\n)*?\1 {1,4}%s)(?:\1 .*\n|\n)+"
+RETIREMENTS = {
+    "object": (r"(?m)^apiVersion: .*\nkind: (Deployment|StatefulSet|DaemonSet|CronJob|Ingress)\n(?:(?!---).*\n)*", ""),
+    "service": (r"(?m)^  [\w-]+:\n(?=(?:    .*\n)*?    (?:image|build):)(?:    .*\n|\n)+", ""),
+    "function": (BLOCK % r"Type: AWS::(?:Serverless::Function|Lambda::EventSourceMapping|ECS::Service)\n", ""),
+    "event": (BLOCK % r"Type: (?:SQS|SNS|Schedule|DynamoDB|Api|HttpApi)\n", ""),
+    "resource": (r'(?ms)^resource "aws_(ecs_service|lambda_function|lambda_event_source_mapping)" .*?^}\n', ""),
+    "count": (r"\b(replicas|replicaCount|desired_count)( *[:=] )[1-9]\d*", r"\1\g<2>0"),
+    "schedule": (r"(?m)^(  )(schedule: .*\n)", r"\1\2\1suspend: true\n"),
+}
+"""How to delete or switch off one workload or trigger: a pattern, and what takes its place."""
+EXAMPLES = {name: SYSTEMS[name] for name in ("shop", "notes", "orders", "tasks")}
+EXAMPLES["bookshop"] = read("examples/bookshop")
+
+
+def retirements(files: dict[str, str]) -> Iterator[tuple[str, str, str]]:
+    """Yield a title, a file and its new text for each."""
+    for name, text in files.items():
+        for kind, (pattern, replacement) in RETIREMENTS.items():
+            for match in re.finditer(pattern, text):
+                line = text.count("\n", 0, match.start()) + 1
+                yield (
+                    f"{kind} at {name}:{line}",
+                    name,
+                    text[: match.start()] + match.expand(replacement) + text[match.end() :],
+                )
+
+
+@pytest.mark.tier("ci", one_in=3)
+@pytest.mark.parametrize("system", EXAMPLES)
+def test_to_delete_or_switch_off_one_workload_or_trigger_fixes_nothing(archlint, system):
+    files = EXAMPLES[system]
+    commit(files)
+    options = () if "archlint.yaml" in files else FILES
+    edits = list(retirements(files))
+    assert edits
+    for title, name, text in edits:
+        write(files | {name: text})
+        result = archlint("check", *options, "--new-since", "HEAD", "--format", "concise")
+        assert result.code != 3, result.err
+        assert not re.search(r"\d+ fixed", result.out), title
+
+
+MANIFEST = """\
+archlint: 1
+system: {name: shop, slo: 99.9%}
+services:
+  web: {replicas: 4, deploy: {strategy: recreate}, calls: [{to: db, pool: {size: 10}}]}
+  export: {replicas: 4, deploy: {strategy: recreate}, calls: [{to: db, pool: {size: 30}}]}
+datastores:
+  db: {technology: postgresql, connections: {max: 100}}
+"""
+EXPORT = re.compile(r"  export: .*\n")
+
+
+@pytest.mark.parametrize(
+    ("edited", "is_fixed"),
+    [
+        (MANIFEST.replace("size: 30", "size: 5"), True),
+        (EXPORT.sub("", MANIFEST), False),
+        (MANIFEST.replace("export: {replicas: 4", "export: {replicas: 0"), False),
+        (EXPORT.sub("", MANIFEST).replace("max: 100", "max: 400"), True),
+    ],
+)
+def test_a_limit_is_fixed_by_a_repair_and_not_by_the_end_of_its_client(gate, edited, is_fixed):
+    commit({"archlint.yaml": MANIFEST})
+    Path("archlint.yaml").write_text(edited, encoding="utf-8")
+    assert not gate()
+    assert bool(gate.report["since"]["fixed"]) == is_fixed
+
+
+def store(image: str, container: str = "", pod: str = "") -> dict[str, str]:
+    return cluster(workload("db", image, container, count="<1|2>", pod=pod), service("db", "5432"))
+
+
+@pytest.mark.parametrize(
+    ("files", "is_split"),
+    [
+        (store("postgres:17"), True),
+        (store("mysql:8", pod="initContainers: [{name: a, image: busybox, command: [chown, mysql, /data]}]"), True),
+        (store("redis:7", "args: [--appendonly, 'yes']"), True),
+        (store("mongo:8"), True),
+        (store("redis:7", "args: [redis-server, --requirepass, '${PASSWORD}']"), True),
+        (
+            project(
+                db="image: postgres, env_file: absent.env, volumes: ['./a:/docker-entrypoint-initdb.d'], scale: <1|2>"
+            ),
+            True,
+        ),
+        (project(db="image: redis, volumes: ['./redis.conf:/etc/redis.conf'], scale: <1|2>"), False),
+        (project(db="image: 'postgres:17', volumes: ['./pg:/var/lib/postgresql/data'], scale: <1|2>"), True),
+        (store("mongo:8", "args: [mongod, --replSet, a]"), False),
+        (store("redis:7", "args: [--cluster-enabled, 'yes']"), False),
+        (store("postgres:17", "command: [/scripts/start.sh]"), False),
+        (store("mysql:8", pod="initContainers: [{name: clone, image: xtrabackup}]"), False),
+        (store("bitnami/postgresql", "env: [{name: POSTGRESQL_REPLICATION_MODE, value: slave}]"), False),
+        (store("zalando/spilo-17"), False),
+        (store("memcached:1"), False),
+    ],
+)
+def test_copies_of_a_store_that_do_not_replicate_are_no_repair(gate, files, is_split):
+    change(files)
+    assert ("OPS115" in codes(gate(*FILES))) == is_split
+    assert not (is_split and gate.report["since"]["fixed"])
+
+
+def test_copies_of_a_scheduler_are_no_repair(gate):
+    beat = workload("beat", container="command: [celery, beat]", count="<1|3>")
+    change(cluster(beat.replace("StatefulSet", "Deployment")))
+    assert "OPS098" in codes(gate(*FILES))
+    assert not gate.report["since"]["fixed"]

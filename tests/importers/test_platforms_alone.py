@@ -1,0 +1,67 @@
+"""The shared parts of a platform are judged without its applications, and come first on the screen."""
+
+import re
+
+import pytest
+
+from tests.cli import test_init_live
+from tests.cli.test_init_live import SQL, exposed
+
+run = test_init_live.run
+pytestmark = pytest.mark.tier("ci")
+
+CHECK = ("check", "--from", "auto", ".", "--objective", "99.9%")
+NETWORK = """\
+resource "aws_subnet" "public" {
+  count             = 3
+  availability_zone = %(zones)s[count.index]
+}
+resource "aws_subnet" "private" {
+  count             = 3
+  availability_zone = %(zones)s[count.index]
+}
+resource "aws_nat_gateway" "out" {
+  count     = %(gateways)d
+  subnet_id = aws_subnet.public[count.index].id
+}
+resource "aws_route_table" "private" {
+  count = 3
+  route {
+    cidr_block     = "0.0.0.0/0"
+    nat_gateway_id = element(aws_nat_gateway.out, count.index).id
+  }
+}
+resource "aws_route_table_association" "private" {
+  count          = 3
+  subnet_id      = aws_subnet.private[count.index].id
+  route_table_id = aws_route_table.private[count.index].id
+}
+"""
+
+
+@pytest.mark.parametrize(
+    ("zones", "gateways", "is_reported"),
+    [
+        ('["a", "b", "c"]', 1, True),
+        ("data.aws_availability_zones.all.names", 1, True),
+        ('["a", "b", "c"]', 3, False),
+        ('["a", "a", "a"]', 1, False),
+    ],
+)
+def test_one_nat_gateway_for_several_zones_needs_no_workload(run, zones, gateways, is_reported):
+    screen = run({"main.tf": NETWORK % {"zones": zones, "gateways": gateways}}, *CHECK)
+    assert ("is the only NAT gateway of subnets in 3 zones" in screen) == is_reported
+
+
+def test_single_databases_come_before_one_block_with_the_practices_of_pods(run):
+    stores = {
+        "a.tf": SQL.replace("REGIONAL", "ZONAL"),
+        "b.tf": 'resource "aws_db_instance" "b" {\n  multi_az = false\n}\n',
+    }
+    pods = exposed("desk", 3, "ferry.org") | exposed("maps", 2, "maps.ferry.org")
+    screen = run(stores | pods, *CHECK, "--select", "LAW120,LIM190")
+    assert re.findall(r"(?m)^\S+ warning ([A-Z]+\d+)", screen) == ["LAW120", "LAW120", "LIM190"]
+    concise = run({}, *CHECK, "--select", "LIM190", "--format", "full")
+    rules = set(re.findall(r"LIM190/(?:requests|memory-limit|readiness-probe|spread|disruption-budget)", concise))
+    assert len(rules) == 5
+    assert rules <= set(re.findall(r"LIM190/[\w-]+", screen))
