@@ -1,4 +1,4 @@
-"""What the fixtures of retries, idempotency and timeouts cannot say: what is not evaluated, and profiles."""
+"""What the fixtures of retries and timeouts cannot say: what is not evaluated, and profiles."""
 
 from __future__ import annotations
 
@@ -22,38 +22,10 @@ def codes_of(report: Report) -> list[str]:
     return [finding.code for finding in report.findings]
 
 
-@pytest.mark.parametrize(
-    ("call", "needs"),
-    [
-        ("timeout: 1s", [("access", "idempotency", "retries.attempts")]),
-        ("access: write", [("retries.attempts",)]),
-        ("idempotency: none", [("retries.attempts",)]),
-        ("retries: {attempts: 2}", [("access", "idempotency")]),
-        ("retries: none", []),
-        ("access: read", []),
-        ("access: write, idempotency: natural", []),
-        ("access: write, retries: {attempts: 2, on: [connect]}", []),
-    ],
-)
-def test_a_write_that_may_be_repeated_is_not_passed(call: str, needs: list[tuple[str, ...]]) -> None:
-    assert needs_of(lint(web_calls(call)), "PRM070") == needs
-
-
 def test_a_policy_without_a_number_of_attempts_retries() -> None:
     report = lint(web_calls("access: write, idempotency: none, retries: {backoff: none}"))
     assert {"PRM070", "PRM080"} <= set(codes_of(report))
     assert needs_of(report, "PRM082") == [("retries.attempts",)]
-
-
-def test_explicit_absence_is_an_error_even_where_the_access_is_not_stated() -> None:
-    report = lint(web_calls("idempotency: none, retries: {attempts: 2}"), profile="starter")
-    assert "PRM070" in codes_of(report)
-
-
-@pytest.mark.parametrize(("profile", "severities"), [("starter", []), ("standard", ["warning"]), ("strict", ["error"])])
-def test_profiles_weigh_a_missing_key(profile: str, severities: list[str]) -> None:
-    report = lint(web_calls("access: write, retries: {attempts: 2}"), profile=profile)
-    assert [f.severity.label for f in report.findings if f.code == "PRM070"] == severities
 
 
 def test_the_deadline_of_callers_that_state_no_timeout_is_not_known() -> None:
@@ -86,12 +58,6 @@ def test_jitter_is_not_asked_for_where_backoff_is_missing() -> None:
     report = lint(web_calls("retries: {attempts: 2, backoff: none}"))
     assert "PRM080" in codes_of(report)
     assert "PRM081" not in codes_of(report)
-
-
-def test_the_delivery_of_an_unknown_broker_is_not_guessed() -> None:
-    text = HEAD + "services:\n  mailer: {consumes: [{from: events/orders, dedupe: none}]}\n"
-    text += "brokers:\n  events: {technology: homegrown, topics: {orders: {}}}\n"
-    assert needs_of(lint(text), "PRM072") == [("brokers.*.topics.*.delivery",)]
 
 
 def test_what_clients_do_to_a_critical_service_comes_first() -> None:

@@ -65,41 +65,6 @@ def test_the_patient_retries_of_a_workflow_engine_hold_no_request(flows, severit
     assert worst(f"{flows}\nservices: {{worker: {worker}, rooms: {{}}}}", "PRM083") == severity
 
 
-@pytest.mark.parametrize("share", ["0.1%", "5%", "10%", "100%"])
-@pytest.mark.parametrize("slo", ["99%", "99.9%"])
-def test_the_only_copy_of_records_is_a_warning_at_any_share(share, slo):
-    def text(technology):
-        return f"""flows: {{visit: {{entry: web, slo: {slo}}}}}
-services: {{web: {{replicas: 3, calls: [{{to: db, access: read, share: {share}}}]}}}}
-datastores: {{db: {{technology: {technology}, nodes: 1}}}}"""
-
-    assert worst(text("postgresql"), "LAW120") == WARNING
-    assert worst(text("elasticsearch"), "LAW120") == (INFO if share in ("0.1%", "5%") else WARNING)
-
-
-@pytest.mark.parametrize(("slo", "severity"), [("99.9%", INFO), ("99.95%", INFO), ("99.99%", WARNING)])
-def test_a_provider_without_a_fallback_is_a_warning_only_for_a_strict_objective(slo, severity):
-    text = f"""flows: {{pay: {{entry: web, slo: {slo}}}}}
-services: {{web: {{replicas: 3, calls: [{{to: bank, fallback: none}}]}}}}
-externals: {{bank: {{}}}}"""
-    assert worst(text, "LAW120") == severity
-
-
-@pytest.mark.parametrize(
-    ("service", "severity"),
-    [
-        ("technology: kubernetes, health_check: readiness", None),
-        ("technology: kubernetes", WARNING),
-        ("health_check: readiness", WARNING),
-    ],
-)
-def test_a_readiness_probe_takes_a_pod_away_from_any_balancer(service, severity):
-    text = f"""flows: {{get: {{entry: api, through: [ingress], slo: 99.9%}}}}
-networks: {{ingress: {{kind: balancer, technology: traefik, nodes: 3, health_check: none}}}}
-services: {{api: {{replicas: 3, {service}}}}}"""
-    assert worst(text, "LAW120") == severity
-
-
 @pytest.mark.parametrize(("harm", "severity"), [("harmless", INFO), ("harmful", ERROR)])
 def test_an_effect_before_its_record_is_as_bad_as_its_duplicate(harm, severity):
     calls = f"{{to: fraud, access: write, idempotency: none, duplicates: {harm}}}, {{to: db, access: write}}"

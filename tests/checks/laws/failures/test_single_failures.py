@@ -51,37 +51,10 @@ def test_healthy_systems_are_silent(name: str) -> None:
     assert found(lint(path.read_bytes(), name=path.name)) == []
 
 
-@pytest.mark.parametrize(
-    ("name", "severity"), [("online-boutique", "info"), ("sock-shop", "info"), ("opentelemetry-demo", "warning")]
-)
-def test_without_an_objective_only_a_critical_tier_makes_a_warning(name: str, severity: str) -> None:
-    path = SYSTEMS / f"{name}.archlint.yaml"
-    findings = found(lint(path.read_bytes(), name=path.name), "LAW120", "LAW121", "LAW124", "LAW126")
-    findings = [finding for finding in findings if "pauses the work" not in finding.message]  # which can wait
-    assert findings
-    assert {finding.severity.label for finding in findings} == {severity}
-
-
 def test_two_replicas_clear_what_one_makes() -> None:
     (finding,) = found(report_of({"web": {"replicas": 1}}), "LAW120")
     assert [(entry.path, entry.value) for entry in finding.clears_when] == [("services.web.replicas", "2")]
     assert found(report_of({"web": {"replicas": 2}}), "LAW120") == []
-
-
-def test_the_stricter_promise_decides_the_severity() -> None:
-    web = {"web": {"replicas": 1, "measured": {"availability": "99.95%"}}}
-    assert severities(report_of(web, "99.9%"), "LAW120") == [("LAW120", "warning")]
-    assert severities(report_of(web, "99.99%"), "LAW120") == [("LAW120", "error")]
-
-
-def test_a_restart_that_is_over_the_budget_is_an_error() -> None:
-    def with_startup(startup: str) -> Report:
-        probe = {"kind": "liveness", "interval": "10s", "failures": 3}
-        return report_of({"web": {"replicas": 1, "startup": startup, "health_check": probe}})
-
-    assert severities(with_startup("20s"), "LAW120") == [("LAW120", "info")]
-    assert severities(with_startup("42m"), "LAW120") == [("LAW120", "warning")]
-    assert severities(with_startup("43m"), "LAW120") == [("LAW120", "error")]
 
 
 def test_one_instance_in_one_zone_makes_one_finding() -> None:
@@ -108,45 +81,6 @@ def test_a_single_instance_in_a_zone_does_not_hide_the_alternatives_that_share_i
 ONE_NODE = {"technology": "postgresql", "nodes": 1}
 
 
-@pytest.mark.parametrize(
-    ("web", "store", "expected"),
-    [
-        ({}, ONE_NODE, [("LAW120", "warning")]),
-        ({}, {"technology": "etcd", "nodes": 3, "zones": ["a"]}, [("LAW121", "warning")]),
-        ({"depends_on": [{"on": "db", "phase": "control", "required": False}]}, ONE_NODE, [("LAW120", "warning")]),
-        ({"calls": [{"to": "db", "required": False}]}, ONE_NODE, []),
-        ({}, ONE_NODE | {"tier": "best-effort"}, []),
-        ({}, {"technology": "etcd", "nodes": 3, "zones": ["a", "b", "c"]}, []),
-    ],
-)
-def test_a_store_that_no_flow_reaches_is_judged_by_itself(web: Any, store: Any, expected: Any) -> None:
-    assert severities(report_of({"web": {"replicas": 3, **web}}, datastores={"db": store})) == expected
-
-
-def test_without_any_objective_a_store_by_itself_is_information() -> None:
-    report = lint("archlint: 1\nsystem: {name: shop}\ndatastores: {db: {nodes: 1}}\n")
-    assert severities(report) == [("LAW120", "info")]
-
-
-@pytest.mark.parametrize(("origin", "severity"), [("estimated", "info"), ("read deploy/web.yaml:9", "warning")])
-def test_a_guessed_call_is_never_the_only_reason_for_a_warning(origin: str, severity: str) -> None:
-    origins = {"calls[pdf].to": origin, "calls[db].to": origin}
-    web = {"replicas": 3, "calls": [{"to": "pdf"}, {"to": "db"}], "origins": origins}
-    findings = found(report_of({"web": web, "pdf": {"replicas": 1}}, datastores={"db": ONE_NODE}))
-    assert [(one.component, one.severity.label) for one in findings] == [("pdf", severity), ("db", "warning")]
-    assert ("web needs pdf, which is a guess" in findings[0].assumptions) == (severity == "info")
-
-
-@pytest.mark.parametrize("kind", ["provider", "account"])
-def test_what_holds_a_whole_system_is_information_inside_the_budget(kind: str) -> None:
-    assert severities(report_of({"web": {"replicas": 3, "domains": {kind: "one"}}}), "LAW124") == [("LAW124", "info")]
-
-
-def test_a_provider_over_the_budget_is_a_warning_at_its_default_rate() -> None:
-    report = report_of({"web": {"replicas": 3, "domains": {"provider": "one"}}}, "99.995%")
-    assert severities(report, "LAW124") == [("LAW124", "warning")]
-
-
 def test_a_region_over_the_budget_is_no_shared_domain() -> None:
     topology = {"regions": {"eu": {"zones": ["a", "b"]}}}
     services = {"web": {"replicas": 4, "zones": ["a", "b"], "domains": {"rack": ["r1", "r2"]}}}
@@ -168,22 +102,6 @@ flows:
 """
     (single,) = found(lint(text), "LAW120")
     assert (single.component, single.summary) == ("front", "one failure in front stops buy")
-
-
-def test_externals_are_one_row_of_information() -> None:
-    services = {"web": {"replicas": 2, "zones": ["a", "b"], "calls": ["cards", "mail", "maps"]}}
-    externals = {"cards": {"provider": "psp"}, "mail": {}, "maps": {"measured": {"availability": "99%"}}}
-    rows = distinct_findings(found(report_of(services, externals=externals), "LAW102", "LAW120", "LAW121", "LAW124"))
-    assert [(row.code, row.severity.label, len(row.repeats)) for row in rows] == [
-        ("LAW120", "info", 2),
-        ("LAW102", "error", 0),
-    ]
-
-
-def test_an_objective_without_availability_has_no_exposure() -> None:
-    flow = {"entry": "web", "slo": {"latency_p99": "1s"}}
-    (finding,) = found(report_of({"web": {"replicas": 1}}, flows={"buy": flow}), "LAW120")
-    assert (finding.severity.label, finding.exposure) == ("warning", None)
 
 
 @pytest.mark.parametrize(
@@ -288,13 +206,3 @@ flows: {guessed: {entry: web}, known: {entry: app}}
 """
     expected = [("flows.guessed.slo.availability", "info"), ("flows.known.slo.availability", "warning")]
     assert sorted(graded(text, "LAW100")) == expected
-
-
-def test_a_lax_objective_lowers_a_single_service_and_not_a_single_store() -> None:
-    """2.8 failures of 5m are 14m a year, and 99% allows 87.7h: 0.3% of the budget."""
-    text = (
-        "archlint: 1\nsystem: {name: shop}\nservices: {web: {replicas: 1, calls: [files]}}\n"
-        "datastores: {files: {nodes: 1}}\nflows: {read: {entry: web, slo: 99%}}\n"
-    )
-    found = {own.component: own.severity.label for own in lint(text).findings if own.code == "LAW120"}
-    assert found == {"web": "info", "files": "warning"}

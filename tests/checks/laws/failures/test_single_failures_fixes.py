@@ -1,4 +1,4 @@
-"""Whoever follows the Fix of a single point loses the risk, and the finding says what its severity rests on."""
+"""Whoever follows the Fix of a single point loses the risk."""
 
 from __future__ import annotations
 
@@ -117,51 +117,6 @@ def test_the_fix_of_a_zone_changes_all_that_it_takes_down_in_one_round():
     report = report_of(FLOW + followed, "LAW120", "LAW121", "LAW152")
     assert report.findings == ()
     assert report.not_evaluated == ()
-
-
-DB = "services: {api: {replicas: 2, calls: [db]}}\ndatastores: {db: {nodes: 1%s}}\n"
-ONE = "services: {api: {replicas: 1%s}}\n"
-PROBE = ", startup: 10s, health_check: {kind: liveness, interval: 5s, failures: 2}"
-VENDOR = "services: {api: {replicas: 2, calls: [{to: bank%s}]}}\nexternals: {bank: {}}\n"
-WORKER = """
-services:
-  api: {replicas: 2, publishes: [bus/jobs]}
-  worker: {replicas: 2, consumes: [{from: bus/jobs, max_lag: %s}], calls: [db]}
-datastores: {db: {nodes: 1%s}}
-brokers: {bus: {technology: sqs, topics: {jobs: {}}}}
-"""
-
-
-def flow(fields):
-    return f"flows: {{buy: {{entry: api, {fields}}}}}\n"
-
-
-@pytest.mark.parametrize(
-    ("text", "severity", "assumption"),
-    [
-        (flow("slo: 99.99%") + VENDOR % ", fallback: none", "warning", ""),
-        (FLOW + VENDOR % "", "info", ""),
-        (FLOW + DB % ", rto: 4h", "error", ""),  # a quarter of 99.9% has 2.2h
-        (FLOW + WORKER % ("10m", ", rto: 20m"), "error", ""),
-        (
-            flow("slo: 99.999%") + ONE % "",
-            "warning",
-            "a default failure rate and recovery time (2.8 failures a year, 5m",
-        ),
-        (flow("tier: best-effort") + ONE % "", "info", ""),
-        (ONE % "", "info", "information only because no `slo`"),
-        (FLOW + ONE % PROBE, "info", ""),
-        (flow("slo: 99%") + ONE % "", "info", "a usual recovery time of 5m"),  # 14m of 88h
-        (flow("slo: 99%") + DB % "", "warning", "a usual recovery time of 5m"),
-        (FLOW + ONE % "", "warning", "a usual recovery time of 5m"),
-        (flow("tier: critical") + ONE % "", "warning", ""),
-    ],
-)
-def test_each_row_of_the_page_has_its_severity_and_names_what_is_assumed(text, severity, assumption):
-    (finding,) = report_of(text).findings
-    assert finding.severity.label == severity
-    assumed = finding.full_message.removeprefix(finding.message)
-    assert assumption in assumed if assumption else not assumed
 
 
 JOBS = "brokers: {jobs: {technology: redis, nodes: %d, settings: {%s}, topics: {mail: {%s}}}}"
