@@ -57,6 +57,33 @@ def test_checks_and_schemas_are_links_inside_the_package() -> None:
         assert (ROOT / "archlint" / name).resolve() == ROOT / name
 
 
+def files_with_tests(package: str) -> list[Path]:
+    """Return the test files of a package, relative to `tests`. Properties over the whole package are left out."""
+    folder = Path("tests", package)
+    files = [file for file in tracked() if file.is_relative_to(folder) and file.match("test_*.py")]
+    return [file.relative_to("tests") for file in files if file.parent != folder / "properties"]
+
+
+def is_named_after_code(file: Path) -> bool:
+    """Return whether the name starts with that of a module or of its folder, or is the first word of modules."""
+    source = ROOT / "archlint" / file.parent
+    subject = file.stem.removeprefix("test_")
+    names = [source.name, *(module.stem.rstrip("_") for module in source.glob("[a-z]*.py"))]
+    return any(f"{subject}_".startswith(f"{name}_") or name.startswith(f"{subject}_") for name in names)
+
+
+@pytest.mark.parametrize("package", ["checks", "cli", "engine"])
+def test_the_folders_of_tests_mirror_the_source(package: str) -> None:
+    folders = {file.parent for file in files_with_tests(package)}
+    assert folders
+    assert [folder for folder in folders if not (ROOT / "archlint" / folder / "__init__.py").is_file()] == []
+
+
+@pytest.mark.parametrize("package", ["checks", "cli"])
+def test_a_file_of_tests_is_named_after_its_module(package: str) -> None:
+    assert [file for file in files_with_tests(package) if not is_named_after_code(file)] == []
+
+
 @pytest.mark.tier("ci")
 def test_no_tracked_file_names_a_path_of_a_machine() -> None:
     named = [f"{file}: {found.group()}" for file in tracked() for found in MACHINE_PATH.finditer(text_of(file))]
