@@ -5,6 +5,7 @@ released_names.txt has a line for each module of commits 4299738 and 7ea7c1c4: `
 """
 
 import datetime
+import hashlib
 import inspect
 import subprocess
 import sys
@@ -78,6 +79,11 @@ def fault_of(module, entry):
     except (AssertionError, AttributeError, TypeError) as error:
         return f"{entry}: {str(error).splitlines()[0]}"
     return None
+
+
+def test_the_list_never_changes():
+    """A new public name goes to docs/reference/plugin-api.md. An old one that moves goes to compat/moved.py."""
+    assert hashlib.sha256("\n".join(LISTED).encode()).hexdigest()[:16] == "98d0d575773724fc"
 
 
 @pytest.mark.tier("ci")
