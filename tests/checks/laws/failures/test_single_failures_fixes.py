@@ -1,0 +1,152 @@
+"""Whoever follows the Fix of a single point loses the risk."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+import yaml
+
+from archlint.testing import lint, passes, reports, whole
+
+FLOW = "flows: {buy: {entry: api, slo: 99.9%}}\n"
+
+
+def report_of(text, *codes):
+    report = lint(whole(text), select=codes or ("LAW120",))
+    assert not report.faults
+    assert not [finding.message for finding in report.findings if finding.code.startswith("MAN")]
+    return report
+
+
+def fields_in(remedy):
+    """Return the fields that a Fix tells to write, with the count of its nodes."""
+    fields = {"nodes": int(re.search(r"Run (\d) or more", remedy)[1])}
+    for quoted in re.findall(r"`([^`]+: [^`]+)`", remedy):
+        fields |= yaml.safe_load(f"{{{quoted}}}")
+    return fields
+
+
+def with_store(section, store):
+    services = {"api": {"replicas": 3, "calls": [{"to": "db", "access": "write"}]}}
+    return FLOW + yaml.safe_dump({"services": services, section: {"db": store}})
+
+
+def with_broker(broker, topic):
+    services = {"api": {"replicas": 3, "publishes": [{"to": "bus/orders", "on_failure": "fail"}]}}
+    return FLOW + yaml.safe_dump({"services": services, "brokers": {"bus": {**broker, "topics": {"orders": topic}}}})
+
+
+def assert_survives(text):
+    report = report_of(text)
+    assert [finding.message for finding in report.findings] == []
+    assert report.not_evaluated == ()
+
+
+@pytest.mark.parametrize(
+    ("section", "technology", "words"),
+    [
+        ("datastores", "postgresql", "standby"),
+        ("datastores", "mysql", "standby"),
+        ("datastores", "our-own-store", "standby"),
+        ("datastores", "rds", "provider fails over"),
+        ("datastores", "aurora", "provider fails over"),
+        ("datastores", "mongodb", "one cluster"),
+        ("datastores", "etcd", "one cluster"),
+        ("datastores", "cassandra", "one cluster"),
+        ("datastores", "elasticsearch", "one cluster"),
+        ("datastores", "cockroachdb", "one cluster"),
+        ("datastores", "redis", "Sentinel"),
+        ("caches", "valkey", "Sentinel"),
+        ("caches", "elasticache", "provider fails over"),
+        ("caches", "memorystore", "standby"),
+    ],
+)
+def test_the_fix_of_a_single_store_gives_copies_that_replace_each_other(section, technology, words):
+    store = {"technology": technology, "nodes": 1}
+    (finding,) = report_of(with_store(section, store)).findings
+    assert words in finding.remedy
+    assert_survives(with_store(section, store | fields_in(finding.remedy)))
+
+
+@pytest.mark.parametrize("technology", ["kafka", "redpanda", "rabbitmq", "nats", "pulsar", "redis"])
+def test_the_fix_of_a_single_broker_replicates_its_queues(technology):
+    broker = {"technology": technology, "nodes": 1}
+    (finding,) = report_of(with_broker(broker, {})).findings
+    fields = fields_in(finding.remedy)
+    topic = {name: fields.pop(name) for name in ("replication_factor", "min_insync_replicas") if name in fields}
+    report = report_of(with_broker(broker | fields, topic))
+    assert report.findings == ()
+    assert [group.needs for group in report.not_evaluated if technology != "redis"] == []
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        with_store("datastores", {"technology": "sqlite", "nodes": 1}),
+        with_store("caches", {"technology": "memcached", "nodes": 1}),
+        FLOW + "services: {api: {replicas: 1, stateful: true}}",
+    ],
+)
+def test_what_cannot_replicate_is_not_told_to_start_with_more_instances(text):
+    (finding,) = report_of(text).findings
+    assert not finding.remedy.startswith("Run")
+
+
+ZONE = """
+services:
+  api: {replicas: 3, zones: %(two)s, calls: [s1, s2, s3, s4, db, locks]}
+  s1: {replicas: 2, zones: %(two)s}
+  s2: {replicas: 2, zones: %(two)s}
+  s3: {replicas: 2, zones: %(two)s}
+  s4: {replicas: 2, zones: %(two)s}
+datastores:
+  db: {technology: postgresql, nodes: 2, zones: %(two)s, failover: {automatic: true%(scope)s}}
+  locks: {technology: etcd, nodes: 3, zones: %(three)s}
+"""
+
+
+def test_the_fix_of_a_zone_changes_all_that_it_takes_down_in_one_round():
+    (finding,) = report_of(FLOW + ZONE % {"two": "[a]", "three": "[a]", "scope": ""}, "LAW121").findings
+    assert finding.remedy == (
+        "Spread api, s1, s2, s3, s4 and db over 2 or more zones (`zones: [a, b]`). "
+        "Let db fail over to another zone (`failover.scope: zone`), and test that (`failover.proven`). "
+        "Spread locks evenly over 3 zones (`zones: [a, b, c]`), so that none holds half of the members."
+    )
+    followed = ZONE % {"two": "[a, b]", "three": "[a, b, c]", "scope": ", scope: zone"}
+    report = report_of(FLOW + followed, "LAW120", "LAW121", "LAW152")
+    assert report.findings == ()
+    assert report.not_evaluated == ()
+
+
+JOBS = "brokers: {jobs: {technology: redis, nodes: %d, settings: {%s}, topics: {mail: {%s}}}}"
+
+
+@pytest.mark.parametrize(
+    ("nodes", "settings"), [(1, ""), (1, 'appendonly: "no", save: ""'), (1, 'appendonly: "yes"'), (3, "")]
+)
+def test_jobs_in_a_redis_broker_are_at_risk_as_in_a_cache(nodes, settings):
+    cache = f"caches: {{jobs: {{technology: redis, nodes: {nodes}, settings: {{{settings}}}, holds_jobs: true}}}}"
+    in_cache = [(finding.severity, finding.message) for finding in report_of(cache, "LIM131").findings]
+    in_broker = [
+        (finding.severity, finding.message) for finding in report_of(JOBS % (nodes, settings, ""), "LIM131").findings
+    ]
+    assert in_broker == in_cache
+    assert bool(in_broker) == (nodes == 1 and "yes" not in settings)
+
+
+def test_a_redis_broker_that_keeps_no_messages_loses_no_jobs():
+    assert report_of(JOBS % (1, "", "delivery: at-most-once"), "LIM131").findings == ()
+
+
+@pytest.mark.parametrize("technology", ["qdrant", "solr", "typesense", "weaviate"])
+def test_a_store_that_forms_a_cluster_gets_three_nodes_and_no_standby(technology: str) -> None:
+    text = f"""
+flows: {{find: {{entry: web, slo: 99.9%}}}}
+services: {{web: {{replicas: 2, calls: [index]}}}}
+datastores: {{index: {{technology: {technology}, FIELDS}}}}
+"""
+    (finding,) = reports("LAW120", text.replace("FIELDS", "nodes: 1"))
+    assert "standby" not in finding.remedy
+    assert "`nodes: 3` and `replication: {mode: quorum, factor: 3}`" in finding.remedy
+    passes("LAW120", text.replace("FIELDS", "nodes: 3, replication: {mode: quorum, factor: 3}"))
