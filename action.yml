@@ -52,11 +52,39 @@ runs:
         PYTHONPATH: ""
         PLUGINS: ${{ inputs.plugins }}
       run: |
-        packages=("$GITHUB_ACTION_PATH")
+        packages=("${GITHUB_ACTION_PATH}[rules]")
         while IFS= read -r line; do
           if [[ -n "$line" ]]; then packages+=("$line"); fi
         done <<< "$PLUGINS"
-        "$PYTHON" -P -m pip install --quiet --disable-pip-version-check --target "$RUNNER_TEMP/archlint" "${packages[@]}"
+
+        # No byte code: a check compiles the few modules that it imports.
+        install_with_pip() {
+          "$PYTHON" -P -m pip install --quiet --disable-pip-version-check --no-compile "$@"
+        }
+
+        # uv is quicker, but reads no setting of pip. It gets each as an option, and fails on one that it does not know.
+        install_with_uv() {
+          if grep -q '^ *-' <<< "$PLUGINS"; then return 1; fi # options for pip
+          options=$(PIP_QUIET=0 "$PYTHON" -P -m pip config list | "$PYTHON" -P -c '
+        import ast, re, sys
+        harmless = "cache|timeout|retries|quiet|progress|compile|version-check|root-user|break-system|config-file"
+        settings = {}
+        for name, value in re.findall(r"(?m)^(?:global|install|:env:)\.(.*?)=(.*)", sys.stdin.read()):
+            if not re.search(harmless, name) and settings.setdefault(name, value) != value:
+                sys.exit(f"pip has two values for {name}, so uv is not used")
+        for name, value in settings.items():
+            for word in ast.literal_eval(value).split():
+                print(f"--{name}={word}")
+        ' | tr -d '\r') || return
+          uv=$(mktemp -d "$RUNNER_TEMP/uv.XXXXXX")
+          install_with_pip --target "$uv" uv==0.13.15 || return
+          # As pip does, trust the certificates of the system, and take the best version of all indexes.
+          "$uv/bin/uv" pip install --quiet --no-config --no-sources --cache-dir "$uv/cache" \
+            --python "$PYTHON" --system-certs --index-strategy unsafe-best-match $options "$@"
+        }
+
+        arguments=(--target "$RUNNER_TEMP/archlint" "${packages[@]}")
+        install_with_uv "${arguments[@]}" || install_with_pip "${arguments[@]}"
     - name: Check
       shell: bash
       working-directory: ${{ inputs.working-directory }}

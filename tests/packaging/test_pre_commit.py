@@ -226,6 +226,21 @@ def test_a_risky_manifest_stops_the_commit(user: User) -> None:
     assert "LAW020" in result.stdout
 
 
+@pytest.mark.tier("all")  # it installs archlint once more
+def test_rules_run_with_the_line_that_the_message_and_the_guide_give(user: User) -> None:
+    shop = user.with_hook({"id": "archlint"})
+    rules = examples(ROOT / "docs/plugins.md")["rule"]
+    manifest = SAFE + "    tier: critical\n    zones: [a]\n"
+    result = shop.commit({"archlint.toml": 'rules = "rules.yaml"\n', "rules.yaml": rules, "archlint.yaml": manifest})
+    (line,) = re.findall(r"`(additional_dependencies: .*?)`", result.stdout)
+    assert f"`{line}`" in (ROOT / "docs/gate.md").read_text(encoding="utf-8")
+    configuration = loaded(shop.folder / ".pre-commit-config.yaml")
+    configuration["repos"][0]["hooks"][0] |= yaml.safe_load(line)
+    result = shop.commit({".pre-commit-config.yaml": yaml.safe_dump(configuration)})
+    assert (result.returncode, outcome(result.stdout)) == (1, "Failed"), result.stdout
+    assert "ACM101" in result.stdout
+
+
 def test_a_manifest_that_does_not_parse_stops_the_commit(user: User) -> None:
     shop = user.with_hook({"id": "archlint"})
     result = shop.commit({"archlint.yaml": "archlint: 1\nsystem: {name: shop\n"})

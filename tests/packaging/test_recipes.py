@@ -103,17 +103,21 @@ def machine(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Machine:
     return machine
 
 
-MODULES = {*sys.stdlib_module_names, *packages_distributions(), "sitecustomize", "usercustomize", "setup"}
+MODULES = {*sys.stdlib_module_names, *packages_distributions(), "sitecustomize", "usercustomize", "setup", "uv"}
 CONFIGURATIONS = {
     "pip.conf": "[global]\nno-index = true\nfind-links = .\n",
     "pip.ini": "[global]\nno-index = true\n",
+    "uv.toml": "[pip]\nno-index = true\n",
+    "pyproject.toml": '[tool.uv]\nrequired-version = "<0.1"\n',
+    ".python-version": "2.7\n",
+    ".venv/pyvenv.cfg": "home = .\n",
     "setup.cfg": "[install]\nprefix = here\n[easy_install]\nindex_url = here\n",
     "pyvenv.cfg": "home = .\ninclude-system-site-packages = true\n",
     "setup.pth": "import setup\n",
     "setup-1.0.dist-info/entry_points.txt": "[archlint.checks]\nsetup = setup\n",
     "setup.egg-info/entry_points.txt": "[archlint.checks]\nsetup = setup\n",
 }
-"""Files that would have pip, Python or archlint import something of the checkout."""
+"""Files that would have pip, uv, Python or archlint import something of the checkout."""
 REPORTS = ("archlint.sarif", "gl-code-quality-report.json", "archlint-junit.xml")
 
 
@@ -132,6 +136,11 @@ def checkout(folder: Path, manifest: str | None) -> Path:
     for name, text in CONFIGURATIONS.items():
         (folder / name).parent.mkdir(exist_ok=True)
         (folder / name).write_text(text, encoding="utf-8")
+    for name in (".venv", "python"):  # uv looks for Python in both
+        program = folder / name / "bin" / "python"
+        program.parent.mkdir(parents=True)
+        program.write_text(f"#!/bin/sh\ntouch '{marks / name}'\n", encoding="utf-8")
+        program.chmod(0o755)
     for name in REPORTS:
         (folder / name).write_text("committed", encoding="utf-8")
     if manifest is not None:
@@ -306,6 +315,17 @@ def test_inputs_of_the_action_reach_archlint_unharmed(tmp_path: Path, machine: M
     assert job.exit_code == 1, job.log
     assert "::warning file=a folder/it's; $(exit 3).archlint.yaml,line=7" in job.log
     assert results(inner / "of the folder.sarif") == ["LAW020"]
+
+
+def test_the_action_runs_a_rule_file(tmp_path: Path, machine: Machine) -> None:
+    folder = checkout(tmp_path / "checkout", SAFE)
+    rule = {"code": "ACM101", "name": "no-owner", "severity": "error", "select": "Service"}
+    rule |= {"condition": "has(service.owner)", "message": "it states no owner", "remedy": "State `owner`."}
+    (folder / "rules.yaml").write_text(yaml.safe_dump({"rules": [rule]}), encoding="utf-8")
+    (folder / "archlint.toml").write_text('rules = "rules.yaml"\n', encoding="utf-8")
+    job = run_job("github with the action", folder, machine, {"args": ""})
+    assert job.exit_code == 1, job.log
+    assert results(folder / "archlint.sarif") == ["ACM101"]
 
 
 def test_modules_of_the_checkout_would_leave_marks(tmp_path: Path, imported: Path) -> None:

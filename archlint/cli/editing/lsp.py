@@ -26,10 +26,10 @@ def command() -> int:
     """Start the language server, which an editor talks to over standard input and output.
 
     It shows findings while you type, completes and renames names, and offers the fixes of `check --fix`. It needs the
-    extra `lsp`: pip install '.[lsp]' in a clone of archlint.
+    extra `lsp`: pip install 'pygls>=2'.
     """
     if find_spec("pygls") is None:
-        raise UsageError("the extra `lsp` is not installed: pip install '.[lsp]' in a clone of archlint")
+        raise UsageError("the extra `lsp` is not installed. For pip, run `pip install 'pygls>=2'`")
     from archlint.editing.server import server_for
 
     gc.enable()  # other commands end before that would pay

@@ -16,8 +16,8 @@ from archlint.phrases import did_you_mean
 from archlint.plugin import NONE, Unknown, quantity
 from archlint.records import dataclass
 
-EXTRA = "rules"
-"""The extra of archlint that installs the CEL library."""
+LIBRARY = "common-expression-language"
+"""What the extra `rules` installs. Advice names this: the package `archlint` of a public index is not ours."""
 
 MAX_OPERATORS = 1_000
 MAX_CHARACTERS = 50_000
@@ -157,7 +157,9 @@ def _import_cel() -> Any:
         if error.name not in (None, "cel"):  # it is installed, and a part of it is missing
             raise
         raise UsageError(
-            f"rules need the extra `{EXTRA}`, which is not installed: pip install '.[{EXTRA}]' in a clone of archlint"
+            "rules need the extra `rules`, which is not installed. "
+            f"For pre-commit, add `additional_dependencies: [{LIBRARY}]` to the hook. "
+            f"For pip, run `pip install {LIBRARY}`"
         ) from error
     logging.getLogger("cel").disabled = True  # it writes to standard error what it raises anyway
     return cel

@@ -336,8 +336,10 @@ def test_without_the_extra_an_error_says_how_to_get_it(rules: Load, monkeypatch:
         return real(name, *args, **kwargs)
 
     monkeypatch.setattr(builtins, "__import__", without_cel)
-    with pytest.raises(UsageError, match=r"pip install '\.\[rules\]'"):
+    with pytest.raises(UsageError) as raised:
         rules(rule("Service", "true"))
+    assert "`additional_dependencies: [common-expression-language]`" in str(raised.value)
+    assert "`pip install common-expression-language`" in str(raised.value)
 
 
 def test_what_can_be_selected_can_be_visited() -> None:
