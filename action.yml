@@ -76,11 +76,12 @@ runs:
             for word in ast.literal_eval(value).split():
                 print(f"--{name}={word}")
         ' | tr -d '\r') || return
+          unset "${!UV_@}" # the job's own may name files of the checkout
           uv=$(mktemp -d "$RUNNER_TEMP/uv.XXXXXX")
           install_with_pip --target "$uv" uv==0.13.15 || return
           # As pip does, trust the certificates of the system, and take the best version of all indexes.
           "$uv/bin/uv" pip install --quiet --no-config --no-sources --cache-dir "$uv/cache" \
-            --python "$PYTHON" --system-certs --index-strategy unsafe-best-match $options "$@"
+            --system-certs --index-strategy unsafe-best-match --python "$PYTHON" $options "$@"
         }
 
         arguments=(--target "$RUNNER_TEMP/archlint" "${packages[@]}")

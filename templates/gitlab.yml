@@ -7,7 +7,8 @@ archlint:
     - rm -rf archlint-comment.md gl-code-quality-report.json # if committed, they are not this run's
     # uv is quicker than pip. It gets the settings of pip as options; if it fails, pip installs.
     - |
-      install_with_uv() {
+      install_with_uv() (
+        unset $(env | grep -o '^UV_[A-Z_]*') # they may name files of the checkout
         options=$(PIP_QUIET=0 pip config list | python -P -c '
       import ast, re, sys
       harmless = "cache|timeout|retries|quiet|progress|compile|version-check|root-user|break-system|config-file"
@@ -22,7 +23,7 @@ archlint:
         pip install --quiet uv==0.13.15 || return
         python -P -m uv pip install --quiet --no-config --no-sources --cache-dir "$(mktemp -d)" \
           --python "$(command -v python)" --system-certs --index-strategy unsafe-best-match $options "$@"
-      }
+      )
       install_packages() { install_with_uv "$@" || pip install --quiet --no-compile "$@"; }
     - install_packages "${ARCHLINT_SOURCE:?set it to git+URL@COMMIT of your copy of archlint}" common-expression-language
     - test "$CI_MERGE_REQUEST_SOURCE_PROJECT_ID" != "$CI_MERGE_REQUEST_PROJECT_ID" || accept=--allow-new-ignores

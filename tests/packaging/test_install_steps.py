@@ -166,6 +166,7 @@ def runner(packages: Path, tmp_path: Path) -> Iterator[Runner]:
             "XDG_CONFIG_DIRS": str(tmp_path),
             "PIP_CONFIG_FILE": os.devnull,
             "PIP_DISABLE_PIP_VERSION_CHECK": "1",
+            "UV_CONFIG_FILE": "uv.toml",  # uv would obey it in spite of `--no-config`
             "HTTPS_PROXY": f"http://{host}",
             "NO_PROXY": "127.0.0.1",
             "ARCHLINT_SOURCE": str(source),

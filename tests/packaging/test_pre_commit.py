@@ -229,7 +229,8 @@ def test_a_risky_manifest_stops_the_commit(user: User) -> None:
 @pytest.mark.tier("all")  # it installs archlint once more
 def test_rules_run_with_the_line_that_the_message_and_the_guide_give(user: User) -> None:
     shop = user.with_hook({"id": "archlint"})
-    rules = examples(ROOT / "docs/plugins.md")["rule"]
+    page = (ROOT / "docs/plugins.md").read_text(encoding="utf-8")
+    rules = page.partition("<!-- example: rule -->\n```yaml\n")[2].partition("```")[0]
     manifest = SAFE + "    tier: critical\n    zones: [a]\n"
     result = shop.commit({"archlint.toml": 'rules = "rules.yaml"\n', "rules.yaml": rules, "archlint.yaml": manifest})
     (line,) = re.findall(r"`(additional_dependencies: .*?)`", result.stdout)

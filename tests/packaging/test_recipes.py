@@ -107,7 +107,7 @@ MODULES = {*sys.stdlib_module_names, *packages_distributions(), "sitecustomize",
 CONFIGURATIONS = {
     "pip.conf": "[global]\nno-index = true\nfind-links = .\n",
     "pip.ini": "[global]\nno-index = true\n",
-    "uv.toml": "[pip]\nno-index = true\n",
+    "uv.toml": 'required-version = "<0.1"\n',
     "pyproject.toml": '[tool.uv]\nrequired-version = "<0.1"\n',
     ".python-version": "2.7\n",
     ".venv/pyvenv.cfg": "home = .\n",
