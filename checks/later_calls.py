@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
+from archlint.analysis.requests.units import request_makes
 from archlint.plugin import Call
 
 
@@ -12,7 +13,7 @@ def answer_is_needed(call: Call) -> bool:
         return False
     if call.reads or harm_of_call(call) is Harm.HARMFUL:
         return True
-    flows = [flow for flow in call.caller.entered_by if call.taken_by(flow) is not False]
+    flows = [flow for flow in call.caller.entered_by if request_makes(call, flow) is not False]
     return any(flow.spec.transactional or _OF_WRITES.intersection(flow.spec.requires or ()) for flow in flows)
 
 

@@ -9,6 +9,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_durations, round_up
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import first_with_same_causes, in_sequence, may_cause
+from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.analysis.technology import MODEL_TIMEOUT, asks_a_model
 from archlint.analysis.timing.retry_policy import first_to_give_up, longest_try, request_limit, total_wait, try_limit
 from archlint.analysis.timing.slow_targets import rounds, tries_of_slow
@@ -197,9 +198,11 @@ class TimeoutAdvice:
         """Return the time after which the first of those who need the call gives up, or infinity."""
         if not layers or not call.follows_request:
             return math.inf
-        kind = call.caller, call.made_for, layers
+        kind = call.caller, restriction_of(call), layers
         if kind not in self._times_left:
-            from_flows = [outer for flow, outer in ways_in(call.caller).items() if call.taken_by(flow) is not False]
+            from_flows = [
+                outer for flow, outer in ways_in(call.caller).items() if request_makes(call, flow) is not False
+            ]
             outer_calls = [outer for outer in (*calls_that_wait_for(call), *from_flows) if outer.is_hard]
             limits = (self.planned(outer, layers - 1) for outer in outer_calls)
             self._times_left[kind] = min([request_limit(call.caller), *limits])

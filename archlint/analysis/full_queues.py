@@ -20,6 +20,7 @@ from archlint.analysis.primitives.message_loss import is_stated_disposable
 from archlint.analysis.primitives.messages import expiry_of, keeps_expired
 from archlint.analysis.protections.model import Gap
 from archlint.analysis.protections.single_points import MESSAGES_EXPIRE, QUEUE_DROPS, QUEUE_REFUSES
+from archlint.analysis.requests.units import request_makes
 from archlint.analysis.values import Known
 from archlint.manifest.units import format_duration
 from archlint.records import dataclass, replace
@@ -75,7 +76,7 @@ def _hits(overflow: _Overflow, analyses: Analyses) -> tuple[Hit, ...]:
         for publish in overflow.topic.publishers
         if publish.is_relayed or publish.is_buffered
         for hit in failures.hits(publish.publisher)
-        if hit.flow is not None and publish.taken_by(hit.flow) is not False
+        if hit.flow is not None and request_makes(publish, hit.flow) is not False
     }
     return tuple(by_flow.values())
 

@@ -19,6 +19,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import fewest, greatest
 from archlint.analysis.load.mitigations import fails_on_timeout
 from archlint.analysis.replication.rotation import has_no_probe, stays_in_rotation
+from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.analysis.values import Known
 from archlint.records import dataclass
 from archlint.system.elements import Call, Component, Flow, Service, Topic
@@ -131,8 +132,8 @@ def _late_calls(analyses: Analyses) -> dict[Call, float]:
 def _share_making(call: Call, flow: Flow, needed: Needs) -> float:
     """Return the share of the flow's requests that make a call."""
     # A call on the way to the entry has no caller that the flow needs.
-    reached = 1.0 if call.through and flow.name in call.made_for else needed.get(call.caller, 0.0)
-    return reached * call.share(flow) if call.taken_by(flow) is not False else 0.0
+    reached = 1.0 if call.through and flow.name in restriction_of(call) else needed.get(call.caller, 0.0)
+    return reached * call.share(flow) if request_makes(call, flow) is not False else 0.0
 
 
 def _needs_every_instance(component: Component, analyses: Analyses) -> bool:

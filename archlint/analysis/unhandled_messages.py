@@ -7,7 +7,7 @@ whose store is down takes each message and fails at it, until its deliveries are
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator
 from typing import Literal, TypeAlias
 
 from archlint.analysis.analyses import Analyses
@@ -28,13 +28,12 @@ from archlint.analysis.operations.buffers import (
 from archlint.analysis.operations.outage_timeline import Timeline
 from archlint.analysis.primitives.deliveries import deliveries_of, lease_of, usual, usual_deliveries
 from archlint.analysis.primitives.messages import expiry_of, keeps_expired
-from archlint.analysis.requests.kinds import may_be_for
 from archlint.analysis.technology import behaves, dead_letters_at, runs
 from archlint.analysis.timing.library_defaults import default_retry_period, worker_default
 from archlint.analysis.timing.retries import time_of_deliveries
 from archlint.analysis.values import Known
 from archlint.records import dataclass
-from archlint.system.elements import NONE, Component, Consume, Send, Topic, given
+from archlint.system.elements import NONE, Component, Consume, Topic, given
 
 Fate: TypeAlias = Literal["dead letters", "dropped", "refused", "dropped or refused", "given up"]
 """`refused`: the topic takes no new messages. `given up`: nothing states whether there is a dead-letter queue."""
@@ -98,19 +97,10 @@ def _unhandled_by_consume(analyses: Analyses, answers: FailureRates) -> dict[Con
 
 def unhandled_after(analyses: Analyses, answers: FailureRates, consume: Consume) -> Unhandled | None:
     """Return what a loss does to the messages of one consumer; None if it handles them, or its topic is down too."""
-    topic, share = consume.topic, answers.failing(consume.consumer)
+    topic, share = consume.topic, answers.failing_messages(consume)
     if topic is None or share <= _NEGLIGIBLE or answers.failing(topic) >= 1:
         return None
-    is_running = _is_running(consume.consumer, answers)
-    if is_running and is_spared(consume, lambda targets: answers.none_of(targets) > _NEGLIGIBLE):
-        return None
-    return unhandled(analyses, consume, topic, share, is_running=is_running)
-
-
-def is_spared(consume: Consume, fails: Callable[[Sequence[Component]], bool]) -> bool:
-    """Return whether only other jobs of the consumer need the targets that fail."""
-    failing = [edge for edge in consume.consumer.outgoing if edge.fails_requests and fails(edge.targets)]
-    return bool(failing) and all(isinstance(edge.item, Send) and not may_be_for(edge.item, consume) for edge in failing)
+    return unhandled(analyses, consume, topic, share, is_running=_is_running(consume.consumer, answers))
 
 
 def unhandled(

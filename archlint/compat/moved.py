@@ -436,7 +436,11 @@ RENAMED: dict[str, dict[str, str]] = {
     },
     "archlint.analysis.outages.stopping": {"Fates": "archlint.analysis.cascades.stopping.SharedFate"},
     "archlint.analysis.outages.held_slots": {"pool_leaves_slots": "archlint.compat.unused.pool_leaves_slots"},
-    "archlint.analysis.outages.workers": {"edges_of": "archlint.compat.unused.edges_of"},
+    "archlint.analysis.outages.workers": {
+        "edges_of": "archlint.compat.unused.edges_of",
+        "causes_work": "archlint.compat.unused.causes_work",
+        "consumers_behind": "archlint.compat.unused.consumers_behind",
+    },
     "archlint.analysis.partitioned_logs": {"bears_loss": "archlint.analysis.limits.partitioned_logs.tolerates_loss"},
     "archlint.analysis.primitives.admitted_load": {"own_limit": "archlint.analysis.load.rate_limits.rate_limit"},
     "archlint.analysis.primitives.cold_caches": {"rejects_excess": "archlint.compat.requests.rejects_excess"},

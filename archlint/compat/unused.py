@@ -12,7 +12,7 @@ from archlint.analysis.cascades.delays import Delays
 from archlint.analysis.cascades.expiry import Expired, Timely, _expired_calls, _late_answers
 from archlint.analysis.cascades.minimal_sets import MinimalSets
 from archlint.analysis.cascades.stopping import Element, SharedFate
-from archlint.analysis.cascades.workers import causes_work, consumers_behind, start_of
+from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.cascades.zone_capacity import ZoneLoss
 from archlint.analysis.formulas.thresholds import nearest_start
 from archlint.analysis.limits.connections import pool_of_caller, pools_in
@@ -31,7 +31,7 @@ from archlint.analysis.technology import _built_in_catalogue
 from archlint.analysis.values import Derived, Known, Unknown
 from archlint.knowledge.behaviours import BehaviourName
 from archlint.renamed_parameters import old_keyword
-from archlint.system.elements import Call, Component, Consume, Dependency, Flow, Service, stated
+from archlint.system.elements import Call, Component, Consume, Dependency, Flow, Service, Topic, stated
 
 LED = frozenset({"sync", "semi-sync", "async", "none"})
 
@@ -122,6 +122,16 @@ def edges_of(entry: Entry, graph: RequestGraph) -> Iterator[Dependency]:
                 if target not in seen:
                     seen.add(target)
                     waiting.append(target)
+
+
+def causes_work(edge: Dependency) -> bool:
+    """Return whether requests to the edge's source cause work at its targets."""
+    return edge.phase == "runtime" and edge.kind not in ("consume", "dead_letter") and not edge.is_timer
+
+
+def consumers_behind(edge: Dependency) -> list[Component]:
+    """Return the consumers of the topics that the edge leads to."""
+    return [consume.consumer for topic in edge.targets if isinstance(topic, Topic) for consume in topic.consumers]
 
 
 def named_does(technology: str, behaviour: BehaviourName) -> bool | None:

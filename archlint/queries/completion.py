@@ -39,7 +39,7 @@ def completion_of(flow: Flow, analyses: Analyses) -> Completion | None:
         return Completion(promised, None, "no consumer gets its messages")
     faults = [fault for consume in consumes for fault in _faults(consume, promised, analyses)]
     if faults:
-        return min(faults, key=lambda fault: fault.met is None)
+        return min(faults, key=lambda fault: (fault.met is None, fault.reason.startswith("state ")))
     # All steps may follow each other.
     total = sum(map(_longest_step, consumes))
     if exceeds(total, promised):

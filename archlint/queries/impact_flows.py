@@ -16,7 +16,7 @@ from archlint.analysis.cascades.ejection import Ejected
 from archlint.analysis.cascades.expiry import Expired, Timely
 from archlint.analysis.cascades.minimal_sets import failing_between
 from archlint.analysis.cascades.occupancy import FullPool
-from archlint.analysis.cascades.paths import SLIGHT, FailingPaths, SlowPaths, search_substitutes, search_work_edges
+from archlint.analysis.cascades.paths import SLIGHT, FailingPaths, SlowPaths, search_substitutes
 from archlint.analysis.cascades.supplies import Supply
 from archlint.analysis.cascades.transitions import running_short
 from archlint.analysis.cascades.workers import Needed, start_of
@@ -24,6 +24,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.operations.allowances import allowance_of
 from archlint.analysis.operations.probes import deep_probes
 from archlint.analysis.requests.paths import Entry
+from archlint.analysis.requests.units import Step, starts_of, units_of
 from archlint.analysis.unhandled_messages import Unhandled, unhandled_after
 from archlint.analysis.values import Known
 from archlint.checks.counts import show_all
@@ -31,7 +32,7 @@ from archlint.plugin import show
 from archlint.queries.impact_notes import overload_text, unjudged_components
 from archlint.queries.ranking import entries
 from archlint.records import dataclass
-from archlint.system.elements import Call, Component, Dependency, Element, Flow, Publish, Service, stated
+from archlint.system.elements import Call, Component, Consume, Element, Flow, Publish, Service, Topic, stated
 
 State: TypeAlias = Literal[
     "down", "partly down", "at risk", "interrupted", "degraded", "slower", "late", "not known", "untouched"
@@ -95,10 +96,8 @@ class FlowStates:
         self._paths, self._paths_if_hanging = FailingPaths(losses, answers), FailingPaths(losses, waiting.answers)
         self._paths_of_reduced = FailingPaths(losses, self._full)
         self._instead = search_substitutes(losses, answers)
-        self._messages = search_work_edges(losses.graph, self._message_effects)
-        self._shortages = search_work_edges(
-            losses.graph, lambda edge: filter(self._short_supplies.__contains__, _elements_used(edge))
-        )
+        self._units = units_of(next(iter(analyses.systems.values())))
+        self._unhandled = cache(partial(unhandled_after, analyses, answers))
         self._needed = Needed(losses.graph)
         self._unjudged = unjudged_components(analyses, cascade)
         self._unknown = Needed(losses.graph, among=self._unjudged)
@@ -200,7 +199,7 @@ class FlowStates:
                 return "slower", self._labels(path), f"requests wait{wait} for {path[-1].label}"
         for lost, instead in self._instead.nearest_first(entry):
             return "slower", (lost.label, instead.label), f"{instead.label} is asked instead"
-        messages = next(self._messages.nearest_first(entry), None)
+        messages = self._message_effects.get(entry)
         return messages or shortage or self._without_messages(entry) or self._untouched_or_unknown(entry)
 
     def _without_messages(self, entry: Entry) -> _Effect | None:
@@ -221,28 +220,69 @@ class FlowStates:
     def _shortage(self, entry: Entry) -> _Effect | None:
         """Return the nearest shortage (LAW027) that puts the flow at risk, else one that delays it, or None."""
         start, needed, late = start_of(entry)[0], self._needed.by([entry]), None
-        for element in chain([start] if start in self._short_supplies else [], self._shortages.nearest_first(entry)):
+        for element in chain([start] if start in self._short_supplies else [], self._short_elements.get(entry, ())):
             supply = self._short_supplies[element]
             if supply.resource != "consumers" and element.component in needed:
                 return _shortage_effect("at risk", supply)
             late = late or _shortage_effect("late", supply)
         return late
 
-    def _message_effects(self, edge: Dependency) -> Iterator[_Effect]:
-        """Yield the effect if the messages on an edge are dropped, or wait for a broker or a consumer."""
-        answers, item, target = self._cascade.answers, edge.item, edge.targets[0]
-        queued = isinstance(item, Call) and stated(item.spec, "fallback.use") == "queue"
-        if (queued or isinstance(item, Publish)) and answers.none_of(edge.targets) > SLIGHT:
-            path = self._labels((edge.source, target))
+    @cached_property
+    def _work(self) -> list[tuple[Step, int]]:
+        """Return the steps of the work that all entries start, the nearest first, each with its entries as bits."""
+        return list(self._units.walk(starts_of(entries(self._analyses)), lambda step: step.kind != "fallback"))
+
+    @cached_property
+    def _short_elements(self) -> dict[Element | None, list[Element]]:
+        """Return for each entry the calls, consumes and components of its work that run short, the nearest first."""
+        by_entry: dict[Element | None, list[Element]] = {}
+        for step, origins in self._work:
+            for element in (step.item,) if isinstance(step.item, Consume) else (step.item, step.end.component):
+                if element is not None and element in self._short_supplies:
+                    for entry in self._units.origins.named(origins):
+                        by_entry.setdefault(entry, []).append(element)
+        return by_entry
+
+    @cached_property
+    def _message_effects(self) -> dict[Element | None, _Effect]:
+        """Return for each entry the nearest effect on its messages: they are dropped, or they wait."""
+        answers = self._cascade.answers
+        effects: dict[Element | None, _Effect] = {}
+        decided = 0
+        for step, origins in self._work:
+            for effect, consume in self._effects_on(step) if origins & ~decided else ():
+                for entry in self._units.origins.named(origins & ~decided):
+                    # Further on, `in` may keep the messages of a flow away from what is lost.
+                    if consume and isinstance(entry, Flow) and answers.failing_messages(consume, entry) <= SLIGHT:
+                        continue
+                    effects[entry] = effect
+                    decided |= self._units.origins.of(entry)
+        return effects
+
+    def _effects_on(self, step: Step) -> Iterator[tuple[_Effect, Consume | None]]:
+        """Yield the effects on the messages that a step sends, each with the consume that fails, if one does."""
+        item, source, target = step.item, step.source.component, step.end.component
+        is_queued = isinstance(item, Call) and stated(item.spec, "fallback.use") == "queue"
+        targets = (target,) if step.link is None else step.link.targets
+        if (is_queued or isinstance(item, Publish)) and self._cascade.answers.none_of(targets) > SLIGHT:
+            path = self._labels((source, target))
             if isinstance(item, Publish) and item.spec.on_failure == "drop":
-                yield "degraded", path, f"{edge.source.label} drops its messages to {target.label}"
+                yield ("degraded", path, f"{source.label} drops its messages to {target.label}"), None
             else:
-                yield "late", path, f"messages wait in {edge.source.label} for {target.label}"
-        else:
-            for consume in (consume for topic in edge.targets for consume in getattr(topic, "consumers", ())):
-                if messages := unhandled_after(self._analyses, answers, consume):
-                    path = self._labels((edge.source, target, *self._paths.of(consume.consumer)))
-                    yield _unhandled_effect(messages, path)
+                yield ("late", path, f"messages wait in {source.label} for {target.label}"), None
+        elif isinstance(item, Consume):  # the path of a flow that enters at the topic has no sender
+            yield from self._effects_of_consumers([item], (source,))
+        elif isinstance(target, Topic):
+            yield from self._effects_of_consumers(target.consumers, (source, target))
+
+    def _effects_of_consumers(
+        self, consumes: Iterable[Consume], before: tuple[Component, ...]
+    ) -> Iterator[tuple[_Effect, Consume]]:
+        """Yield the effect on the messages of each consume that leaves some unhandled."""
+        for consume in consumes:
+            if messages := self._unhandled(consume):
+                path = self._labels((*before, *self._paths.of(consume.consumer)))
+                yield _unhandled_effect(messages, path), consume
 
     def _slowest(self, entry: Entry) -> tuple[float, list[Component]]:
         """Return the longest wait of a request in seconds, and the path to the component that it waits for."""
@@ -309,15 +349,6 @@ def _extend_to_cause(path: list[Component], end: Cascade) -> list[Component]:
     ):
         path.append(shortage.calls[0].targets[0])
     return path
-
-
-def _elements_used(edge: Dependency) -> tuple[Element, ...]:
-    """Return the elements that an edge uses: its call or message, its targets, and their consumers."""
-    return (
-        edge.item,
-        *edge.targets,
-        *(consumer for target in edge.targets for consumer in getattr(target, "consumers", ())),
-    )
 
 
 def _shortage_effect(state: State, supply: Supply) -> _Effect:

@@ -329,6 +329,7 @@ class Send(Item):
 
     `operation` names the owner's operation under which it is written, or is "". `made_for` names the only operations,
     flows and topics whose requests or messages make it, however the manifest states that. It is empty if any may.
+    What these names mean is for `analysis.requests.units` to say.
     """
 
     __slots__ = ("made_for", "operation")
@@ -357,26 +358,6 @@ class Send(Item):
             return []
         return [consume for consume in self.owner.consumes if consume.name in self.made_for]
 
-    @property
-    def is_only_for_messages(self) -> bool:
-        """Return whether `made_for` names only topics, so that no request to the owner makes this call or publish."""
-        return bool(self.made_for) and {consume.name for consume in self.in_consumes}.issuperset(self.made_for)
-
-    def taken_by(self, flow: Flow, *, entered: bool | None = None) -> bool | None:
-        """Return whether the flow's requests make this call or publish, or None if the manifest does not tell.
-
-        This is about requests that reach the owner. Their operation is known only if they have `entered` at the owner;
-        by default that is so if the owner is the entry of the flow.
-        """
-        if not self.made_for or flow.name in self.made_for:
-            return True
-        if self.is_only_for_messages:
-            return any(consume.topic is flow.entry for consume in self.in_consumes)
-        if not self.in_operations:
-            return False if flow.system is self.system else None
-        operation = flow.spec.operation if (flow.entry is self.owner if entered is None else entered) else None
-        return None if operation is None else operation in self.made_for
-
     def share(self, flow: Flow | None = None) -> float:
         """Return the share (0 to 1) of the owner's requests that make this call or publish.
 
@@ -384,7 +365,7 @@ class Send(Item):
         share counts as all requests.
         """
         share = 1.0 if self.spec.share is None else self.spec.share
-        if not self.made_for or (flow is not None and self.taken_by(flow, entered=True)):
+        if not self.made_for or (flow is not None and {flow.name, flow.spec.operation}.intersection(self.made_for)):
             return share
         operation_shares = [self.owner.operations[name].share for name in self.in_operations]
         return (
@@ -548,9 +529,9 @@ class Call(Send):
         return self.follows_request
 
     @property
-    def is_always_made(self) -> bool:
-        """Return whether every request of the caller makes this call."""
-        return self.spec.share == 1 and self.spec.per_request >= 1 and not self.made_for
+    def has_full_share(self) -> bool:
+        """Return whether no figure says that only some requests make this call."""
+        return self.spec.share == 1 and self.spec.per_request >= 1
 
     @property
     def fallback_steps(self) -> tuple[StandInSpec, ...]:
@@ -592,11 +573,11 @@ class Publish(Send):
             self.made_for = (spec.cause,)
 
     @property
-    def is_always_made(self) -> bool:
-        """Return whether every request of the publisher publishes, as it does if no figure says otherwise."""
+    def has_full_share(self) -> bool:
+        """Return whether no figure says that only some requests publish."""
         spec = self.spec
         is_frequent = spec.share in (None, 1) and (spec.per_request is None or spec.per_request >= 1)
-        return is_frequent and spec.rate is None and spec.mean is None and not self.made_for
+        return is_frequent and spec.rate is None and spec.mean is None
 
     @property
     def size_field(self) -> str:

@@ -13,6 +13,7 @@ from archlint.analysis.limits.partitioned_logs import acks
 from archlint.analysis.load.mitigations import hides_failures, hides_slow_answers
 from archlint.analysis.primitives.message_loss import is_disposable
 from archlint.analysis.requests.kinds import in_sequence
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import does, is_home_made
 from archlint.fix import named_edit
 from archlint.plugin import (
@@ -434,7 +435,7 @@ def _mean_wait(call: Call) -> float:
     It is 0 if requests succeed without the slow answers, because those are part of a mean.
     """
     ends_early = hides_slow_answers(call) or (hides_failures(call) and call.has_timeout)
-    if call.target is None or call.made_for or not call.follows_request or ends_early:
+    if call.target is None or restriction_of(call) or not call.follows_request or ends_early:
         return 0.0
     latency = quantiles_of(call.target)
     mean = max(latency.mean, latency.least(0.5) / 2)  # half of the answers take the median or longer

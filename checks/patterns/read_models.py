@@ -5,6 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.analysis.requests.slo_scope import window_of
+from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.checks.patterns.parts import find_component
 from archlint.checks.summaries import fitted
 from archlint.plugin import (
@@ -113,7 +114,7 @@ def _reads_served_by(target: Component, source: Component | None) -> Iterator[Ca
         further = [edge.source for edge in component.incoming if edge.kind == "backed_by"]
         for call in _reads_of(component):
             yield call
-            if call.spec.max_staleness is None and call.follows_request and not call.made_for:
+            if call.spec.max_staleness is None and call.follows_request and not restriction_of(call):
                 further.append(call.caller)
         reached.extend(user for user in dict.fromkeys(further) if user not in seen)
         seen.update(further)
@@ -251,6 +252,6 @@ def _reads_without_fallback(target: Component) -> Iterator[Call]:
 def _flow_needs_call(flow: Flow, call: Call) -> bool:
     """Return whether requests of the flow need the call. They do not if it belongs to other flows or operations."""
     is_named = flow is flow.system.flows.get(flow.name)  # else it means all requests to a service
-    if is_named and call.taken_by(flow) is False:
+    if is_named and request_makes(call, flow) is False:
         return False
     return call.caller in RequestGraph().needed_by([flow if is_named else given(flow.entry)])

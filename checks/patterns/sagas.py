@@ -24,6 +24,7 @@ from archlint.analysis.primitives.steps import (
     total_time,
 )
 from archlint.analysis.primitives.unsafe_writes import tolerates_duplicates
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import does, runs, runs_on_one_of
 from archlint.checks.summaries import fitted
 from archlint.plugin import (
@@ -588,7 +589,7 @@ def _waiting_for(orchestrator: Component) -> Iterator[Call | Component]:
                 continue
             yield call
             yield from call.through
-            if call.follows_request and not call.made_for and call.caller not in seen:
+            if call.follows_request and not restriction_of(call) and call.caller not in seen:
                 seen.add(call.caller)
                 reached.append(call.caller)
         yield from (network for flow in component.entered_by for network in flow.through)

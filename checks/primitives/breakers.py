@@ -17,6 +17,7 @@ from archlint.analysis.load.breakers import (
 from archlint.analysis.load.mitigations import adapts, hides_failures, limits_calls
 from archlint.analysis.requests.objectives import BEYOND_ONE_PROVIDER, Promise, flows_making
 from archlint.analysis.requests.slo_scope import is_critical, window_of
+from archlint.analysis.requests.units import causes_of, is_always_made, request_makes, restriction_of
 from archlint.analysis.technology import served_at
 from archlint.analysis.timing.retry_policy import try_limit
 from archlint.analysis.timing.slow_targets import time_held
@@ -160,7 +161,7 @@ def _shows_harm(call: Call, analyses: Analyses) -> bool:
 
 def _is_essential_store_call(call: Call) -> bool:
     """Return whether every request needs this call to a datastore. A breaker would only let them fail sooner."""
-    return call.is_hard and call.is_always_made and isinstance(call.target, Datastore)
+    return call.is_hard and is_always_made(call) and isinstance(call.target, Datastore)
 
 
 def _needs_a_breaker(call: Call, analyses: Analyses) -> bool:
@@ -350,9 +351,13 @@ def _open_breaker_fails_all(call: Call) -> bool:
 def _strictest_availability(call: Call, analyses: Analyses) -> Promise | None:
     """Return the strictest availability objective of the flows that make the call, or None."""
     promise = analyses.objectives.availability(call.caller)
-    if promise is None or (is_made := call.taken_by(promise.flow)) or (is_made is None and not call.in_flows):
+    if (
+        promise is None
+        or (is_made := request_makes(call, promise.flow))
+        or (is_made is None and not causes_of(call).flows)
+    ):
         return promise
-    flows = call.in_flows or flows_making(call)
+    flows = causes_of(call).flows or flows_making(call)
     goals = ((stated(analyses.promises.objective(flow), "availability"), flow) for flow in flows)
     return max(
         (Promise(goal, flow) for goal, flow in goals if goal), key=lambda candidate: candidate.value, default=None
@@ -410,7 +415,7 @@ def breaker_without_fallback(call: Call, analyses: Analyses) -> Iterator[Finding
         flows: {buy: {entry: checkout, slo: {availability: 99.99%, window: 30d}}}
     """
     objective = _strictest_availability(call, analyses)
-    promise = objective or (None if call.made_for else analyses.objectives.contract(call.caller))
+    promise = objective or (None if restriction_of(call) else analyses.objectives.contract(call.caller))
     window = None if promise is None else window_of(promise.flow)
     if promise is None or window is None:
         raise NotApplicable

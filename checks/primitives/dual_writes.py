@@ -20,6 +20,7 @@ from archlint.analysis.primitives.joint_writes import (
 from archlint.analysis.primitives.message_loss import is_disposable, is_of_best_effort_flows, must_be_kept
 from archlint.analysis.primitives.unsafe_writes import keys_of_consumers
 from archlint.analysis.requests.graph import shared_graph
+from archlint.analysis.requests.units import request_makes
 from archlint.analysis.settings.configuration import flag
 from archlint.analysis.technology import behaves, reached_by
 from archlint.analysis.timing.library_defaults import LibraryDefault, worker_default
@@ -244,7 +245,7 @@ def _indirect_write_findings(publish: Publish) -> Iterator[Finding]:
 def _is_promised(publish: Publish) -> bool:
     """Return whether the system, or a flow that makes this publish, requires a guarantee or is `transactional`."""
     flows = (flow for flow in publish.system.flows.values() if flow.spec.requires or flow.spec.transactional)
-    publishing_flows = (flow for flow in flows if publish.taken_by(flow) is not False)
+    publishing_flows = (flow for flow in flows if request_makes(publish, flow) is not False)
     return bool(publish.system.spec.requires) or publish.publisher in shared_graph().needed_by(publishing_flows)
 
 

@@ -38,6 +38,7 @@ from archlint.analysis.primitives.unsafe_writes import keys_downstream, only_rea
 from archlint.analysis.protections import duplicates as gaps
 from archlint.analysis.protections.model import Shortfall, assumed_by
 from archlint.analysis.requests.kinds import consumes_causing
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.timing.retries import key_of
 from archlint.checks.alternatives import quoted_on_each, with_alternative
 from archlint.checks.summaries import fitting
@@ -104,7 +105,7 @@ def describe(duplicate: Duplicate) -> Finding:
 def _assumed_cause_of_write(duplicate: Duplicate) -> tuple[str, ...]:
     """Return that the call is taken to cause an unsafe write of a service, which its messages alone may cause."""
     write = unsafe_write_behind(duplicate.at) if isinstance(duplicate, RepeatedCall) else None
-    if write is None or write.made_for or not write.caller.consumes or not write.caller.incoming_calls:
+    if write is None or restriction_of(write) or not write.caller.consumes or not write.caller.incoming_calls:
         return ()
     service = write.caller.label
     return (f"{service} writes to {write.called} for requests, not only for messages (else name the topic under `in`)",)
@@ -429,7 +430,7 @@ def _resent_request_finding(call: Call, request: ResentRequest, lack: str) -> Fi
     if _may_ignore_keys(call):
         remedy += f" If not, {_look_up_first(target)}."
     assumption = f"{flow.label} makes this write (else {_how_to_name_writers(call)})"
-    is_flow_assumed = not call.made_for and len(call.system.flows) > 1
+    is_flow_assumed = not restriction_of(call) and len(call.system.flows) > 1
     return Finding(
         at=call,
         field="idempotency",

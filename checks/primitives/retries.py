@@ -13,6 +13,7 @@ from archlint.analysis.load.instances import scale
 from archlint.analysis.load.mitigations import confines_retries, is_shed
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import first_with_same_causes, may_cause
+from archlint.analysis.requests.units import request_makes
 from archlint.analysis.technology import does
 from archlint.analysis.timing.proxies import longest_wait
 from archlint.analysis.timing.retry_policy import (
@@ -423,7 +424,7 @@ def _deadline(call: Call, analyses: Analyses) -> Known[float] | Unknown:
     Where only flows bring requests, the timeouts of the networks in front count too.
     """
     caller, deadline = call.caller, analyses.retries.deadline_of(call)
-    flows = [flow for flow in caller.entered_by if call.taken_by(flow) is not False]
+    flows = [flow for flow in caller.entered_by if request_makes(call, flow) is not False]
     if flows and all(isinstance(outer.caller, Client) for outer in calls_to(caller) if may_cause(outer, call)):
         network_limit = max(min(map(longest_wait, flow.through), default=math.inf) for flow in flows)
         if network_limit < (deadline.value if isinstance(deadline, Known) else math.inf) and not getattr(

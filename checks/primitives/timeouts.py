@@ -13,6 +13,7 @@ from archlint.analysis.load.breakers import FEW
 from archlint.analysis.load.callers import calls_to
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import first_with_same_causes, may_cause
+from archlint.analysis.requests.units import is_always_made
 from archlint.analysis.technology import stays_open, technology_of
 from archlint.analysis.timing.library_defaults import client_retries
 from archlint.analysis.timing.proxies import longest_wait
@@ -221,7 +222,7 @@ def _is_retried_while_it_waits(call: Call) -> bool:
 def _can_starve_others(call: Call, analyses: Analyses) -> bool:
     """Return whether requests that wait for the call can take the slots of requests that do not need it."""
     has_slots = stated(call.caller.spec, "capacity.concurrency") is not None and holds_a_slot(call)
-    shares_slots = has_slots and not (call.is_hard and call.is_always_made)
+    shares_slots = has_slots and not (call.is_hard and is_always_made(call))
     return shares_slots and not is_held_apart(call, analyses.capacity, analyses.retries)
 
 

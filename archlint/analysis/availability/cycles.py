@@ -7,6 +7,7 @@ from math import prod
 
 from archlint.analysis.availability.bootstrap import Need, unmet
 from archlint.analysis.formulas.graph import Graph, cyclic_components, shortest_cycle
+from archlint.analysis.requests.units import restriction_of
 from archlint.records import dataclass
 from archlint.system.elements import Call, Component, Dependency, Element, Service, System, stated
 
@@ -196,7 +197,7 @@ def _calls_per_request(edge: Dependency) -> float:
 
 def _operations(edge: Dependency) -> tuple[str, ...]:
     """Return the operations or flows that make the call; empty if every request does."""
-    return edge.item.made_for if isinstance(edge.item, Call) else ()
+    return restriction_of(edge.item) if isinstance(edge.item, Call) else ()
 
 
 def _is_endless(steps: Sequence[Dependency]) -> bool:

@@ -15,6 +15,7 @@ from archlint.analysis.replication.recovery import response_time
 from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.requests.paths import entries_of_draft, is_on_path, with_callers
 from archlint.analysis.requests.slo_scope import SloScope, is_critical
+from archlint.analysis.requests.units import restriction_of
 from archlint.records import dataclass
 from archlint.system.elements import (
     NONE,
@@ -200,7 +201,7 @@ def _restricting_names(item: Element) -> tuple[str, ...]:
         return ()
     if item.operation and _is_made_by_most_requests(item):
         return ()
-    return item.made_for
+    return restriction_of(item)
 
 
 def _is_made_by_most_requests(item: Call | Publish) -> bool:

@@ -18,6 +18,7 @@ from archlint.analysis.availability.losses import Losses
 from archlint.analysis.formulas.graph import Graph, cyclic_components, path_in
 from archlint.analysis.formulas.requirements import Group, Requirements
 from archlint.analysis.requests.paths import alternatives
+from archlint.analysis.requests.units import restriction_of
 from archlint.records import dataclass, replace
 from archlint.system.build import listed
 from archlint.system.elements import (
@@ -335,7 +336,7 @@ def _kind_of_need(edge: Dependency) -> Kind | None:
 
 def _is_partial(item: Element) -> bool:
     """Return whether only some requests of the source make this call or publish."""
-    return isinstance(item, Send) and (bool(item.made_for) or item.share() < 1)
+    return isinstance(item, Send) and (bool(restriction_of(item)) or item.share() < 1)
 
 
 def needed_to_start(edge: Dependency) -> tuple[Component, ...]:

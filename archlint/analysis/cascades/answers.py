@@ -21,8 +21,9 @@ from archlint.analysis.replication.leaders import StoreLeader
 from archlint.analysis.requests.covers import entries_last as entries_last
 from archlint.analysis.requests.paths import needing_share, passed_by, share_of, with_callers
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
+from archlint.analysis.requests.units import NO_FLOW, Unit, causes_of, message_may_make, restriction_of, units_of
 from archlint.records import dataclass
-from archlint.system.elements import Cache, Call, Component, Dependency, Flow, Send, given
+from archlint.system.elements import Cache, Call, Component, Consume, Dependency, Flow, Send, given
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,7 +75,15 @@ class _NodeForFlow:
     node: Node
 
 
-Node: TypeAlias = LossNode | InTime | Alone | Refusal | Gone | AnyOf | Idle | Connection | _NodeForFlow
+@dataclass(frozen=True, slots=True)
+class Message:
+    """A node that works if the consumer handles a message of the flow, or with None of no flow."""
+
+    of: Consume
+    flow: Flow | None
+
+
+Node: TypeAlias = LossNode | Message | InTime | Alone | Refusal | Gone | AnyOf | Idle | Connection | _NodeForFlow
 Asked: TypeAlias = Flow | Component | AnyOf
 Late: TypeAlias = Mapping[Call | Flow | Component | tuple[Flow, Call], float]
 
@@ -116,7 +125,7 @@ class FailureRates:
         self._lost = lost
         self._refused = refused
         self._fully = fully
-        self._failing: dict[Asked, float] = {}
+        self._failing: dict[Asked | Message, float] = {}
 
     def failing(self, asked: Asked) -> float:
         """Return the share of the requests to a flow or a component that get no answer."""
@@ -125,6 +134,29 @@ class FailureRates:
             if not isinstance(asked, AnyOf) and asked in self._late:
                 self._failing[asked] += (1 - failing) * self._late[asked]
         return self._failing[asked]
+
+    def failing_messages(self, consume: Consume, flow: Flow | None = None) -> float:
+        """Return the share of the messages of a flow that the consumer fails at; without one, of all its messages."""
+        consumer = consume.consumer
+        if consumer not in self.touched or not self._flow_specific_components:
+            return self.failing(consumer)
+        if flow is not None:
+            return self._failing_message(Message(consume, self._losses.graph.same.first(flow, consumer)))
+        units = units_of(consume.system)
+        work = units.work_at(Unit(consumer, consume))
+        flows = units.flows_in(work)
+        shares = [(self.failing_messages(consume, flow), flow.spec.peak) for flow in flows]
+        if work & NO_FLOW or not flows:
+            shares.append((self._failing_message(Message(consume, None)), None))
+        if not all(peak for _, peak in shares):
+            return max(share for share, _ in shares)
+        return sum(share * given(peak) for share, peak in shares) / sum(given(peak) for _, peak in shares)
+
+    def _failing_message(self, message: Message) -> float:
+        if message not in self._failing:
+            node = message if message.flow is None else _NodeForFlow(message.flow, message)
+            self._failing[message] = 1.0 - self._solver(message.flow).of(node)
+        return self._failing[message]
 
     def none_of(self, components: Sequence[Component]) -> float:
         """Return the share of requests that none of the components answers."""
@@ -220,10 +252,13 @@ class FailureRates:
         if not is_network_hit and any(start is not None and start not in self.touched for start in starts):
             return 0.0
         flow = subject if isinstance(subject, Flow) and self._needs_own_solution(subject) else None
+        return 1.0 - self._solver(flow).of(subject if flow is None else _NodeForFlow(flow, flow))
+
+    def _solver(self, flow: Flow | None) -> Chances[Node]:
         solver_key = flow if flow is not None and self._is_small else None
         if solver_key not in self._chances:
             self._chances[solver_key] = Chances[Node](self._needed_groups, self._own_availability, self._effort)
-        return 1.0 - self._chances[solver_key].of(subject if flow is None else _NodeForFlow(flow, flow))
+        return self._chances[solver_key]
 
     def _needs_own_solution(self, flow: Flow) -> bool:
         """Return whether the flow's requests may take other paths or times after the entry than those of any flow."""
@@ -281,22 +316,30 @@ class FailureRates:
             assert node.entry is not None
             network_groups: list[Group[Node]] = all_of(passed_by(node))
             return [*network_groups, *self._component_groups(node.entry, node, entered=True)]
+        if isinstance(node, Message):
+            return list(self._component_groups(node.of.consumer, flow, entered=False, consume=node.of))
         if isinstance(node, Component):
             return list(self._component_groups(node, flow, entered=False)) if node in self.touched else ()
         if isinstance(node, StoreLeader):
             return [Group((node.of,)), *self._leader_groups(node.of)]
         return list(self._own_failure_groups(node.of, failover_targets(node.of))) if isinstance(node, Alone) else ()
 
-    def _component_groups(self, component: Component, flow: Flow | None, *, entered: bool) -> Iterator[Group[Node]]:
+    def _component_groups(
+        self, component: Component, flow: Flow | None, *, entered: bool, consume: Consume | None = None
+    ) -> Iterator[Group[Node]]:
         """Yield the groups that the component needs: itself or a failover target, and each of its dependencies."""
         standbys = self.taking_over(component)
         if standbys:
             yield Group((Alone(component), *standbys))
         else:
             yield from self._own_failure_groups(component, failover_targets(component))
-        for edge in self._losses.graph.out_of(component, flow, entered=entered):
+        if consume is None:
+            edges = self._losses.graph.out_of(component, flow, entered=entered)
+        else:
+            edges = [edge for edge in component.outgoing if message_may_make(edge.item, flow, consume)]
+        for edge in edges:
             share = self.share(edge, flow if entered else None)
-            if flow is None:
+            if flow is None and consume is None:
                 share *= _share_of_using_flows(edge)
             if share and (providers := self.providers(edge)):
                 yield from self._edge_groups(edge, providers, (Idle(edge.item, share),) if share < 1 else (), flow)
@@ -366,9 +409,10 @@ def behind_optional_cache(call: Call | None) -> Component | None:
 def _share_of_using_flows(edge: Dependency) -> float:
     """Return the share of all peak requests that belongs to the only flows that use the edge; 1 if unknown."""
     item = edge.item
-    if not isinstance(item, Send) or not item.in_flows or item.in_operations:
+    if not isinstance(item, Send) or not restriction_of(item):
         return 1.0
+    causes = causes_of(item)
     peaks = [flow.spec.peak for flow in item.system.flows.values()]
-    if None in peaks or not any(peaks):
+    if not causes.flows or causes.operations or None in peaks or not any(peaks):
         return 1.0
-    return sum(given(flow.spec.peak) for flow in item.in_flows) / sum(map(given, peaks))
+    return sum(given(flow.spec.peak) for flow in causes.flows) / sum(map(given, peaks))

@@ -29,6 +29,7 @@ from archlint.analysis.load.instances import serving_nodes
 from archlint.analysis.load.pace import periodic_rate
 from archlint.analysis.load.traffic import beyond_misses
 from archlint.analysis.load.waiting import requests_making
+from archlint.analysis.requests.units import causes_of, restriction_of
 from archlint.analysis.timing.balancers import PATIENCE
 from archlint.analysis.timing.proxies import longest_wait
 from archlint.analysis.timing.retry_policy import request_limit
@@ -153,7 +154,7 @@ class Contention:
             hangs = hanging.down and self._answers.is_down(entry)
             for entry_call in (entry_call for entry_call in ways_in(entry).values() if network in entry_call.through):
                 limit = min(PATIENCE, *map(longest_wait, entry_call.through))
-                for flow in (flow for flow in entry_call.in_flows if flow.spec.peak):
+                for flow in (flow for flow in causes_of(entry_call).flows if flow.spec.peak):
                     wait = {limit: 1.0} if hangs else delays.for_flow(flow).wait(entry)
                     seconds = math.fsum(min(time, limit) * share for time, share in wait.items())
                     waiting_by_call[entry_call] = waiting_by_call.get(entry_call, 0.0) + given(flow.spec.peak) * seconds
@@ -240,7 +241,7 @@ class Contention:
         """Return the mean wait in seconds of each call that waits. If flows differ, they are weighted by rate."""
         figures, delays = self._figures, self._delays(hanging)
         waits = {call: mean(wait) for call, wait in delays.of_call.items()}
-        if any(seconds and call.made_for for call, seconds in waits.items()):
+        if any(seconds and restriction_of(call) for call, seconds in waits.items()):
             weighted: dict[Call, list[tuple[float, float]]] = {}
             for system in figures.losses.systems.values():
                 for flow in (

@@ -9,6 +9,7 @@ from functools import cache
 from archlint.analysis.cascades.delays import Delays, Wait
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.offered_load import Load
+from archlint.analysis.requests.units import request_makes
 from archlint.analysis.timing.balancers import Balancer, balancer_of
 from archlint.analysis.timing.proxies import passes_on
 from archlint.analysis.values import Known
@@ -65,14 +66,16 @@ def _late_request_rate(
         and arrival.caller.entered_by
         and not arrival.caller.incoming_calls
     ):
-        flows = (flow for flow in arrival.caller.entered_by if arrival.taken_by(flow) is not False)
+        flows = (flow for flow in arrival.caller.entered_by if request_makes(arrival, flow) is not False)
         return math.fsum(
             arrival.share(flow) * _late_request_rate(flow, component, limit, delays_of, load) for flow in flows
         )
     if isinstance(arrival, Flow):
         return (arrival.spec.peak or 0.0) * _share_waiting_longer(limit, delays_of(arrival).wait(component))
     rate = calls.value if isinstance(calls := load.of_call(arrival), Known) else 0.0
-    flows = (flow for flow in arrival.system.flows.values() if flow.spec.peak and arrival.taken_by(flow) is not False)
+    flows = (
+        flow for flow in arrival.system.flows.values() if flow.spec.peak and request_makes(arrival, flow) is not False
+    )
     flow_waits = ((given(flow.spec.peak), delays_of(flow).of_component.get(component)) for flow in flows)
     waits = [(peak, wait) for peak, wait in flow_waits if wait is not None] or [(1.0, delays_of(None).wait(component))]
     return (

@@ -1,21 +1,15 @@
-"""Finds which flows cause work at each element, and which of them need the element.
-
-All flows are followed together, as the bits of a number: a thousand flows may share a thousand services.
-"""
+"""Finds which flows cause work at each element, and which of them need the element."""
 
 from __future__ import annotations
 
-from collections import deque
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Mapping, Sequence
+from functools import cache
 
-from archlint.analysis.cascades.workers import causes_work, consumers_behind
-from archlint.analysis.formulas.closures.bits import chosen
 from archlint.analysis.requests.graph import RequestGraph
+from archlint.analysis.requests.units import Step, Unit, Units, starts_of
 from archlint.renamed_parameters import old_keyword
-from archlint.system.elements import Component, Element, Flow, System
-
-_Next = Callable[[Component, Flow | None], Iterable[tuple[Element, bool]]]
-"""Gives the elements that a flow's request reaches from a component, and whether it continues from each."""
+from archlint.system.elements import Element, Flow, System
 
 
 class FlowSets:
@@ -23,15 +17,22 @@ class FlowSets:
 
     @old_keyword("ways", now="graph")
     def __init__(self, systems: Mapping[str, System], graph: RequestGraph) -> None:
-        self._flows = [flow for system in systems.values() for flow in system.flows.values() if flow.entry is not None]
-        self._labels, self._graph = [flow.label for flow in self._flows], graph
-        self._loading = self._propagate_flows(self._next_with_work, lambda flow: (flow.entry,))
-        self._needing = self._propagate_flows(self._next_needed, lambda flow: (flow.entry, *flow.through))
-        for number, flow in enumerate(self._flows):
-            for element in (flow.system, *flow.through):
-                self._loading[element] = self._loading.get(element, 0) | 1 << number
         self._systems = systems
+        self._units = Units(systems)
         self._named: dict[int, tuple[str, ...]] = {}
+        needs = cache(graph.needs_of)
+
+        def is_needed(step: Step) -> bool:
+            target = step.end.component  # a call that writes to a topic needs its broker
+            return not needs(step.source.component).isdisjoint([(step.item, target), (step.item, target.host)])
+
+        starts = starts_of(flow for system in systems.values() for flow in system.flows.values())
+        networks = [(flow, Unit(network)) for flow, _ in starts for network in flow.through]
+        self._loading = self._flows_at(starts, lambda step: step.kind != "fallback")
+        self._needing = self._flows_at(starts + networks, is_needed)
+        for flow, _ in starts:
+            for element in (flow.system, *flow.through):
+                self._loading[element] |= self._units.origins.of(flow)
 
     def loading(self, element: Element) -> tuple[str, ...]:
         """Return the labels of the flows that cause work at the element, or else at its component."""
@@ -52,51 +53,15 @@ class FlowSets:
 
     def _flow_labels(self, bits: int) -> tuple[str, ...]:
         if bits not in self._named:
-            self._named[bits] = tuple(chosen(self._labels, bits))
+            self._named[bits] = tuple(flow.label for flow in self._units.flows_in(bits))
         return self._named[bits]
 
-    def _next_with_work(self, component: Component, flow: Flow | None) -> Iterator[tuple[Element, bool]]:
-        """Yield the elements at which a request to the component causes work, and whether it continues there."""
-        for edge in self._graph.out_of(component, flow, entered=flow is not None and flow.entry is component):
-            if causes_work(edge):
-                yield edge.item, False
-                yield from ((target, True) for target in (*edge.targets, *consumers_behind(edge)))
-
-    def _next_needed(self, component: Component, flow: Flow | None) -> Iterator[tuple[Element, bool]]:
-        """Yield the components that a request to this component needs, each with True: the request continues."""
-        entered = flow is not None and (flow.entry is component or component in flow.through)
-        return ((target, True) for _, target in self._graph.asked(component, flow, entered=entered))
-
-    def _propagate_flows(
-        self, following: _Next, starts: Callable[[Flow], Sequence[Component | None]]
-    ) -> dict[Element, int]:
-        """Return the bit mask of the flows that reach each element from their `starts` along `following`."""
-        flows_at: dict[Element, int] = {}
-        # The flows that have reached a component and have not continued from it yet.
-        pending: dict[Component, int] = {}
-        queue: deque[Component] = deque()
-
-        def arrive(element: Element, bits: int, continues: bool) -> None:
-            """Add the flows to the element, and queue it if new flows continue from there."""
-            before = flows_at.get(element, 0)
-            flows_at[element] = before | bits
-            if continues and bits & ~before and isinstance(element, Component):
-                if element not in pending:
-                    queue.append(element)
-                pending[element] = pending.get(element, 0) | bits & ~before
-
-        for number, flow in enumerate(self._flows):
-            for start in filter(None, starts(flow)):
-                arrive(start, 1 << number, True)
-        while queue:
-            component = queue.popleft()
-            for flow_or_any, bits in self._split_by_flow(component, pending.pop(component)):
-                for element, continues in following(component, flow_or_any):
-                    arrive(element, bits, continues)
+    def _flows_at(self, starts: Sequence[tuple[Flow, Unit]], follows: Callable[[Step], bool]) -> dict[Element, int]:
+        """Return the bit mask of the flows that get to each element over the steps that `follows` accepts."""
+        flows_at: dict[Element, int] = defaultdict(int)
+        for flow, unit in starts:
+            flows_at[unit.component] |= self._units.origins.of(flow)
+        for step, flows in self._units.walk(starts, follows):
+            for element in filter(None, (step.item, step.end.component)):
+                flows_at[element] |= flows
         return flows_at
-
-    def _split_by_flow(self, component: Component, bits: int) -> list[tuple[Flow | None, int]]:
-        """Return the flows one by one if the component's edges differ by flow, or else all together with None."""
-        if self._graph.are_for_all(component):
-            return [(None, bits)]
-        return [(self._flows[number], 1 << number) for number in chosen(range(len(self._flows)), bits)]

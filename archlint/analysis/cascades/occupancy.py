@@ -20,6 +20,7 @@ from archlint.analysis.load.waiting import requests_making
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import in_sequence
 from archlint.analysis.requests.standbys import failover_targets
+from archlint.analysis.requests.units import are_apart
 from archlint.analysis.timing.retry_policy import request_limit
 from archlint.analysis.timing.usual_times import slot_time_field, time_by_operations, usual_time
 from archlint.analysis.values import Known
@@ -218,11 +219,7 @@ def made_while_kept(call: Call) -> list[Call]:
     siblings = (
         sibling for sibling in call.caller.calls if sibling.follows_request and pool_of(sibling) != pool_of(call)
     )
-    return [
-        sibling
-        for sibling in siblings
-        if not call.made_for or not sibling.made_for or {*call.made_for} & {*sibling.made_for}
-    ]
+    return [sibling for sibling in siblings if not are_apart(call, sibling)]
 
 
 def hold_time(route: Route) -> float:

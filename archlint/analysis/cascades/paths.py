@@ -5,14 +5,14 @@ A thousand flows may share a thousand components, so each component is examined 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
 from typing import Generic, TypeAlias, TypeVar
 
 from archlint.analysis.availability.losses import Losses
 from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.cascades.delays import Delays
-from archlint.analysis.cascades.workers import causes_work, consumers_behind, start_of
+from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.formulas.closures.widest import Closures
 from archlint.analysis.replication.leaders import StoreLeader
 from archlint.analysis.requests.graph import RequestGraph
@@ -66,16 +66,6 @@ class Search(Generic[T]):
     def _next_components(self, component: Component) -> list[tuple[float, Component]]:
         """Return the components at which the search continues from a component, each with the weight 1."""
         return [(1.0, other) for edge in component.outgoing for other in self._look(edge)[1]]
-
-
-def search_work_edges(ways: RequestGraph, find: Callable[[Dependency], Iterable[T]]) -> Search[T]:
-    """Return a search that calls `find` on each edge that causes work, and follows messages to their consumers."""
-
-    def look(edge: Dependency) -> tuple[Sequence[T], Sequence[Component]]:
-        """Return the matches on an edge that causes work, and its targets and their consumers."""
-        return (list(find(edge)), (*edge.targets, *consumers_behind(edge))) if causes_work(edge) else ((), ())
-
-    return Search(ways, look)
 
 
 def search_substitutes(losses: Losses, answers: FailureRates) -> Search[tuple[Component, Component]]:

@@ -1,4 +1,4 @@
-"""Finds the components that work for a flow: for its requests, and later for the messages that these send."""
+"""Finds the components that the requests of a flow need."""
 
 from __future__ import annotations
 
@@ -11,9 +11,7 @@ from archlint.analysis.formulas.closures.widest import Closures
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.analysis.requests.paths import Entry
 from archlint.renamed_parameters import old_keyword
-from archlint.system.elements import Component, Dependency, Flow, Topic
-
-_BACKWARD_EDGE_KINDS = ("consume", "dead_letter")
+from archlint.system.elements import Component, Flow
 
 
 def start_of(entry: Entry) -> tuple[Component, Flow | None]:
@@ -47,13 +45,3 @@ class Needed:
         return self._closures.of(
             [start], lambda component: self._graph.asked(component, flow, entered=component is start)
         )
-
-
-def causes_work(edge: Dependency) -> bool:
-    """Return whether requests to the edge's source cause work at its targets."""
-    return edge.phase == "runtime" and edge.kind not in _BACKWARD_EDGE_KINDS and not edge.is_timer
-
-
-def consumers_behind(edge: Dependency) -> list[Component]:
-    """Return the consumers of the topics that the edge leads to."""
-    return [consume.consumer for topic in edge.targets if isinstance(topic, Topic) for consume in topic.consumers]

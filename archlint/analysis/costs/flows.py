@@ -12,6 +12,8 @@ from archlint.analysis.load.known_load import AssumedLoad, AssumedTraffic, with_
 from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.pace import periodic_rate
 from archlint.analysis.load.propagation import SETTLED, WRITE, Amount, Inflow, Traffic, solve
+from archlint.analysis.load.traffic import access_at, entering_flows
+from archlint.analysis.requests.units import causes_of, request_makes, restriction_of
 from archlint.analysis.technology import server_of
 from archlint.system.elements import (
     Broker,
@@ -51,7 +53,7 @@ class _SingleFlowTraffic(AssumedTraffic):
                     self._add_call(call, added)
             added = defaultdict(Traffic, {flow.entry: added[flow.entry]})
         for component in (flow.entry, *(network for network in flow.through if not usual[network].inflows)):
-            added[component].constant.append((self._of_flow(flow), None))
+            added[component].constant.append((self._of_flow(flow), access_at(component)))
         for item in self._sends_by_flow.get(flow, ()):
             if isinstance(item, Call):
                 self._add_call(item, added)
@@ -74,11 +76,11 @@ class _SingleFlowTraffic(AssumedTraffic):
                     sends_by_flow.setdefault(flow, []).append(item)
         return sends_by_flow
 
-    def _flows_of(self, item: Call | Publish) -> list[Flow] | None:
+    def _flows_of(self, item: Call | Publish) -> Sequence[Flow] | None:
         """Return the flows whose rates decide the rate of the call or publish."""
         # The stated share of an operation says how much load it causes, not for which flow.
-        if item.in_operations and self._only_flows_enter(item.owner):
-            return [flow for flow in item.owner.entered_by if item.taken_by(flow)]
+        if restriction_of(item) and causes_of(item).operations and self._only_flows_enter(item.owner):
+            return entering_flows(item)
         return super()._flows_of(item)
 
 
@@ -218,7 +220,9 @@ def _sender(item: Element) -> Component | None:
 def _shares_of_flows_using(shares: Mapping[Flow, float], item: Element) -> Mapping[Flow, float]:
     """Return the shares without the flows that are known not to use the call or publish."""
     return {
-        flow: share for flow, share in shares.items() if not isinstance(item, Send) or item.taken_by(flow) is not False
+        flow: share
+        for flow, share in shares.items()
+        if not isinstance(item, Send) or request_makes(item, flow) is not False
     }
 
 

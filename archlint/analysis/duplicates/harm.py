@@ -12,6 +12,7 @@ from archlint.analysis.primitives.repeats import Sent, Trail, consumes_behind, w
 from archlint.analysis.primitives.unsafe_writes import exposed_effects, exposed_effects_of, is_exposed, is_sent_once
 from archlint.analysis.replication.failover import coordinates
 from archlint.analysis.requests.slo_scope import is_critical
+from archlint.analysis.requests.units import may_be_for
 from archlint.analysis.technology import behaves, known_technology
 from archlint.system.elements import Cache, Call, Caller, Component, Consume, External, Service, stated
 
@@ -69,7 +70,7 @@ def _exposed_behind(sent: Sent) -> Iterator[Sent]:
     sends: list[Sent] = []
     for worker in workers:
         of_worker: list[Sent] = [*exposed_effects(worker), *worker.publishes]
-        sends += (send for send in of_worker if not send.is_only_for_messages)
+        sends += (send for send in of_worker if may_be_for(send, None))
     for consume in consumes_behind(sent):
         if not skips_resent_messages(consume) and consume.spec.duplicates != "harmless":
             sends += (*exposed_effects_of(consume), *publishes_of_message(consume))

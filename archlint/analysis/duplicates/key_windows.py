@@ -20,7 +20,7 @@ from archlint.analysis.primitives.idempotency import has_key, idempotency_of, sk
 from archlint.analysis.primitives.message_ids import is_deduplicated
 from archlint.analysis.primitives.messages import least_redelivery
 from archlint.analysis.primitives.unsafe_writes import consumes_of
-from archlint.analysis.requests.kinds import call_flows, consumes_causing, may_follow_a_message
+from archlint.analysis.requests.kinds import consumes_causing, may_cause, may_follow_a_message
 from archlint.analysis.technology import known_technology
 from archlint.analysis.timing.library_defaults import default_retry_period
 from archlint.analysis.timing.retries import key_of, redelivery
@@ -122,7 +122,7 @@ def _windows_of_publish(publish: Publish, analyses: Analyses) -> Iterator[Repeat
     yield from (_window_of_resends(request.flow) for request in resent_requests(publish))
     yield from _windows_of_restarts([publisher])
     yield from (RepeatWindow(analyses.retries.least_key_horizon(call)) for call in publisher.incoming_calls)
-    for consume in publisher.consumes if may_follow_a_message(publish, publisher) else ():
+    for consume in consumes_causing(publish) if may_follow_a_message(publish) else ():
         yield _own_window(consume, analyses)
 
 
@@ -168,7 +168,7 @@ def _calls_with_same_key(call: Call) -> list[Call]:
     """Return the calls that bring this call's key to its caller."""
     key = key_of(call)
     outer_calls = (outer for outer in call.caller.incoming_calls if key is not None and key_of(outer) == key)
-    return [outer for outer in outer_calls if call_flows().may_cause(outer, call)]
+    return [outer for outer in outer_calls if may_cause(outer, call)]
 
 
 def _window_of_resends(flow: Flow) -> RepeatWindow:

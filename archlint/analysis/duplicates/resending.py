@@ -9,6 +9,7 @@ from archlint.analysis.primitives.effects import effects_of_message, servers_of,
 from archlint.analysis.primitives.joint_writes import in_one_request, transactions_over
 from archlint.analysis.primitives.key_stores import share_no_keys
 from archlint.analysis.primitives.unsafe_writes import consumes_of
+from archlint.analysis.requests.units import request_makes
 from archlint.analysis.settings.configuration import flag, named_setting
 from archlint.analysis.settings.meanings import setting_for
 from archlint.analysis.technology import runs
@@ -143,7 +144,7 @@ def _precedes_elsewhere(first: Call, second: Call) -> bool:
 
 
 def _is_in_transactional_flow(call: Call) -> bool:
-    flows = (flow for flow in call.caller.entered_by if not call.made_for or flow.name in call.made_for)
+    flows = (flow for flow in call.caller.entered_by if request_makes(call, flow))
     return any(flow.spec.transactional for flow in flows)
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Set
+from collections.abc import Iterable
 
 from archlint.analysis.duplicates.causes import ResentRequest
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
@@ -14,6 +14,7 @@ from archlint.analysis.primitives.repeats import relays_repeats
 from archlint.analysis.protections.duplicates import GUARD, GUARD_IS_NOT_STATED
 from archlint.analysis.protections.model import Protection, Shortfall
 from archlint.analysis.requests.links import Link, link_of, links_from
+from archlint.analysis.requests.units import Step, makes, starts_of, units_of
 from archlint.analysis.timing.retry_policy import AMBIGUOUS
 from archlint.records import replace
 from archlint.system.elements import (
@@ -66,59 +67,47 @@ def _is_resent(flow: Flow) -> bool:
     return any(layer.attempts != 1 and not AMBIGUOUS.isdisjoint(layer.on or ("any",)) for layer in layers)
 
 
-def _arrivals(flow: Flow) -> Iterator[_Arrival]:
-    """Yield the calls at which a repeated request of the flow ends, and the consumers that get its messages."""
-    if flow.entry is None:
-        return
-    requests = {flow.entry: ResentRequest(flow, publisher=flow if isinstance(flow.entry, Topic) else None)}
-    reached = [flow.entry]
-    consumed: set[Consume] = set()
-    for source in reached:  # grows while it is read
-        for link, request in _unguarded_links(source, requests[source], consumed):
-            item = link.item
-            if isinstance(item, Consume) and item not in consumed and _continues_behind(link):
-                consumed.add(item)
-                if item.consumer in requests and _has_own_sends(item):
-                    reached.append(item.consumer)  # again, for what only these messages make
-            if isinstance(item, Consume) or (isinstance(item, Call) and not _is_passed_on(item)):
-                yield item, request
-            if isinstance(item, Publish) and is_deduplicated(item):
-                yield item, request
-                continue
-            for target in link.targets if _continues_behind(link) else ():
-                if target not in requests:
-                    requests[target] = replace(request, publisher=source) if _makes_message(link, target) else request
-                    reached.append(target)
+def _arrivals(flow: Flow) -> Iterable[_Arrival]:
+    """Return the calls at which a repeated request of the flow ends, and the consumers that get its messages."""
+    starts = starts_of([flow])
+    requests = {
+        unit: ResentRequest(flow, publisher=flow if isinstance(flow.entry, Topic) else None) for _, unit in starts
+    }
+    arrivals: dict[_End, ResentRequest] = {}
+
+    def repeats_behind(step: Step) -> bool:
+        """Note where the request ends on this step, and return whether the next unit does its work again."""
+        item, link = step.item, step.link
+        if link is None or step.kind != "link" or (request := _unguarded(step, link, requests[step.source])) is None:
+            return False
+        if isinstance(item, Publish) and is_deduplicated(item):
+            arrivals.setdefault(item, request)
+            return False
+        if isinstance(item, Consume) or (isinstance(item, Call) and not _is_passed_on(item)):
+            arrivals.setdefault(item, request)
+        if not _continues_behind(link):
+            return False
+        makes_message = isinstance(step.end.component, Topic) and link.kind != "subscription"
+        requests.setdefault(step.end, replace(request, publisher=link.source) if makes_message else request)
+        return True
+
+    for _ in units_of(flow.system).walk(starts, repeats_behind):
+        pass
+    return arrivals.items()
 
 
-def _has_own_sends(consume: Consume) -> bool:
-    return any(consume in send.in_consumes for send in (*consume.consumer.calls, *consume.consumer.publishes))
-
-
-def _makes_message(link: Link, target: Component) -> bool:
-    return isinstance(target, Topic) and link.kind != "subscription"
-
-
-def _unguarded_links(
-    source: Component, request: ResentRequest, consumed: Set[Consume]
-) -> Iterator[tuple[Link, ResentRequest]]:
-    """Yield the links that the request takes a second time, because no guard stops it before them."""
-    flow = request.flow
-    guards = guards_of(source) if isinstance(source, Caller) else []
-    guards = [guard for guard in guards if guard.taken_by(flow) is not False]
-    for link in links_from(source):
-        send = link.item
-        if isinstance(send, Consume) or relays_repeats(link):
-            yield link, request
-        elif send is not None and _may_write_for(send, flow, consumed):
-            verdict = _verdict_of_send(send, guards, flow)
-            if not isinstance(verdict, Protection):
-                yield link, _with_shortfall(request, verdict)
-
-
-def _may_write_for(send: Call | Publish, flow: Flow, consumed: Set[Consume]) -> bool:
-    is_effect = isinstance(send, Publish) or (send.may_write and send.trigger == "request")
-    return is_effect and (send.taken_by(flow) is not False or not consumed.isdisjoint(send.in_consumes))
+def _unguarded(step: Step, link: Link, request: ResentRequest) -> ResentRequest | None:
+    """Return the request as it takes the step a second time; None if it writes nothing there, or a guard stops it."""
+    send = link.item
+    if isinstance(send, Consume) or relays_repeats(link):
+        return request
+    if send is None or not isinstance(link.source, Caller) or (isinstance(send, Call) and not send.may_write):
+        return None
+    guards = [guard for guard in guards_of(link.source) if makes(guard, request.flow, step.source.consume) is not False]
+    verdict = _verdict_of_send(send, guards, request.flow)
+    if isinstance(verdict, Protection):
+        return None
+    return request if verdict is None else replace(request, shortfall=verdict)
 
 
 def _verdict_of_send(send: Call | Publish, guards: list[Call], flow: Flow) -> Protection | Shortfall | None:
@@ -130,10 +119,6 @@ def _verdict_of_send(send: Call | Publish, guards: list[Call], flow: Flow) -> Pr
     if isinstance(send, Publish) and verdict is not GUARD and isinstance(own := verdict_of_publish(send), Shortfall):
         return own
     return verdict
-
-
-def _with_shortfall(request: ResentRequest, shortfall: Shortfall | None) -> ResentRequest:
-    return request if shortfall is None else replace(request, shortfall=shortfall)
 
 
 def _continues_behind(link: Link) -> bool:

@@ -9,6 +9,7 @@ from functools import cached_property
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.geography.gravity import RARE, Geography, sequential_time
 from archlint.analysis.geography.round_trips import Trip, requests_of, total_time, trips_of
+from archlint.analysis.requests.units import is_always_made
 from archlint.analysis.timing.retry_policy import try_limit
 from archlint.analysis.values import Known
 from archlint.system.elements import Call, Component, Element, Service
@@ -33,7 +34,7 @@ class CallChains:
         self._certain_trips: dict[tuple[Component, str], list[Trip]] = {}
         self._seconds: dict[tuple[Component, str], float] = {}
         for service in order:
-            calls = [call for call in service.calls if call.is_always_made]
+            calls = [call for call in service.calls if is_always_made(call)]
             for region in geography.regions(service):
                 self._certain_trips[service, region] = trips = self._trips(calls, region)
                 self._seconds[service, region] = total_time(trips)

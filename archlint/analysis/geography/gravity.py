@@ -19,6 +19,7 @@ from archlint.analysis.load.instances import placement, scale
 from archlint.analysis.memo import once
 from archlint.analysis.requests.objectives import flows_making
 from archlint.analysis.requests.slo_scope import SloScope
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import served_at
 from archlint.analysis.values import Known
 from archlint.records import dataclass
@@ -227,7 +228,7 @@ class Geography:
         """
         if not is_in_request(call):
             return None
-        if not call.made_for:
+        if not restriction_of(call):
             return self.objectives.get(call.caller)
         promised = [(SloScope.objective(flow), flow) for flow in flows_making(call)]
         candidates = [Objective(float(slo.latency_p99), flow) for slo, flow in promised if slo and slo.latency_p99]

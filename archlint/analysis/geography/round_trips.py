@@ -10,6 +10,7 @@ from archlint.analysis.requests import kinds
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.analysis.requests.objectives import LatencyLimit, limits_of
 from archlint.analysis.requests.slo_scope import SloScope
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.values import Unknown
 from archlint.records import dataclass
 from archlint.system.elements import Call, Element, External, Service, stated
@@ -123,7 +124,7 @@ def _latency_limits(service: Service, geography: Geography) -> Iterator[tuple[La
     strictest = geography.objectives.get(service)
     if strictest is not None and strictest.by is not service and strictest.by not in service.entered_by:
         limit = LatencyLimit(strictest.by, "slo.latency_p99", 0.99, strictest.seconds, 1.0)
-        yield limit, [call for call in calls if not call.made_for]
+        yield limit, [call for call in calls if not restriction_of(call)]
 
 
 def total_time(trips: Iterable[Trip]) -> float:

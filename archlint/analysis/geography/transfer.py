@@ -33,7 +33,6 @@ from archlint.system.elements import (
     Publish,
     System,
     Topic,
-    given,
     patterns_of,
     stated,
 )
@@ -370,19 +369,13 @@ class Transfers:
         periodic = periodic_rate(call)
         if periodic is not None:
             return periodic
-        if call.operation and isinstance(flow_rate := self._mean_traffic.constant_rate(call), Known):
-            return flow_rate
-        factor, mean = self._traffic.factor(call), self.mean_of(call.caller)
-        if call.in_flows and factor is not None:
-            return self._mean_of_flows(call, factor)
-        return Unknown("share") if factor is None else _scaled_rate(mean, factor)
-
-    def _mean_of_flows(self, call: Call, factor: float) -> Known[float] | Unknown:
-        """Return the calls a second from the mean rates of the call's flows, times `factor`."""
-        means = [flow.spec.mean for flow in call.in_flows]
-        if any(mean is None for mean in means):
-            return Unknown("flows.*.mean")
-        return Known(sum(map(given, means)) * factor, "derived")
+        if (flow_rate := self._mean_traffic.constant_rate(call)) is not None:
+            if isinstance(flow_rate, Known):
+                return flow_rate
+            if not call.operation:
+                return Unknown("flows.*.mean")
+        factor = self._traffic.factor(call)
+        return Unknown("share") if factor is None else _scaled_rate(self.mean_of(call.caller), factor)
 
     def mean_of(self, caller: Component) -> Known[float] | Unknown:
         """Return the component's mean requests a second over 30 days."""

@@ -23,7 +23,8 @@ from archlint.analysis.load.breakers import can_trip
 from archlint.analysis.load.capacity import Capacity
 from archlint.analysis.load.mitigations import rate_while_slow
 from archlint.analysis.memo import once
-from archlint.analysis.requests.kinds import call_flows, may_ask_for
+from archlint.analysis.requests.kinds import flows_allowed, flows_arriving, flows_brought, may_ask_for
+from archlint.analysis.requests.units import causes_of, restriction_of
 from archlint.analysis.technology import stays_open
 from archlint.analysis.timing.balancers import ENDLESS as ENDLESS
 from archlint.analysis.timing.balancers import tries_on_the_path
@@ -170,7 +171,6 @@ class Amplification:
         self.systems = systems
         self.capacity = capacity
         self.retries = retries
-        self._flows = call_flows()
         self._tries_by_call: dict[tuple[Call, frozenset[str]], float] = {}
         self._storms: dict[Call, Storm] = {}
         self._tries_by_component: dict[Component, Derived[float]] = {}
@@ -279,7 +279,7 @@ class Amplification:
     def _chains_above(self, call: Call, chains_by_component: Mapping[Component, list[_Chain]]) -> Iterator[_Chain]:
         """Yield the chains of callers whose requests make the call and fail with it, the worst first."""
         chains = chains_by_component.get(call.caller, ()) if call.is_hard else ()
-        return (chain for chain in chains if chain.flows & self._flows.allowed(call) and may_ask_for(chain.call, call))
+        return (chain for chain in chains if chain.flows & flows_allowed(call) and may_ask_for(chain.call, call))
 
     @cached_property
     def _worst_chains(self) -> dict[Component, list[_Chain]]:
@@ -292,9 +292,8 @@ class Amplification:
         for call in calls:
             for target in call.targets:
                 graph.add_edge(target, call.caller)
-        chains_to_keep = (
-            None if any(call.made_for for call in calls) else 1
-        )  # without `in`, the worst chain reaches all
+        # Without `in`, the worst chain reaches all.
+        chains_to_keep = None if any(map(restriction_of, calls)) else 1
         chains: dict[Component, list[_Chain]] = {}
         for members in strongly_connected_components(graph):
             group_chains = {member: self._chains_into(member, chains)[:chains_to_keep] for member in members}
@@ -315,14 +314,14 @@ class Amplification:
 
     def _chains_into(self, component: Component, chains_by_component: Mapping[Component, list[_Chain]]) -> list[_Chain]:
         """Return the chains that end at the component and multiply most for some flow; the worst first."""
-        flows, chains = self._flows, list[_Chain]()
+        chains: list[_Chain] = []
         for call in self._calls_to(component):
             call_tries = self.relayed(call)
             for outer in self._chains_above(call, chains_by_component):
-                arriving = flows.arriving(outer.flows & flows.allowed(call), call, component)
+                arriving = flows_arriving(outer.flows & flows_allowed(call), call, component)
                 chains.append(_Chain(min(call_tries * outer.tries, MOST_TRIES), arriving, call, outer))
             if call_tries > 1:
-                chains.append(_Chain(call_tries, flows.brought(call, component), call, None))
+                chains.append(_Chain(call_tries, flows_brought(call, component), call, None))
         worst, covered = list[_Chain](), dict[Call | None, int]()
         for chain in sorted(chains, key=lambda chain: -chain.tries):
             last = chain.call if stated(component.spec, "operations") else None  # each call may ask for others
@@ -354,7 +353,7 @@ class Amplification:
         """Return the first attempts per second of a call; for the entry of flows, the sum of their peaks."""
         if not is_way_in(call):
             return self.capacity.load.of_call(call)
-        peaks = [flow.spec.peak for flow in call.in_flows]
+        peaks = [flow.spec.peak for flow in causes_of(call).flows]
         return Unknown("flows.*.peak") if None in peaks else Known(math.fsum(map(given, peaks)))
 
     def tries_at(self, component: Component) -> Derived[float]:
@@ -371,7 +370,9 @@ class Amplification:
     def _compute_tries_at(self, component: Component) -> Derived[float]:
         storms = [self.storm(call) for call in self._calls_to(component)]
         distinct_tries = {self._tries_let_through(storm) for storm in storms}
-        by_balancers = sum(len(self.ways_in[flow].in_flows) for flow in component.entered_by if flow in self.ways_in)
+        by_balancers = sum(
+            len(causes_of(self.ways_in[flow]).flows) for flow in component.entered_by if flow in self.ways_in
+        )
         is_mixed = 0 < by_balancers < len(component.entered_by)
         if not storms or is_mixed or any(edge.kind == "backed_by" for edge in component.incoming):
             distinct_tries.add(1.0)

@@ -2,28 +2,33 @@
 
 from __future__ import annotations
 
-from collections.abc import Container
+from collections.abc import Container, Iterator
 
-from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.load.key_names import name_of_key, without_spelling
-from archlint.analysis.load.offered_load import Load, load_of, states_peak
-from archlint.analysis.load.pace import gets_requests
-from archlint.analysis.load.propagation import Inflow, Traffic, solve
+from archlint.analysis.load.offered_load import Load, load_of
+from archlint.analysis.load.propagation import Terms, solve_sums
 from archlint.analysis.memo import once
-from archlint.analysis.requests.kinds import may_follow_a_message
-from archlint.analysis.requests.links import Link, links_from
+from archlint.analysis.requests.units import ANY_ORIGIN, Step, Unit, causes_of, starts_of, units_of
 from archlint.analysis.values import Known
+from archlint.records import NamedTuple
 from archlint.system.elements import (
     Cache,
     Call,
     Component,
     Consume,
     Datastore,
-    Service,
     System,
     Topic,
+    given,
     stated,
 )
+
+
+class _Work(NamedTuple):
+    """The work of these origins at a unit."""
+
+    unit: Unit
+    origins: int
 
 
 def topics_with_key(component: Component, name: str) -> list[Topic]:
@@ -54,85 +59,69 @@ def _skewed_topics(first_system: System) -> dict[str, list[Topic]]:
 
 @once
 def _shares_by_component(topic: Topic) -> dict[Component, float]:
-    """Return each component that the messages get to, with the share of its load that they cause."""
+    """Return each store and topic that the messages get to, with the share of its load that they cause."""
     load = load_of(topic.system.workspace)
-    starts: list[Component] = [topic]
-    reached = dict.fromkeys(postorder(starts, _receivers_of_key), 1.0)
-    # Where all work comes from the topic, the share is 100% whatever the rates are.
-    has_other_work = (part for part in reached if part is not topic and not _is_fed_only_by(reached, part, load))
-    mixed = postorder(has_other_work, lambda source: [part for part in _receivers_of_key(source) if part is not topic])
-    terms = {component: Traffic([(1.0, None)]) for component in reached} if mixed else {}
-    for component in mixed:
-        terms[component] = Traffic(inflows=[part for part in _parts_of_load(component, load) if part.source in reached])
-    shares = solve(terms, lambda _, arriving: arriving, lambda _: False).arriving
-    return reached | {component: min(1.0, shares[component].total.value) for component in mixed}
+    steps = units_of(topic.system).walk(starts_of([topic]), _passes_key_on)
+    reached = dict.fromkeys([Unit(topic), *(step.end for step, _ in steps)])
+    ends = [_Work(unit, ANY_ORIGIN) for unit in reached if isinstance(unit.component, Datastore | Topic)]
+    terms: Terms[_Work] = {}
+    for work in (to_visit := list(ends)):
+        if work not in terms:
+            terms[work] = [(None, 1.0)] if work.unit.component is topic else [*_parts_of(work, reached, load)]
+            to_visit += (source for source, _ in terms[work] if source is not None)
+    shares = solve_sums(terms)
+    return {end.unit.component: min(1.0, round(shares[end].value, 9)) for end in ends}
+
+
+def _passes_key_on(step: Step) -> bool:
+    """Return whether the step does its work for the message that its unit handles, and is no read."""
+    if step.link is None or step.kind != "link" or step.link.kind == "miss":
+        return False
+    return not isinstance(step.end.component, Datastore | Cache) or step.end.via == "write"
+
+
+def _parts_of(work: _Work, reached: Container[Unit], load: Load) -> Iterator[tuple[_Work, float]]:
+    """Yield the work at reached units that passes its key on to this work, each with its share of the known load."""
+    unit, origins = work
+    units = units_of(unit.component.system)
+    steps = [step for step, arriving in units.steps_into(unit).items() if arriving & origins and step.kind == "link"]
+    keyed = [step for step in steps if step.source in reached and _passes_key_on(step)]
+    users = [flow for flow in unit.component.entered_by if unit.consume is None and units.origins.of(flow) & origins]
+    # Where all work has the key, the share is 100% whatever the rates are.
+    has_other_work = bool(users) or len(keyed) < len(steps)
+    rates = {step: _rate(step, load) for step in steps} if has_other_work or len(steps) > 1 else {}
+    if not has_other_work and not any(rates.values()):
+        rates = dict.fromkeys(steps, 1.0)
+    total = sum(rates.values()) + sum(flow.spec.peak or 0.0 for flow in users)
+    if has_other_work and not units.work_at(unit) & ~origins:
+        total = max(total, _load_of(unit, load))
+    for step in filter(rates.get, keyed):
+        yield _Work(step.source, origins & step.origins), rates[step] / total
+
+
+def _load_of(unit: Unit, load: Load) -> float:
+    """Return the known writes of a store, or the requests or messages of another unit, each second."""
+    if isinstance(unit.component, Datastore | Cache):
+        return load.access_at_least(unit.component, "writes")
+    if unit.consume is not None:
+        return 0.0 if unit.consume.topic is None else load.at_least(unit.consume.topic)
+    return load.at_least(unit.component)
 
 
 @once
-def _receivers_of_key(source: Component) -> list[Component]:
-    return [target for link in links_from(source) for target in link.targets if _passes_key_on(link, target)]
-
-
-def _passes_key_on(link: Link, target: Component) -> bool:
-    """Return whether the link does its work for the message that its source handles: not on a timer, or for a user."""
-    send = link.item
-    if isinstance(target, Datastore | Cache) and link.access != "write":
-        return False
-    if send is None or isinstance(send, Consume):
-        return link.kind != "miss"
-    if isinstance(send, Call) and send.trigger != "request":
-        return False
-    if send.in_consumes:
-        return True
-    if send.in_flows and not send.in_operations:
-        return all(isinstance(flow.entry, Topic) for flow in send.in_flows)
-    return may_follow_a_message(send, send.owner)
-
-
-def _links_into(component: Component, load: Load) -> list[Link]:
-    """Return the links that bring the load in question: for a store, its writes."""
-    links = load.traffic.links.into(component)
-    return [link for link in links if link.access == "write"] if isinstance(component, Datastore | Cache) else links
-
-
-def _is_fed_only_by(sources: Container[Component], component: Component, load: Load) -> bool:
-    if component.entered_by:
-        return False
-    return all(link.source in sources and _passes_key_on(link, component) for link in _links_into(component, load))
-
-
-@once
-def _parts_of_load(component: Component, load: Load) -> list[Inflow]:
-    """Return each source that passes its key on to the component, with its share of the component's known load."""
-    links = _links_into(component, load)
-    rates = [_rate(link, load) / len(link.targets) for link in links]
-    total = max(_whole_load(component, load), sum(rates))
-    return [
-        Inflow(link.source, rate / total, None)
-        for link, rate in zip(links, rates, strict=True)
-        if rate and _passes_key_on(link, component)
-    ]
-
-
-def _whole_load(component: Component, load: Load) -> float:
-    """Return the known writes of a store, or the requests and messages of another component, each second."""
-    if isinstance(component, Datastore | Cache):
-        return load.access_at_least(component, "writes")
-    # The derived load of a service that gets requests leaves its messages out.
-    if isinstance(component, Service) and gets_requests(component) and not states_peak(component):
-        topics = filter(None, (consume.topic for consume in component.consumes))
-        return load.at_least(component) + sum(map(load.at_least, topics))
-    return load.at_least(component)
-
-
-def _rate(link: Link, load: Load) -> float:
-    """Return the known part of the requests a second on a link."""
+def _rate(step: Step, load: Load) -> float:
+    """Return the known part of the requests a second on a step."""
+    link = given(step.link)
     send = link.item
     if send is None or isinstance(send, Consume):
         of_source = load.at_least(link.source) if link.part == "total" else load.access_at_least(link.source, link.part)
-        return of_source * (link.share or 0.0)
+        return of_source * (link.share or 0.0) / len(link.targets)
     rate = load.of_call_at_least(send) if isinstance(send, Call) else load.of_publish(send)
-    return rate.value if isinstance(rate, Known) else 0.0
+    # Several units of the owner may make it, each by its own load.
+    loads = {via: _load_of(Unit(send.owner, via), load) for via in causes_of(send).possible}
+    is_shared = step.source.via != "timer" and any(loads.values())
+    part = loads.get(step.source.consume, 0.0) / sum(loads.values()) if is_shared else 1.0
+    return rate.value * part / len(link.targets) if isinstance(rate, Known) else 0.0
 
 
 def _first_system(component: Component) -> System:

@@ -16,7 +16,8 @@ from archlint.analysis.load.pace import calls_per_request, has_timer_and_share, 
 from archlint.analysis.load.propagation import Amount, Inflow, RunningSum, Solution, Traffic, solve
 from archlint.analysis.load.traffic import TrafficMap
 from archlint.analysis.memo import LazyMapping
-from archlint.analysis.requests.links import link_of
+from archlint.analysis.requests.links import Link, link_of
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Call, Component, Publish, Service, System, Topic
 
@@ -49,7 +50,7 @@ def _takes_dead_letters(topic: Topic) -> bool:
 
 def _default_share(publish: Publish, load: Load) -> float:
     """Return the messages per request to assume: the ratio of the two means if both are known, else 1."""
-    if publish.spec.mean is None or publish.made_for:
+    if publish.spec.mean is None or restriction_of(publish):
         return 1.0
     requests = load.mean_of(publish.publisher)
     return publish.spec.mean / requests.value if isinstance(requests, Known) and requests.value else 1.0
@@ -74,7 +75,7 @@ def assumed_load(load: Load, *, for_each_message: bool = False) -> KnownLoad:
     count for each message or request.
     """
     calls = calls_with_two_rates(load.systems) if for_each_message else ()
-    return KnownLoad(load.systems, open_publishes(load), tuple(find_forwards(load.systems)), calls)
+    return KnownLoad(load.systems, open_publishes(load), tuple(find_forwards(load.systems)), calls, splits_evenly=True)
 
 
 def with_defaults(load: Load) -> AssumedLoad:
@@ -82,7 +83,9 @@ def with_defaults(load: Load) -> AssumedLoad:
     if isinstance(load, AssumedLoad):
         return load
     forwards = tuple(find_forwards(load.systems))
-    return AssumedLoad(load.systems, open_publishes(load), forwards, calls_with_two_rates(load.systems))
+    return AssumedLoad(
+        load.systems, open_publishes(load), forwards, calls_with_two_rates(load.systems), splits_evenly=True
+    )
 
 
 def partly_known(load: Load) -> set[Component]:
@@ -100,6 +103,7 @@ class AssumedTraffic(TrafficMap):
     def __init__(self, load: AssumedLoad, *, on_average: bool) -> None:
         super().__init__(load.systems, on_average=on_average)
         self._shares: dict[Call | Publish, float] = dict(load.shares.items())
+        self.splits_evenly = load.splits_evenly
         self._forwards = load.forwards
         self._for_each_message = load.for_each_message
 
@@ -113,6 +117,9 @@ class AssumedTraffic(TrafficMap):
         super()._add(item, traffic, split, access)
         if isinstance(item, Call) and item in self._for_each_message and item.is_periodic:
             traffic.inflows.append(Inflow(item.owner, calls_per_request(item.spec) / split, access))
+
+    def assumes(self, link: Link) -> bool:
+        return link.item in self._shares if link.item else any(forward.link == link for forward in self._forwards)
 
     def may_be_for_batch(self, item: Call | Publish) -> bool:
         return item not in self._for_each_message and super().may_be_for_batch(item)
@@ -154,7 +161,8 @@ class AssumedLoad(Load):
     """A load with defaults.
 
     `shares` are the messages for each request of publishes that state none. `for_each_message` are the calls with two
-    rates that count for each message of a batch, or for each request.
+    rates that count for each message of a batch, or for each request. `splits_evenly` gives each flow its proportional
+    part of a share or rate that is stated for several.
     """
 
     def __init__(
@@ -163,8 +171,11 @@ class AssumedLoad(Load):
         shares: Mapping[Publish, float],
         forwards: Sequence[Forward] = (),
         for_each_message: Collection[Call] = (),
+        *,
+        splits_evenly: bool = False,
     ) -> None:
         super().__init__(systems)
+        self.splits_evenly = splits_evenly
         self.for_each_message = for_each_message
         self.forwards = forwards
         self.shares = shares
@@ -181,6 +192,7 @@ class AssumedLoad(Load):
             if has_load(publish.publisher):
                 messages = "1 message" if share == 1 else f"{share:.3g} messages"
                 yield f"each request of {publish.publisher.label} publishes {messages} to {publish.name}"
+        yield from dict.fromkeys(self.even_splits(item for item in self.open_links if has_load(item.owner)))
         for call in calls_after_batches(self.systems):
             if has_load(call.caller):
                 unit = "message" if call in self.for_each_message else "batch"
@@ -188,6 +200,11 @@ class AssumedLoad(Load):
         for call in self.for_each_message:
             if call.is_periodic and has_load(call.caller):
                 yield f"{call.caller.label} calls {call.called} on its timer, and for a share of its requests"
+
+    def even_splits(self, items: Iterable[Call | Publish]) -> Iterator[str]:
+        """Yield in words each share or rate before these calls and publishes that is split evenly among flows."""
+        for link in (link for item in items for link in self.open_links[item] if not self.traffic.assumes(link)):
+            yield f"each flow has its proportional part of what {link.source.label} sends to {link.targets[0].label}"
 
 
 class KnownLoad(AssumedLoad, LowerBoundLoad):
@@ -198,14 +215,15 @@ class KnownLoad(AssumedLoad, LowerBoundLoad):
 
     def assumed_for(self, components: Iterable[Component]) -> list[Publish]:
         """Return the publishes with an assumed share whose messages reach any of the components; busiest first."""
-        publishes = (publish for topic in self._upstream_topics(components) for publish in topic.publishers)
+        topics = (topic for topic in self._upstream(components) if isinstance(topic, Topic))
+        publishes = (publish for topic in topics for publish in topic.publishers)
         rates = ((publish, self.of_publish(publish)) for publish in publishes if publish in self.shares)
         known_rates = {publish: rate.value for publish, rate in rates if isinstance(rate, Known)}
         return sorted(known_rates, key=lambda publish: (-known_rates[publish], publish.publisher.name, publish.name))
 
     def forwarded_to(self, components: Iterable[Component]) -> list[Forward]:
         """Return the forwards whose load reaches any of the components."""
-        upstream = set(self.peak_equations.upstream_of(components))
+        upstream = set(self._upstream(components))
         reaching = (forward for forward in self.forwards if forward.target in upstream)
         return [forward for forward in reaching if forward.paced_transactions or self.at_least(forward.source)]
 
@@ -213,10 +231,18 @@ class KnownLoad(AssumedLoad, LowerBoundLoad):
         """Return the calls that count with the higher of two rates, and whose load reaches any of the components."""
         upstream = set(self.peak_equations.upstream_of(components))
         calls = (call for call in self.for_each_message if isinstance(self.of_call(call), Known))
-        return [call for call in calls if not upstream.isdisjoint((*link_of(call).targets, *call.through))]
+        return [call for call in calls if not upstream.isdisjoint(_receivers(call))]
 
-    def _upstream_topics(self, components: Iterable[Component]) -> list[Topic]:
-        return [topic for topic in self.peak_equations.upstream_of(components) if isinstance(topic, Topic)]
+    def open_before(self, components: Iterable[Component]) -> list[Call | Publish]:
+        """Return the calls and publishes of flows whose rate rests on a default, and reaches any of the components."""
+        upstream = set(self.peak_equations.upstream_of(components))
+        return [item for item in self.open_links if not upstream.isdisjoint(_receivers(item))]
+
+    def _upstream(self, components: Iterable[Component]) -> list[Component]:
+        """Return the components, all that send them load, and the ends of links that their flows pass by a default."""
+        upstream = self.peak_equations.upstream_of(components)
+        links = (link for item in self.open_before(upstream) for link in self.open_links[item])
+        return list(dict.fromkeys([*upstream, *(target for link in links for target in link.targets)]))
 
     @cached_property
     def peak_equations(self) -> LoadEquations:
@@ -230,6 +256,12 @@ class KnownLoad(AssumedLoad, LowerBoundLoad):
     def _solved(self) -> Solution:
         """Return the load of every component, with the unknown rest of each known part dropped."""
         return as_whole_solution(solve(self.terms, self._handle, states_peak))
+
+
+def _receivers(item: Call | Publish) -> list[Component]:
+    """Return the targets of a call or publish with their replicas and servers, and its networks."""
+    targets = (part for target in link_of(item).targets for part in (target, target.host, *target.read_replicas))
+    return [*targets, *getattr(item, "through", ())]
 
 
 def as_whole_solution(solved: Solution) -> Solution:

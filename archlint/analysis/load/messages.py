@@ -7,6 +7,7 @@ import math
 from archlint.analysis.load.consumers import may_batch, most_handled, stated_batch
 from archlint.analysis.load.instances import copies_read
 from archlint.analysis.load.propagation import Inflow
+from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.requests.links import RequestLinks, link_of
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.system.elements import Call, Consume, Publish, Topic
@@ -33,16 +34,11 @@ def is_counted_already(topic: Topic, item: Call | Publish, links: RequestLinks) 
 
 def may_be_for_batch(call: Call) -> bool:
     """Return whether the call may be made once for a batch of messages, because nothing says how often it is made."""
-    if not any(map(may_batch, consumes_of_call(call))) or call.trigger != "request":
+    if not any(map(may_batch, consumes_causing(call))) or call.trigger != "request":
         return False
     # The spec cannot tell, because it also has the defaults of the language.
     written = call.system.document.data
     return all(value_at(written, (*call.path, field)) is ABSENT for field in ("share", "per_request"))
-
-
-def consumes_of_call(call: Call) -> list[Consume]:
-    """Return the consumes for whose messages the call counts. One that names flows counts for these instead."""
-    return call.in_consumes if call.made_for else call.caller.consumes
 
 
 def messages_in_batch(consume: Consume) -> float:

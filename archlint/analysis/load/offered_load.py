@@ -10,15 +10,17 @@ makes its calls for both. An unknown term leaves the others as a lower bound: `k
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from functools import cached_property
 
 from archlint.analysis.load.instances import capacities_shared_with, copies_read
-from archlint.analysis.load.pace import part_for_one_target, periodic_rate
+from archlint.analysis.load.pace import is_origin, part_for_one_target, periodic_rate
 from archlint.analysis.load.propagation import MISSING, NOTHING, Amount, RunningSum, Solution, Traffic, solve
 from archlint.analysis.load.rate_limits import admitted
 from archlint.analysis.load.traffic import TrafficMap
 from archlint.analysis.memo import once
+from archlint.analysis.requests.links import Link
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.values import Known, Unknown, lower_bound_sum
 from archlint.system.elements import (
     Cache,
@@ -154,6 +156,7 @@ class Load:
         return (
             bool(service.consumes)
             and not service.incoming_calls
+            and not is_origin(service)
             and not self._map.is_entry(service)
             and not self._serves_requests(service)
         )
@@ -204,7 +207,7 @@ class Load:
     def _of_item(self, item: Call | Publish) -> Known[float] | Unknown:
         """Return the rate per second of a call or publish at peak: constant, or from its owner's load."""
         constant = self._map.constant_rate(item)
-        if isinstance(constant, Known) and item.in_consumes:
+        if isinstance(constant, Known) and restriction_of(item):
             of_topics = self._rate_for_messages(item)
             rate = Known(constant.value + of_topics.value, "derived")
             return rate if of_topics.complete else Unknown("services.*.publishes.rate")
@@ -288,6 +291,11 @@ class Load:
     def terms(self) -> Mapping[Component, Traffic]:
         """Return the terms of each component's peak load."""
         return self._map.collect()
+
+    @property
+    def open_links(self) -> Mapping[Call | Publish, Iterable[Link]]:
+        """Return for the calls and publishes of flows the earlier links of which the flow's part needs a default."""
+        return self._map.open_links if self.terms else {}
 
     @property
     def stated_terms(self) -> Mapping[Component, Traffic] | None:

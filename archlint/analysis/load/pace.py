@@ -6,6 +6,7 @@ import math
 from typing import TYPE_CHECKING, TypeVar
 
 from archlint.analysis.load.instances import scale
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.values import Known, Unknown
 from archlint.records import NamedTuple
 from archlint.system.elements import Call, Client, Component, Job, Publish, Service, stated
@@ -35,9 +36,14 @@ def has_timer_and_share(call: Call) -> bool:
 
 
 def gets_requests(service: Component) -> bool:
-    """Return whether a flow enters the service, or something calls it at peak."""
+    """Return whether a flow enters the service, a cache asks it, or something calls it at peak."""
     calls = (call for call in service.incoming_calls if service in call.targets)
-    return bool(service.entered_by) or not all(map(is_off_peak, calls))
+    return bool(service.entered_by) or not all(map(is_off_peak, calls)) or is_origin(service)
+
+
+def is_origin(service: Component) -> bool:
+    """Return whether the service gets the misses of a cache."""
+    return any(edge.kind == "backed_by" for edge in service.incoming)
 
 
 def is_started_by_requests(owner: Component) -> bool:
@@ -52,7 +58,7 @@ def is_started_by_requests(owner: Component) -> bool:
 def is_for_requests_alone(call: Call) -> bool:
     """Return whether any request of a service may make the call, and nothing else does: no timer and no message."""
     caller, spec = call.caller, call.spec
-    if call.made_for or caller.consumes or spec.phase != "runtime":
+    if restriction_of(call) or caller.consumes or spec.phase != "runtime":
         return False
     return spec.rate is None and spec.every is None and isinstance(caller, Service)
 
@@ -78,7 +84,13 @@ def stated_or_default_per_request(item: Call | Publish) -> float | None:
     if isinstance(item, Publish) and item.spec.mean is not None:
         # Only next to another mean of the requests does a mean of the messages show a share.
         return 1.0 if only_publishes and owner.entered_by[0].spec.mean in (None, item.spec.mean) else None
-    return 1.0 if only_publishes or item.made_for else None
+    return 1.0 if only_publishes else count_of_named_work(item)
+
+
+def count_of_named_work(item: Call | Publish) -> float | None:
+    """Return share x per_request as stated; else 1 for a publish that names its work, and None for another."""
+    count = stated_per_request(item.spec)
+    return 1.0 if count is None and item.made_for else count
 
 
 def stated_per_request(spec: CallSpec | PublishSpec) -> float | None:

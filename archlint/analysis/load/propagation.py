@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Container, Iterator, Mapping
+from collections.abc import Callable, Container, Hashable, Iterator, Mapping
+from typing import TypeAlias, TypeVar, cast
 
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
 from archlint.analysis.values import Known
@@ -20,6 +21,10 @@ SETTLED = 1e-12
 """The relative change in one round below which a cycle has converged."""
 
 READ, WRITE = "read", "write"
+
+N = TypeVar("N", bound=Hashable)
+Terms: TypeAlias = dict[N, list[tuple[N | None, float | None]]]
+"""For each node, its sources with their factors. A constant has no source, and a factor is None if it is unknown."""
 
 
 @dataclass(slots=True)
@@ -138,6 +143,17 @@ def solve(traffic: Mapping[Component, Traffic], handled: Handled, cut: Cut) -> S
     for members, is_cycle in sources_first(traffic, cut):
         propagation.settle_group(members, is_cycle)
     return Solution(propagation.arriving, propagation.amounts)
+
+
+def solve_sums(terms: Terms[N]) -> dict[N, RunningSum]:
+    """Return for nodes of any kind the sum of their terms."""
+    # The solver only compares its components, so it takes any node in their place.
+    traffic = {cast(Component, node): Traffic([(0.0, None)]) for node in terms}
+    for arriving, of_node in zip(traffic.values(), terms.values(), strict=True):
+        arriving.constant += ((factor, None) for source, factor in of_node if source is None)
+        arriving.inflows += (Inflow(cast(Component, source), factor, None) for source, factor in of_node if source)
+    solved = solve(traffic, lambda _, arriving: arriving, lambda _: False).arriving
+    return {node: solved[cast(Component, node)].total for node in terms}
 
 
 def solve_cycle(traffic: Mapping[Component, Traffic], handled: Handled) -> Solution:

@@ -15,6 +15,7 @@ from archlint.analysis.load.propagation import NOTHING, Amount, Solution
 from archlint.analysis.load.rate_limits import admitted_in_a_second, rate_limit
 from archlint.analysis.load.surge_paths import SurgePaths, request_edges
 from archlint.analysis.load.traffic import TrafficMap
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import logical_stores, server_of
 from archlint.analysis.values import Derived, Known, Unknown
 from archlint.records import NamedTuple, dataclass, replace
@@ -401,7 +402,7 @@ def _requests_caused_by_one(component: Component, load: Load) -> Iterator[tuple[
         if isinstance(rate, Known) and isinstance(requests, Known) and requests.value:
             per_request = rate.value / requests.value
         else:
-            per_request = 0.0 if call.made_for else _calls_per_request(call)
+            per_request = 0.0 if restriction_of(call) else _calls_per_request(call)
         yield from ((target, per_request / len(call.targets)) for target in call.targets)
 
 

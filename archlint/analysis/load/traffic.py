@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping
-from functools import cached_property, partial
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import cached_property
 from itertools import repeat
 
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.instances import copies_read
 from archlint.analysis.load.messages import inflow_of, is_counted_already, may_be_for_batch, messages_in_batch
 from archlint.analysis.load.pace import (
     calls_per_request,
+    count_of_named_work,
     gets_requests,
     has_rate_and_share,
     is_for_requests_alone,
@@ -22,10 +22,10 @@ from archlint.analysis.load.pace import (
     periodic_rate,
     run_of,
     stated_or_default_per_request,
-    stated_per_request,
 )
-from archlint.analysis.load.propagation import READ, WRITE, Inflow, RunningSum, Sender, Traffic
+from archlint.analysis.load.propagation import MISSING, READ, WRITE, Inflow, RunningSum, Sender, Traffic
 from archlint.analysis.requests.links import Link, RequestLinks, stated_links_from
+from archlint.analysis.requests.units import NO_FLOW, Unit, causes_of, restriction_of, units_of
 from archlint.analysis.technology import does, server_of
 from archlint.analysis.values import Known, Unknown
 from archlint.records import replace
@@ -48,6 +48,9 @@ from archlint.system.elements import (
 class TrafficMap:
     """The constant rates and the inflows of every component of a workspace: at peak, or on average over 30 days."""
 
+    splits_evenly = False
+    """Whether a share that several flows pass is assumed to be the same for each of them."""
+
     def __init__(
         self, systems: Mapping[str, System], *, on_average: bool = False, times: Callable[[Flow], float] = lambda _: 1.0
     ) -> None:
@@ -56,7 +59,8 @@ class TrafficMap:
         self.systems = systems
         self.on_average = on_average
         self.links = RequestLinks(systems)
-        self._visits: dict[tuple[Flow, Component], RunningSum] = {}
+        self.open_links: dict[Call | Publish, dict[Link, None]] = defaultdict(dict)
+        self._visits: dict[tuple[Flow, Unit], tuple[RunningSum, list[Link]]] = {}
 
     def _of_flow(self, flow: Flow) -> float | None:
         """Return the flow's stated peak or mean rate, multiplied by its factor; None if not stated."""
@@ -164,7 +168,7 @@ class TrafficMap:
 
     def known_flows_rate(self, item: Call | Publish) -> float:
         """Return the rate that flows are known to cause for a restricted item, beyond what its other terms count."""
-        if not item.made_for or periodic_rate(item) is not None:
+        if not restriction_of(item) or periodic_rate(item) is not None:
             return 0.0
         total = self.constant_rate(item)
         if isinstance(total, Known):
@@ -177,15 +181,15 @@ class TrafficMap:
 
     def known_rate_of_requests(self, item: Call | Publish, requests: float) -> float:
         """Return the least rate that so many requests to its owner cause for the item, whatever `rate` it states."""
-        if not item.made_for:
+        if not restriction_of(item):
             return requests * (self.factor(item) or 0.0)
-        by_share = requests * (self.factor(item) or 0.0) if item.in_operations else 0.0
+        by_share = requests * (self.factor(item) or 0.0) if causes_of(item).operations else 0.0
         return max(by_share, self._rate_of_own_flows(item))
 
     def _rate_of_own_flows(self, item: Call | Publish) -> float:
         """Return the known rate that the flows cause which a restricted item is made for."""
-        flows = dict.fromkeys((*item.in_flows, *filter(item.taken_by, item.owner.entered_by)))
-        rates = ((self._of_flow(flow) or 0.0) * self.visits(flow, item.owner).value for flow in flows)
+        flows = dict.fromkeys((*causes_of(item).flows, *entering_flows(item)))
+        rates = ((self._of_flow(flow) or 0.0) * self.visits(flow, item).value for flow in flows)
         return sum(rates) * (self.per_request(item) or 0.0)
 
     def _entering_rate(self, entry: Component) -> float:
@@ -200,7 +204,7 @@ class TrafficMap:
         service = item.owner
         if not isinstance(service, Service) or not service.consumes:
             return []
-        if item.in_consumes:
+        if restriction_of(item) and causes_of(item).consumes:
             return self._for_named_topics(item, service)
         # A load that the service states includes its messages.
         states_load = stated(service.spec, "load.peak") is not None or (self.on_average and service.spec.load)
@@ -210,7 +214,7 @@ class TrafficMap:
             if states_load:
                 return [Inflow(service, 1 / max(map(messages_in_batch, service.consumes)), None)]
         per_message = self.per_message(item)
-        if states_load or per_message is None or item.made_for or self.constant_rate(item) is not None:
+        if states_load or per_message is None or restriction_of(item) or self.constant_rate(item) is not None:
             return []
         return list(self._inflows_of_messages(item, service, per_message * self.serving(service)))
 
@@ -223,11 +227,12 @@ class TrafficMap:
         return list(self._inflows_of_messages(item, service, per_message * self.serving(service)))
 
     def _inflows_of_messages(self, item: Call | Publish, service: Service, per_message: float) -> Iterator[Inflow]:
-        for consume in item.in_consumes or service.consumes:
+        named = causes_of(item).consumes if restriction_of(item) else ()
+        for consume in named or service.consumes:
             topic = consume.topic
-            if topic is None or (not item.in_consumes and is_counted_already(topic, item, self.links)):
+            if topic is None or (not named and is_counted_already(topic, item, self.links)):
                 continue
-            batch = messages_in_batch(consume) if self.may_be_for_batch(item) else 1
+            batch = self.batch_of(item, consume)
             yield inflow_of(consume, topic, per_message / batch)
             if batch > 1:  # once for each batch is only the least
                 yield Inflow(topic, None, None)
@@ -245,14 +250,14 @@ class TrafficMap:
 
     def per_message(self, item: Call | Publish) -> float | None:
         """Return how often one consumed message causes the call or publish; None if not stated."""
-        return stated_per_request(item.spec)
+        return count_of_named_work(item)
 
     def _add_flows(self, traffic: dict[Component, Traffic]) -> None:
         """Add the rate of each flow to its entry and its networks, unless their callers count for it."""
         for entry, flows in self._entering.items():
             if self._flows_count(entry) or not traffic[entry] or not self._callers_represent_flows(entry):
                 for flow in flows:
-                    traffic[entry].add_constant(self.arriving(flow), None, Sender(flow))
+                    traffic[entry].add_constant(self.arriving(flow), access_at(entry), Sender(flow))
             for flow in flows:
                 for network in flow.through:
                     if not traffic[network].inflows:  # else its clients count
@@ -304,6 +309,23 @@ class TrafficMap:
 
     def constant_rate(self, item: Call | Publish) -> Known[float] | Unknown | None:
         """Return the rate of a periodic or flow-specific call or publish; None if it follows its owner's load."""
+        own_rate = self.own_rate(item)
+        if own_rate is not None or not restriction_of(item):
+            return own_rate
+        if _is_only_for_messages(item):
+            return Known(0.0, "derived")  # `for_messages` has all of it
+        flows = self._flows_of(item)
+        if flows is None:
+            return None
+        pairs = [(self._of_flow(flow), self.visits(flow, item)) for flow in flows]
+        rates = [rate * visits.value for rate, visits in pairs if rate is not None and visits.complete]
+        factor = self.per_request(item)
+        if factor is None or len(rates) < len(flows) or not any(visits.value for _, visits in pairs):
+            return Unknown("rate" if isinstance(item, Publish) else "share")
+        return Known(sum(rates) * factor, "derived")
+
+    def own_rate(self, item: Call | Publish) -> Known[float] | Unknown | None:
+        """Return the rate that a call or publish states, or that its timer or job gives it; None if requests do."""
         periodic = periodic_rate(item)
         if self.on_average and isinstance(item, Publish) and item.spec.mean is not None:
             return Known(float(item.spec.mean))
@@ -311,28 +333,17 @@ class TrafficMap:
             periodic = None
         if periodic is not None and self.on_average:
             return mean_of_periodic(item, periodic)
-        if periodic is not None:
-            run = run_of(item)
-            return periodic if run is None else Known(run.rate, "derived")
-        if item.is_only_for_messages:
-            return Known(0.0, "derived")  # `for_messages` has all of it
-        flows = self._flows_of(item)
-        if flows is None:
-            return None
-        pairs = [(self._of_flow(flow), self.visits(flow, item.owner)) for flow in flows]
-        rates = [rate * visits.value for rate, visits in pairs if rate is not None and visits.complete]
-        factor = self.per_request(item)
-        if factor is None or len(rates) < len(flows) or not any(visits.value for _, visits in pairs):
-            return Unknown("rate" if isinstance(item, Publish) else "share")
-        return Known(sum(rates) * factor, "derived")
+        run = None if periodic is None else run_of(item)
+        return periodic if run is None else Known(run.rate, "derived")
 
     def factor(self, item: Call | Publish) -> float | None:
         """Return the calls or messages per request of the owner; None if that or an operation's share is unknown."""
-        if item.is_only_for_messages:
+        is_restricted = bool(restriction_of(item))
+        if is_restricted and _is_only_for_messages(item):
             return 0.0
         if self.may_be_for_batch(item) and not gets_requests(item.owner):
             return None
-        factor, names = self.per_request(item), item.in_operations
+        factor, names = self.per_request(item), causes_of(item).operations if is_restricted else ()
         if factor is None or not names:
             return factor
         operations = item.owner.operations
@@ -341,54 +352,70 @@ class TrafficMap:
             return factor
         return None if any(share is None for share in shares) else factor * sum(map(given, shares))
 
-    def _flows_of(self, item: Call | Publish) -> list[Flow] | None:
+    def _flows_of(self, item: Call | Publish) -> Sequence[Flow] | None:
         """Return the flows that alone cause the item; empty if unknown, None if its owner's whole load causes it."""
-        if not item.made_for:
+        if not restriction_of(item):
             return None
-        if item.in_flows and not item.in_operations:
-            return item.in_flows
-        if any(flow.entry is not item.owner for flow in item.in_flows):
+        causes = causes_of(item)
+        if causes.flows and not causes.operations:
+            return causes.flows
+        if any(flow.entry is not item.owner for flow in causes.flows):
             return []
         if self.factor(item) is not None or not self._only_flows_enter(item.owner):
             return None
-        return [flow for flow in item.owner.entered_by if item.taken_by(flow)] or None
+        return entering_flows(item) or None
 
     def serving(self, component: Component) -> float:
         """Return the share of its requests that a component works on: all, unless a subclass says otherwise."""
         return 1.0
 
-    def visits(self, flow: Flow, component: Component) -> RunningSum:
-        """Return how often a component works on one request of the flow."""
-        if flow.entry is None or flow.entry is component:
-            return RunningSum(0.0 if flow.entry is None else self.serving(component))
-        if (flow, component) not in self._visits:
+    def visits(self, flow: Flow, item: Call | Publish) -> RunningSum:
+        """Return how often one request of the flow starts work that makes the item, beyond what `for_messages` has."""
+        causes, units = causes_of(item), units_of(item.system)
+        total = RunningSum()
+        for via, origins in causes.sure.items():
+            unit = Unit(item.owner, via)
+            if via in causes.consumes or not origins & units.origins.of(flow):
+                continue
+            visits, open_links = self._visits_of_unit(flow, unit)
+            batch = self.batch_of(item, via)
+            total.add(visits, 1 / batch)
+            total.complete &= batch == 1  # once for each batch is only the least
+            if open_links:
+                self.open_links[item] |= dict.fromkeys(open_links)
+        # The request may come as a message of a publisher that the manifest does not have.
+        return total if units.reaches(flow, item.owner) or not getattr(item.owner, "consumes", None) else MISSING
+
+    def _visits_of_unit(self, flow: Flow, unit: Unit) -> tuple[RunningSum, list[Link]]:
+        if unit == Unit(given(flow.entry)):
+            return RunningSum(self.serving(unit.component)), []
+        if (flow, unit) not in self._visits:
             from archlint.analysis.load.visits import visits_per_request
 
-            factor = partial(self._factor_for_flow, flow)
-            self._visits[flow, component] = visits_per_request(flow.entry, component, self.links, factor, self.serving)
-        return self._visits[flow, component]
+            self._visits[flow, unit] = visits_per_request(flow, unit, self)
+        return self._visits[flow, unit]
 
-    def _factor_for_flow(self, flow: Flow, link: Link, target: Component) -> float | None:
-        """Return how often one request of the flow at the source of a link reaches its target; None if unknown."""
-        item = link.item
-        if item is None:
-            return None  # it is not known whether the requests of this flow are among those that pass
-        if isinstance(item, Consume):
-            return copies_read(item)
-        is_taken = item.taken_by(flow)
-        if item.in_consumes and not is_taken:
-            return None  # only the requests of the flow that come by those topics make it
-        if is_taken is False or (isinstance(item, Call) and (is_off_peak(item) or periodic_rate(item) is not None)):
-            return 0.0
-        part = 1.0
-        if isinstance(item, Call):
-            part = sum(1 / split for receiver, split in self.reached(item) if receiver is target)
-        count = None if self.may_be_for_batch(item) or item.spec.rate is not None else self.per_request(item)
-        if count == 0 or not part:
-            return 0.0
-        # Without `in`, a share may be any of the requests.
-        is_known = is_taken and (item.made_for or item.spec.share in (None, 1))
-        return count * part if is_known and count is not None else None
+    def assumes(self, link: Link) -> bool:
+        """Return whether a default says how much work takes the link: never, unless a subclass says otherwise."""
+        return False
+
+    def rate_of_flows(self, item: Call | Publish) -> float | None:
+        """Return the stated requests a second of all flows that make the item; None if other work makes it too."""
+        origins = causes_of(item).origins
+        rates = [
+            flow.spec.mean if self.on_average else flow.spec.peak for flow in units_of(item.system).flows_in(origins)
+        ]
+        return None if origins & NO_FLOW or None in rates else sum(map(given, rates))
+
+    def is_counted_with_request(self, item: Call | Publish, consume: Consume | None) -> bool:
+        """Return whether a message adds nothing to the item, because a request to its owner has caused it."""
+        if consume is None or consume.topic is None or restriction_of(item) or not gets_requests(item.owner):
+            return False
+        return is_counted_already(consume.topic, item, self.links)
+
+    def batch_of(self, item: Call | Publish, consume: Consume | None) -> float:
+        """Return the most messages of the consume for which the item may be made only once."""
+        return messages_in_batch(consume) if consume is not None and self.may_be_for_batch(item) else 1
 
     def _only_flows_enter(self, component: Component) -> bool:
         """Return whether all requests to the component come from flows that name their operation."""
@@ -398,6 +425,22 @@ class TrafficMap:
             and all(flow.spec.operation is not None for flow in flows)
             and all(map(is_rate_of_clients, component.incoming_calls))
         )
+
+
+def access_at(entry: Component) -> str | None:
+    """Return what the requests of a flow are for its entry: reads for a cache, and else not known."""
+    return READ if isinstance(entry, Cache) else None
+
+
+def entering_flows(item: Call | Publish) -> list[Flow]:
+    """Return the flows that enter at the owner of a call or publish, and surely make it."""
+    flows = units_of(item.system).flows_in(causes_of(item).sure.get(None, 0))
+    return [flow for flow in flows if flow.entry is item.owner]
+
+
+def _is_only_for_messages(item: Call | Publish) -> bool:
+    causes = causes_of(item)
+    return bool(causes.consumes) and not causes.flows and not causes.operations
 
 
 def _add_logical_store(store: Component, of_store: Traffic, of_server: Traffic) -> None:
@@ -456,8 +499,8 @@ def beyond_misses(call: Call) -> float:
 
 def _is_read_by_same_requests(read: Call, call: Call) -> bool:
     """Return whether the same requests make `read` as `call`, and it reads its target itself, not a replica."""
-    has_same_trigger = (read.made_for, read.spec.phase, read.spec.rate, read.spec.every) == (
-        call.made_for,
+    has_same_trigger = (restriction_of(read), read.spec.phase, read.spec.rate, read.spec.every) == (
+        restriction_of(call),
         call.spec.phase,
         call.spec.rate,
         call.spec.every,

@@ -1,76 +1,94 @@
-"""Computes how often a component works on one request of a flow, over all links between them."""
+"""Computes how often one request of a flow starts a unit of work, where other work gets to that unit too."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
 
-from archlint.analysis.formulas.graph import Graph, reachable
-from archlint.analysis.load.propagation import MISSING, Amount, Inflow, RunningSum, Traffic, solve
-from archlint.analysis.requests.links import Link, RequestLinks
-from archlint.system.elements import Component
+from archlint.analysis.load.instances import copies_read
+from archlint.analysis.load.propagation import MISSING, RunningSum, Terms, solve_sums
+from archlint.analysis.requests.links import Link, assumed_links_from
+from archlint.analysis.requests.units import Step, Unit, causes_of, starts_of, units_of
+from archlint.analysis.values import Known
+from archlint.system.elements import Call, Consume, Flow, Publish
+
+if TYPE_CHECKING:
+    from archlint.analysis.load.traffic import TrafficMap
 
 MOST_BRANCHES = 200
-"""The most side ways that are followed between an entry and a component. A chain has none, however long it is.
+"""The most side ways that are followed between an entry and a unit. A chain has none, however long it is.
 
 A thousand flows in a dense system would otherwise each be solved through all of it.
 """
 
-LinkFactor = Callable[[Link, Component], float | None]
-"""Gives the requests that one request at the source of a link causes at one target; None if that is unknown."""
 
-
-def visits_per_request(
-    entry: Component,
-    component: Component,
-    links: RequestLinks,
-    factor: LinkFactor,
-    serving: Callable[[Component], float],
-) -> RunningSum:
-    """Return how often the component works on one request to the entry. `serving` is the share that each accepts."""
-    if component is entry:
-        return RunningSum(serving(component))
-    inflows = _inflows_between(entry, component, links, factor)
-    if inflows is None:
-        return MISSING
-    edges = ((inflow.source, target) for target, arriving in inflows.items() for inflow in arriving)
-    reached = reachable(Graph([entry], edges), [entry])
-    if component not in reached:
-        # The request may come as a message of a publisher that the manifest does not have.
-        return MISSING if getattr(component, "consumes", None) else RunningSum()
-    traffic = {entry: Traffic([(1.0, None)])}
-    for target in list(reached)[1:]:
-        traffic[target] = Traffic(inflows=[inflow for inflow in inflows[target] if inflow.source in reached])
-
-    def handled(target: Component, arriving: Amount) -> Amount:
-        accepted = Amount()
-        accepted.add(arriving.total, None, serving(target))
-        return accepted
-
-    return solve(traffic, handled, lambda _: False).handled[component].total
-
-
-def _inflows_between(
-    entry: Component, component: Component, links: RequestLinks, factor: LinkFactor
-) -> dict[Component, list[Inflow]] | None:
-    """Return the inflows of the component and of all before it, back to the entry; None if there are too many."""
-    inflows: dict[Component, list[Inflow]] = {}
+def visits_per_request(flow: Flow, unit: Unit, traffic: TrafficMap) -> tuple[RunningSum, list[Link]]:
+    """Return how often the unit works on one request of the flow, and the links on the way that need a default."""
+    units = units_of(flow.system)
+    bit = units.origins.of(flow)
+    _, first = starts_of([flow])[0]
+    terms: Terms[Unit] = {first: [(None, traffic.serving(first.component))]}
+    open_links: list[Link] = []
+    with_rate: set[tuple[Link, Unit]] = set()
     branches = 0
-    for target in (to_visit := [component]):
-        if target is entry or target in inflows:
+    for end in (to_visit := [unit]):
+        if end in terms:
             continue
-        terms = (Inflow(link.source, factor(link, target), None) for link in _links_from_entry(entry, target, links))
-        inflows[target] = [inflow for inflow in terms if inflow.factor != 0]
-        to_visit += (inflow.source for inflow in inflows[target])
-        branches += len(inflows[target][1:])
+        terms[end] = []
+        serving = traffic.serving(end.component)
+        steps = [(step, origins) for step, origins in units.steps_into(end).items() if origins & bit]
+        branches += len(steps[1:])
         if branches > MOST_BRANCHES:
-            return None
-    return inflows
+            return MISSING, []
+        for step, origins in steps:
+            link = step.link
+            if link is None:
+                continue
+            is_mixed = _is_mixed(link, flow, origins != bit, traffic)
+            if is_mixed or traffic.assumes(link):
+                open_links.append(link)
+            for factor in [None] if is_mixed and not traffic.splits_evenly else _factors(step, link, bit, traffic):
+                if not isinstance(factor, Known):
+                    terms[end].append((step.source, None if factor is None else factor * serving))
+                    to_visit.append(step.source)
+                elif (link, end) not in with_rate:  # one rate is for all units of its sender
+                    with_rate.add((link, end))
+                    terms[end].append((None, factor.value * serving))
+    return solve_sums(terms)[unit], open_links
 
 
-def _links_from_entry(entry: Component, target: Component, links: RequestLinks) -> list[Link]:
-    """Return the links by which requests to the entry can get to the target."""
-    arriving = [link for link in links.into_after_loss(target) if links.leads_to(entry, link.source)]
-    if all(link.kind == "consume" for link in arriving):
-        return arriving
-    # A message that a request caused is part of that request's work.
-    return [link for link in arriving if link.kind != "consume" or not links.are_in_one_cycle(link.source, target)]
+def _is_mixed(link: Link, flow: Flow, has_other_work: bool, traffic: TrafficMap) -> bool:
+    """Return whether a share or a rate is stated for the flow together with other work."""
+    item = link.item
+    if not isinstance(item, Call | Publish):
+        return has_other_work and link.share not in (None, 1)
+    if traffic.own_rate(item) is not None:
+        return causes_of(item).origins.bit_count() > 1
+    return has_other_work and item.spec.share not in (None, 1) and flow not in causes_of(item).flows
+
+
+def _factors(step: Step, link: Link, flow_bit: int, traffic: TrafficMap) -> Sequence[float | Known[float] | None]:
+    """Return how often the work at a unit takes the step; None for a part that is not known.
+
+    A `Known` is for each request of the flow instead: it follows from a rate, whatever the unit gets.
+    """
+    item, consume = link.item, step.source.consume
+    if isinstance(item, Consume):
+        return [copies_read(item)]
+    if item is None:
+        is_counted = traffic.assumes(link) or link not in assumed_links_from(link.source)
+        return [link.share if is_counted and (link.part == "total" or step.source.via) else None]
+    part = 1.0
+    if isinstance(item, Call):
+        part = sum(1 / split for receiver, split in traffic.reached(item) if receiver is step.end.component)
+    if not part or traffic.is_counted_with_request(item, consume):
+        return []
+    if (rate := traffic.own_rate(item)) is not None:
+        requests = traffic.rate_of_flows(item)
+        return [Known(rate.value * part / requests) if requests and isinstance(rate, Known) else None]
+    count = traffic.per_request(item)
+    if count is None or not causes_of(item).sure.get(consume, 0) & flow_bit:
+        return [None]
+    batch = traffic.batch_of(item, consume)
+    # Once for each batch is only the least.
+    return [count * part] if batch == 1 else [count * part / batch, None]

@@ -9,6 +9,7 @@ from archlint.analysis.load.instances import greatest
 from archlint.analysis.load.pace import is_started_by_requests
 from archlint.analysis.memo import once
 from archlint.analysis.no_effect.fact import Fact
+from archlint.analysis.requests.units import units_of
 from archlint.analysis.technology import known_technology, stays_open
 from archlint.analysis.values import Unknown
 from archlint.system.elements import NONE, Broker, Call, Client, Component, Job, Network, Send, System, stated
@@ -109,7 +110,7 @@ def _names_flow_elsewhere(fact: Fact) -> bool:
     takes_over = any(send.owner in edge.fallbacks or edge.kind == "failover_to" for edge in send.owner.incoming)
     if takes_over or send.owner in flow.through:
         return False
-    return not fact.analyses.load.traffic.links.leads_to(flow.entry, send.owner)
+    return not units_of(send.system).reaches(flow, send.owner)
 
 
 @once

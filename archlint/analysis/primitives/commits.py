@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from archlint.analysis.primitives.effects import stays_in_a_store
 from archlint.analysis.protections.duplicates import NO_JOINT_COMMIT
 from archlint.analysis.protections.model import Shortfall
+from archlint.analysis.requests.units import accompanies
 from archlint.analysis.technology import behaves, behind_pooler, served_at, slug_of
 from archlint.phrases import listed
 from archlint.system.elements import NONE, Cache, Call, Component, Datastore, Transaction
@@ -19,7 +20,7 @@ def commits_with(write: Call) -> Iterator[tuple[Transaction, Call]]:
     for transaction in write.system.transactions.values():
         if _is_step(write, transaction):
             others = (call for call in write.caller.calls if call is not write and _is_step(call, transaction))
-            yield from ((transaction, other) for other in others if _accompanies(other, write))
+            yield from ((transaction, other) for other in others if _is_made_with(other, write))
 
 
 def _is_step(call: Call, transaction: Transaction) -> bool:
@@ -30,11 +31,11 @@ def _is_step(call: Call, transaction: Transaction) -> bool:
     return is_awaited_write and stays_in_a_store(call) and any(step.on == call.name for step in transaction.steps)
 
 
-def _accompanies(other: Call, write: Call) -> bool:
+def _is_made_with(other: Call, write: Call) -> bool:
     """Return whether all the work that makes the write makes the other call too."""
     if other.trigger != write.trigger or other.spec.share not in (1, write.spec.share):
         return False
-    return not other.made_for or (bool(write.made_for) and set(write.made_for) <= set(other.made_for))
+    return accompanies(other, write)
 
 
 def shortfall_of_commit(transaction: Transaction) -> Shortfall | None:

@@ -6,7 +6,8 @@ from collections.abc import Iterator
 
 from archlint.analysis.memo import once
 from archlint.analysis.primitives.repeats import workers_behind
-from archlint.analysis.requests.kinds import call_flows, may_be_for, may_follow_a_message
+from archlint.analysis.requests.kinds import may_cause, may_follow_a_message
+from archlint.analysis.requests.units import causes_of, is_always_made, may_be_for, restriction_of
 from archlint.analysis.technology import known_technology, reached_by, served_at
 from archlint.system.elements import Cache, Call, Caller, Component, Consume, Datastore, Publish, stated
 
@@ -22,7 +23,7 @@ def effects_of(caller: Caller) -> list[Call]:
 
 def effects_of_messages(caller: Caller) -> list[Call]:
     """Return the effects without those that only the requests of flows cause."""
-    return [call for call in effects_of(caller) if may_follow_a_message(call, caller)]
+    return [call for call in effects_of(caller) if may_follow_a_message(call)]
 
 
 def effects_of_message(consume: Consume) -> list[Call]:
@@ -53,18 +54,19 @@ def sent_for_message(consume: Consume) -> list[Call | Publish]:
     sends: list[Call | Publish] = [*effects_of(consumer), *consumer.publishes]
     has_other_work = consumer.entered_by or consumer.incoming_calls or len(consumer.consumes) > 1
     possible = (send for send in sends if may_be_for(send, consume))
-    return [send for send in possible if send.is_always_made or consume in send.in_consumes or not has_other_work]
+    return [send for send in possible if is_always_made(send) or _is_named_for(send, consume) or not has_other_work]
+
+
+def _is_named_for(send: Call | Publish, consume: Consume) -> bool:
+    return bool(restriction_of(send) and causes_of(send).sure.get(consume))
 
 
 def _is_caused_by(effect: Call | Publish, call: Call) -> bool:
-    service = effect.caller if isinstance(effect, Call) else effect.publisher
-    if effect.is_only_for_messages:
-        return False
-    if effect.is_always_made:
+    if is_always_made(effect):
         return True
-    if effect.in_flows and isinstance(effect, Call):
-        return call_flows().may_cause(call, effect)
-    return is_only_way_in(call, service)
+    if restriction_of(effect) and (causes_of(effect).flows or not causes_of(effect).operations):
+        return may_cause(call, effect)
+    return is_only_way_in(call, effect.caller if isinstance(effect, Call) else effect.publisher)
 
 
 def is_only_way_in(call: Call, service: Caller) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from archlint.analysis.requests.units import restriction_of
 from archlint.system.elements import Call, Component, Service
 
 
@@ -10,7 +11,7 @@ def only_call(service: Component | None, access: str) -> Call | None:
     if not isinstance(service, Service):
         return None
     calls = [call for call in service.calls if call.follows_request and call.access in (access, None)]
-    if len(calls) != 1 or calls[0].made_for or calls[0].access is None:
+    if len(calls) != 1 or restriction_of(calls[0]) or calls[0].access is None:
         return None
     return calls[0]
 

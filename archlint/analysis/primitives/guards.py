@@ -19,6 +19,7 @@ from archlint.analysis.protections.duplicates import (
 )
 from archlint.analysis.protections.model import Protection, Shortfall
 from archlint.analysis.requests.kinds import routes_among
+from archlint.analysis.requests.units import accompanies, request_makes
 from archlint.system.elements import NONE, Call, Caller, Flow, Publish
 
 
@@ -93,9 +94,7 @@ def _shortfall(guard: Call, write: Call | Publish, flow: Flow | None) -> Shortfa
 
 def _covers_all_requests(guard: Call, write: Call | Publish, flow: Flow | None) -> bool:
     """Return whether each request, of the flow or of any kind, that makes the write also calls the guard."""
-    is_for_same_requests = bool(write.made_for) and set(write.made_for) <= set(guard.made_for)
-    is_taken = not guard.made_for if flow is None else guard.taken_by(flow)
-    if not is_taken and not is_for_same_requests:
+    if not accompanies(guard, write) and not (flow is not None and request_makes(guard, flow)):
         return False
     if guard.spec.per_request < 1:
         return False

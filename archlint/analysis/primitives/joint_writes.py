@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.primitives.commits import shortfall_of_commit
+from archlint.analysis.requests.units import accompanies, are_apart, restriction_of
 from archlint.analysis.technology import OBJECT_STORES, does, reached_by, runs
 from archlint.analysis.technology import keeps_objects as keeps_objects
 from archlint.analysis.timing.retry_policy import is_retried
@@ -205,14 +206,10 @@ def _same_request_makes(call: Call, other: Call | Publish) -> bool | None:
     operations = other.owner.operations
     if cause is not None and cause not in operations:
         return True if cause in (call.name, reached_by(call)[0].name) else None
-    call_names, other_names = set(call.made_for), set(other.made_for)
-    if not call_names or not other_names:
-        return bool(call.spec.share == 1 and not call_names)
-    if not other_names.isdisjoint(call_names):
-        return bool(call.spec.share == 1)
-    topics = {consume.name: consume for consume in call.caller.consumes}
-    comparable = any(other_names | call_names <= names.keys() for names in (operations, call.system.flows, topics))
-    return None if comparable else False
+    if are_apart(call, other):
+        return None
+    shares_a_name = not set(restriction_of(call)).isdisjoint(restriction_of(other))
+    return call.spec.share == 1 and (shares_a_name or accompanies(call, other))
 
 
 def _gets_requests(caller: Caller) -> bool:

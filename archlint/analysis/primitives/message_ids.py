@@ -15,7 +15,7 @@ from archlint.analysis.protections.duplicates import (
     TAKES_NO_MESSAGE_ID,
 )
 from archlint.analysis.protections.model import Protection, Shortfall
-from archlint.analysis.requests.kinds import may_follow_a_message
+from archlint.analysis.requests.kinds import consumes_causing, may_follow_a_message
 from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import does, known_technology, runs
 from archlint.system.elements import NONE, Consume, Job, Publish, Topic, present, stated, works
@@ -88,11 +88,11 @@ def _is_published_again(publish: Publish, key: str) -> bool:
 def _follows_a_redelivery(publish: Publish) -> bool:
     """Return whether a consumer publishes again when it gets a message again, even if it saves the IDs."""
     publisher = publish.publisher
-    if commits_with_write(publish) or not may_follow_a_message(publish, publisher):
+    if commits_with_write(publish) or not may_follow_a_message(publish):
         return False
     guarantee = named_setting(publisher, "processing.guarantee")
     is_one_transaction = guarantee is not None and str(guarantee.value).lower().startswith("exactly_once")
-    return not is_one_transaction and any(map(_is_surely_redelivered, publisher.consumes))
+    return not is_one_transaction and any(map(_is_surely_redelivered, consumes_causing(publish)))
 
 
 def _is_surely_redelivered(consume: Consume) -> bool:

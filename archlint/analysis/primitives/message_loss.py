@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.memo import once
 from archlint.analysis.requests.slo_scope import has_counted_data, is_best_effort, is_critical
+from archlint.analysis.requests.units import NO_FLOW, causes_of, units_of
 from archlint.system.elements import NONE, Component, Publish, System, Topic, stated
 
 SHORT_LIFE = 3600.0
@@ -53,7 +54,12 @@ def holds_only_disposable(queue: Component) -> bool:
 
 def is_of_best_effort_flows(publish: Publish) -> bool:
     """Return whether only best-effort flows make this publish."""
-    return bool(publish.in_flows) and not publish.in_operations and all(map(is_best_effort, publish.in_flows))
+    if not any(map(is_best_effort, publish.system.flows.values())):
+        return False
+    causes = causes_of(publish)
+    flows = (*units_of(publish.system).flows_in(causes.origins), *causes.flows)
+    has_other_work = causes.origins & NO_FLOW and (causes.consumes or not causes.flows)
+    return bool(flows) and not has_other_work and not causes.operations and all(map(is_best_effort, flows))
 
 
 def must_be_kept(*holders: Component | None) -> bool:

@@ -8,6 +8,7 @@ from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.nearest import Nearest
 from archlint.analysis.memo import once
 from archlint.analysis.requests.links import Link, link_of, links_from
+from archlint.analysis.requests.units import ANY_ORIGIN, NO_FLOW, causes_of, restriction_of
 from archlint.records import NamedTuple
 from archlint.system.elements import Call, Component, Consume, Job, Network, Publish, Service, Topic
 
@@ -27,15 +28,24 @@ class Trail(NamedTuple):
 
     def first_behind(self, call: Call) -> Call | None:
         """Return the nearest goal that the call causes, or None."""
-        goal = _search(self).behind(call)
+        goal = _search(self, ANY_ORIGIN).behind(call)
+        if goal is not None:
+            flows = causes_of(call).origins
+            # The way there may join the work of different flows at a service that they share.
+            if flows and not flows & (NO_FLOW | causes_of(goal).origins):
+                goal = _search(self, flows).behind(call)
         return goal if isinstance(goal, Call) else None
 
 
 @once
-def _search(trail: Trail) -> Nearest[Sent]:
-    return Nearest(
-        trail.following, trail.passes, lambda sent: isinstance(sent, Call) and trail.is_goal(sent), _work_key
-    )
+def _search(trail: Trail, flows: int) -> Nearest[Sent]:
+    """Return the search of the trail for a goal that one of these flows makes."""
+
+    def is_goal(sent: Sent) -> bool:
+        is_of_flows = flows == ANY_ORIGIN or bool(causes_of(sent).origins & flows)
+        return is_of_flows and isinstance(sent, Call) and trail.is_goal(sent)
+
+    return Nearest(trail.following, trail.passes, is_goal, _work_key)
 
 
 @once
@@ -52,7 +62,7 @@ def _work_key(sent: Sent) -> Hashable:
 @once
 def _works_by_caller(worker: Service | Job) -> bool:
     """Return whether it may depend on the incoming call which calls and publishes it is known to cause."""
-    return len(worker.incoming_calls) == 1 or any(call.in_flows for call in worker.calls)
+    return len(worker.incoming_calls) == 1 or any(map(restriction_of, (*worker.calls, *worker.publishes)))
 
 
 def relays_repeats(link: Link) -> bool:

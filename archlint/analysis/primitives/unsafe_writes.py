@@ -40,7 +40,7 @@ from archlint.analysis.protections.duplicates import (
     STORED_COPY,
 )
 from archlint.analysis.protections.model import Protection, Shortfall
-from archlint.analysis.requests.kinds import may_be_for
+from archlint.analysis.requests.units import is_always_made, may_be_for
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.technology import does, is_log, keeps_objects, runs
 from archlint.system.elements import (
@@ -184,7 +184,7 @@ def _may_be_safe(call: Call) -> bool:
 def _effects_of_each_request(target: Component | None) -> list[Call]:
     if not isinstance(target, Service):
         return []
-    return [call for call in effects_of(target) if call.is_always_made]
+    return [call for call in effects_of(target) if is_always_made(call)]
 
 
 def _effects_of_target(sent: Sent) -> list[Call]:

@@ -13,6 +13,7 @@ from archlint.analysis.memo import once
 from archlint.analysis.protections import single_points as gaps
 from archlint.analysis.protections.model import Shortfall
 from archlint.analysis.requests.standbys import failover_targets
+from archlint.analysis.requests.units import request_makes
 from archlint.analysis.technology import behaves, mode_of, runs, runs_itself
 from archlint.manifest.units import format_duration, format_quantity
 from archlint.records import dataclass, replace
@@ -155,7 +156,7 @@ def _flaw_of_step(edge: Dependency, step: StandInSpec, target: Component | None,
         return gaps.ANSWERS_NO_READ.shortfall(name=name)
     if step.use in ("default", "degrade") and call.writes and _ends_in_a_datastore(call):
         for flow in call.caller.entered_by:
-            if (flow.spec.transactional or "DurableWrite" in (flow.spec.requires or ())) and call.taken_by(flow):
+            if (flow.spec.transactional or "DurableWrite" in (flow.spec.requires or ())) and request_makes(call, flow):
                 return gaps.DROPS_A_WRITE.shortfall(name=name, flow=flow.name)
     if edge.kind == "through" and target is not None and _passes(call.caller, edge.targets[0], target):
         return gaps.NEEDS_THE_LOST.shortfall(name=name, lost=edge.targets[0].label)

@@ -21,9 +21,10 @@ from archlint.analysis.requests.paths import (
     providers,
     share_of,
 )
+from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.records import dataclass
 from archlint.renamed_parameters import old_keyword
-from archlint.system.elements import Call, Caller, Component, Dependency, Flow, Outside, Publish, Send, System
+from archlint.system.elements import Call, Caller, Component, Dependency, Element, Flow, Outside, Publish, System
 from archlint.system.implied_calls import to_broker
 
 FEW = 16
@@ -68,9 +69,7 @@ class SameFlows:
         """Return the bits of the component's edges that only some flows take, and record which flows these are."""
         edges = list(filter(_is_flow_specific, component.outgoing))
         for edge in edges:
-            item = edge.item
-            assert isinstance(item, Send)
-            for name in item.made_for:
+            for name in restriction_of(edge.item):
                 self._naming[name] = self._naming.get(name, 0) | self._bits.of(edge)
         return self._bits.of(*edges)
 
@@ -237,7 +236,9 @@ class RequestGraph:
         edges = self.out_of(component, flow, entered=entered)
         calls = [call for edge in edges if (call := edge.call) is not None and call.follows_request]
         implied = component.implied_waits if isinstance(component, Caller) else ()
-        return calls + [call for call in implied if flow is None or call.taken_by(flow, entered=entered) is not False]
+        return calls + [
+            call for call in implied if flow is None or request_makes(call, flow, entered=entered) is not False
+        ]
 
     def asked(self, component: Component, flow: Flow | None, *, entered: bool) -> list[tuple[float, Component]]:
         """Return the components that the flow's requests reach next while all is well, each after its share."""
@@ -246,6 +247,10 @@ class RequestGraph:
         if component not in self._asked:
             self._asked[component] = self._next(component, None, entered=False)
         return self._asked[component]
+
+    def needs_of(self, component: Component) -> set[tuple[Element, Component]]:
+        """Return the components that any request needs next while all is well, each after the item that needs it."""
+        return {(edge.item, target) for edge in component.outgoing for target in _healthy_targets(edge)}
 
     def asked_by_all(self, component: Component) -> list[tuple[float, Component]] | None:
         """Return the shares and components that any flow's requests reach next, or None if flows differ."""
@@ -317,8 +322,7 @@ def _edges_needing(component: Component) -> Iterator[Dependency]:
 
 def _is_flow_specific(edge: Dependency) -> bool:
     """Return whether only some flows or operations take the edge."""
-    item = edge.item
-    return isinstance(item, Send) and bool(item.made_for)
+    return bool(restriction_of(edge.item))
 
 
 def _index_edges_by_flow(component: Component) -> tuple[list[_NumberedEdge], dict[str, list[_NumberedEdge]]]:
@@ -336,8 +340,8 @@ def _index_edges_by_flow(component: Component) -> tuple[list[_NumberedEdge], dic
 
 def _flow_names_of(edge: Dependency) -> set[str]:
     """Return the names of the only flows that take the edge, or an empty set if other flows may take it."""
-    item = edge.item
-    return set(item.made_for) if isinstance(item, Send) and not item.in_operations else set()
+    names = set(restriction_of(edge.item))
+    return names if names.isdisjoint(edge.source.operations) else set()
 
 
 @old_keyword("ways", now="graph")

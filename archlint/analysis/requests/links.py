@@ -10,8 +10,6 @@ from functools import cached_property
 from itertools import chain
 from typing import Literal
 
-from archlint.analysis.formulas.closures.bits import Bits
-from archlint.analysis.formulas.closures.widest import Closures, Edges
 from archlint.analysis.formulas.graph import Graph, cyclic_components
 from archlint.analysis.technology import behaves, slug_of
 from archlint.records import NamedTuple
@@ -213,19 +211,10 @@ class RequestLinks:
     def into(self, target: Component) -> list[Link]:
         return self._by_target.get(target, [])
 
-    def into_after_loss(self, target: Component) -> list[Link]:
-        """Return the links into the target, and those of the calls for which it is a fallback."""
-        replaced = dict.fromkeys(call for call in target.incoming_calls if target not in call.targets)
-        return [*self.into(target), *map(link_of, replaced)]
-
     def are_in_one_cycle(self, first: Component, second: Component) -> bool:
         """Return whether calls, publishes and consumes lead from each of the two to the other."""
         cycle = self._cycle_of.get(first)
         return cycle is not None and cycle == self._cycle_of.get(second)
-
-    def leads_to(self, entry: Component, target: Component) -> bool:
-        """Return whether `target` is this entry of a flow, or links or fallbacks lead there from it."""
-        return bool(self._entries_before.of([target]) & self._entry_bits.of(entry))
 
     def _components(self) -> list[Component]:
         return [component for system in self._systems.values() for component in system.components.values()]
@@ -244,14 +233,3 @@ class RequestLinks:
         edges = [(link.source, target) for link in links if link.item is not None for target in link.targets]
         cycles = cyclic_components(Graph((), edges))
         return {member: number for number, members in enumerate(cycles) for member in members}
-
-    @cached_property
-    def _entry_bits(self) -> Bits[Component]:
-        return Bits[Component]()
-
-    @cached_property
-    def _entries_before(self) -> Closures[Component]:
-        def senders(target: Component) -> Edges[Component]:
-            return ((1.0, link.source) for link in self.into_after_loss(target))
-
-        return Closures(senders, lambda component: self._entry_bits.of(component) if component.entered_by else 0)

@@ -9,6 +9,7 @@ from archlint.analysis.formulas.tail import NAMES
 from archlint.analysis.requests.graph import Reached, reach
 from archlint.analysis.requests.slo_scope import SloScope, own_flow
 from archlint.analysis.requests.started_work import work_started_by
+from archlint.analysis.requests.units import causes_of, request_makes, restriction_of
 from archlint.records import dataclass, replace
 from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import NONE, Call, Caller, Component, Consume, Element, Flow, given, stated
@@ -71,7 +72,7 @@ class Objectives:
         flow, the caller's own objective counts, with the stated share of the operation.
         """
         share = min(1.0, float(call.spec.share))
-        if call.made_for:
+        if restriction_of(call):
             promised = [limit for flow in flows_making(call) for limit in limits_of(flow, SloScope.objective(flow))]
             yield from (replace(limit, share=share) for limit in promised)
             if call.operation and not promised and (operation_share := call.caller.operations[call.operation].share):
@@ -103,7 +104,7 @@ class Objectives:
         for service in services:
             promised += [(limit, service) for limit in self.latency_at(service)]
             for call in service.calls if service.entered_by else ():
-                if call.made_for and call.target and call.is_hard and _is_always_made(call):
+                if restriction_of(call) and call.target and call.is_hard and _is_always_made(call):
                     promised += [(limit, call.target) for limit in self.latency_limits(call) if limit.share == 1]
         limits: dict[Component, dict[float, LatencyLimit]] = {}
         # Take the strictest limit first, so that each component is visited once for each quantile.
@@ -178,7 +179,9 @@ def _always_awaited(component: Component) -> Iterator[Component]:
     """Yield the targets that every request to the component waits for and cannot do without."""
     calls = component.calls if isinstance(component, Caller) else ()
     return (
-        call.target for call in calls if call.target and call.is_hard and not call.made_for and _is_always_made(call)
+        call.target
+        for call in calls
+        if call.target and call.is_hard and not restriction_of(call) and _is_always_made(call)
     )
 
 
@@ -201,8 +204,9 @@ def _strictest_limits(flows: Iterable[Flow]) -> tuple[LatencyLimit, ...]:
 
 def flows_making(call: Call) -> Iterator[Flow]:
     """Yield the flows that enter the caller and are known to make a call that not every request makes."""
-    flows = call.caller.entered_by if call.in_operations else sorted(call.in_flows, key=lambda flow: flow.name)
-    return (flow for flow in flows if flow.entry is call.caller and call.taken_by(flow))
+    causes = causes_of(call)
+    flows = call.caller.entered_by if causes.operations else sorted(causes.flows, key=lambda flow: flow.name)
+    return (flow for flow in flows if flow.entry is call.caller and request_makes(call, flow))
 
 
 def _promise_with_share(value: float, reached: Reached, flow: Flow) -> Promise:

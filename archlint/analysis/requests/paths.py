@@ -17,6 +17,7 @@ from archlint.analysis.requests.covers import (
     runs_nothing,
     served_share,
 )
+from archlint.analysis.requests.units import request_makes
 from archlint.records import dataclass
 from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import (
@@ -151,7 +152,9 @@ def is_on_path(edge: Dependency, flow: Flow | None, *, entered: bool) -> bool:
 
     The operation that a request asks for is known only at the entry.
     """
-    return flow is None or not isinstance(edge.item, Send) or edge.item.taken_by(flow, entered=entered) is not False
+    return (
+        flow is None or not isinstance(edge.item, Send) or request_makes(edge.item, flow, entered=entered) is not False
+    )
 
 
 def with_callers(
@@ -194,7 +197,7 @@ def passed_by(flow: Flow) -> tuple[Component, ...]:
     """Return the networks before the flow's entry: its `through`, or else those that all its clients pass."""
     if flow.through or flow.entry is None or not flow.system.clients:
         return flow.through
-    calls = [call for call in _client_calls(flow.entry) if call.taken_by(flow) is not False]
+    calls = [call for call in _client_calls(flow.entry) if request_makes(call, flow) is not False]
     if not calls or any(call.has_fallback for call in calls):
         return ()
     return tuple(network for network in calls[0].through if all(network in call.through for call in calls))

@@ -8,7 +8,8 @@ from functools import cached_property
 
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
 from archlint.analysis.memo import once
-from archlint.analysis.requests.kinds import call_flows, consumes_causing
+from archlint.analysis.requests.kinds import consumes_causing, may_cause, may_lead_to
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.timing.retry_policy import (
     NO_TIMEOUT,
     UNLIMITED,
@@ -37,7 +38,6 @@ class Retries:
 
     def __init__(self, systems: Mapping[str, System]) -> None:
         self.systems = systems
-        self._flows = call_flows()
 
     def horizon(self, call: Call) -> Derived[float]:
         """Return the longest time from the call's first try to the end of its last; infinite if nothing ends it.
@@ -87,8 +87,8 @@ class Retries:
     def deadline_of(self, call: Call) -> Derived[float]:
         """Return the longest time that callers wait for those requests to the call's caller that can make the call."""
         caller = call.caller
-        incoming = caller.incoming_calls if call.made_for and not caller.consumes else ()
-        limits = [self._try_deadline(outer) for outer in incoming if self._flows.may_cause(outer, call)]
+        incoming = caller.incoming_calls if restriction_of(call) and not caller.consumes else ()
+        limits = [self._try_deadline(outer) for outer in incoming if may_cause(outer, call)]
         if len(limits) == len(incoming):
             return self.caller_deadline(caller)
         if not limits or any(isinstance(limit, Unknown) for limit in limits):
@@ -155,8 +155,8 @@ class Retries:
                 key = key_of(call)
                 if key is None:
                     continue
-                graph.add_edge(call, call if call.made_for else (call.caller, key))
-                for outer in self._calls_passing_key(call) if call.made_for else ():
+                graph.add_edge(call, call if restriction_of(call) else (call.caller, key))
+                for outer in self._calls_passing_key(call) if restriction_of(call) else ():
                     graph.add_edge(call, _CallOnly(outer))
                 for target in call.targets:
                     graph.add_edge((target, key), call)
@@ -171,7 +171,7 @@ class Retries:
         def direct_callers(inner: Call) -> Iterator[Call]:
             """Yield the calls with the same key that can cause `inner` for a flow that makes the call."""
             for outer in inner.caller.incoming_calls:
-                if key_of(outer) == key_of(call) and self._flows.may_lead_to(outer, inner, call):
+                if key_of(outer) == key_of(call) and may_lead_to(outer, inner, call):
                     yield outer
 
         return postorder(list(direct_callers(call)), direct_callers)

@@ -11,7 +11,8 @@ from itertools import combinations
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.memo import once
-from archlint.analysis.requests.kinds import call_flows, in_sequence, made_together, stages
+from archlint.analysis.requests.kinds import in_sequence, made_together, may_cause, stages
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.timing.retries import Retries
 from archlint.analysis.timing.retry_policy import (
     attempts,
@@ -173,7 +174,6 @@ class SlowWork:
 
     def __init__(self, retries: Retries) -> None:
         self._retries = retries
-        self._flows = call_flows()
         self._lasting: dict[Caller, tuple[Call, ...]] = {}
         self._by_flow: set[Caller] = set()
         self._known: dict[tuple[Call, ...], tuple[Work, ...]] = {}
@@ -183,11 +183,11 @@ class SlowWork:
         if caller not in self._lasting:
             lasting = [call for call in caller.calls if call.follows_request and call.spec.deadline != "propagated"]
             self._lasting[caller] = (*lasting, *filter(None, map(to_broker, caller.publishes)))
-            if any(call.made_for for call in self._lasting[caller]):
+            if any(restriction_of(call) for call in self._lasting[caller]):
                 self._by_flow.add(caller)
         possible_calls = self._lasting[caller]
         if outer is not None and caller in self._by_flow:
-            possible_calls = tuple(call for call in possible_calls if self._flows.may_cause(outer, call))
+            possible_calls = tuple(call for call in possible_calls if may_cause(outer, call))
         if possible_calls not in self._known:
             self._known[possible_calls] = tuple(
                 self.with_calls(calls, limit_on_calls(caller)) for calls in made_together(possible_calls)

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from archlint.analysis.formulas.graph import Graph, postorder, strongly_connected_components
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import in_sequence
+from archlint.analysis.requests.units import restriction_of
 from archlint.system.elements import Call, Caller, Component, Service, given, stated
 
 
@@ -40,7 +41,9 @@ def _times_in_calls() -> dict[Component, float]:
 
 
 def _awaited_calls(caller: Caller) -> list[Call]:
-    return [call for call in caller.calls if call.follows_request and call.target is not None and not call.made_for]
+    return [
+        call for call in caller.calls if call.follows_request and call.target is not None and not restriction_of(call)
+    ]
 
 
 def _without_time(caller: Caller) -> list[Caller]:

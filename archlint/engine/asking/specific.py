@@ -8,6 +8,7 @@ from collections.abc import Iterable, Sequence
 from archlint.analysis.load.consumers import parallelism
 from archlint.analysis.load.instances import zones
 from archlint.analysis.operations.derived_data import fills_again
+from archlint.analysis.requests.units import request_makes
 from archlint.knowledge.questions import OrdinaryAnswer
 from archlint.knowledge.words import word_set
 from archlint.system.elements import (
@@ -88,7 +89,7 @@ def _first_sends(flow: Flow) -> list[Call | Publish]:
     """Return the calls and publishes that the entry may make for a request of the flow."""
     entry = flow.entry
     sends: list[Call | Publish] = [*entry.calls, *entry.publishes] if isinstance(entry, Caller) else []
-    return [send for send in sends if send.taken_by(flow) is not False]
+    return [send for send in sends if request_makes(send, flow) is not False]
 
 
 def _upstream(components: Iterable[Component]) -> set[Component]:

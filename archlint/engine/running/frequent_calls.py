@@ -6,8 +6,9 @@ import math
 from collections.abc import Sequence
 
 from archlint.analysis.load.known_load import KnownLoad
-from archlint.analysis.load.messages import consumes_of_call, may_be_for_batch, messages_in_batch
+from archlint.analysis.load.messages import may_be_for_batch, messages_in_batch
 from archlint.analysis.load.pace import calls_per_request
+from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.values import Known
 from archlint.engine.running.outcomes import Raised
 from archlint.engine.running.readings import with_assumption
@@ -51,7 +52,7 @@ def _rate(call: Call, load: KnownLoad) -> float:
 
 def _once_for_each_batch(call: Call) -> Remedy:
     """Return the `per_request` of a call that is made once for the largest batch of its caller."""
-    size = max(map(messages_in_batch, consumes_of_call(call)))
+    size = max(map(messages_in_batch, consumes_causing(call)))
     if size == math.inf:
         return manual_step("1 divided by the messages of a batch as `per_request`")
     # Rounded down: once for each batch is known to fit, and no more.

@@ -60,7 +60,7 @@ def with_partial_loads(outcomes: Outcomes, analyses: Analyses, run: Run, *, with
         proven = [_as_lower_bound(raised) for raised in new_or_worse(known_outcomes.raised, outcomes.raised)]
         outcomes = merge_findings(outcomes, proven, known_outcomes)
     assumed = assumed_load(load)
-    if assumed.shares or assumed.forwards:
+    if assumed.shares or assumed.forwards or load.open_links:
         outcomes = _add_findings_of_assumed_load(outcomes, analyses, assumed, run, with_thresholds)
     if demanded := LoadProtections(assumed, analyses.coinciding_peaks).demanded_load(load):
         outcomes = _add_findings_of_hidden_load(outcomes, analyses, demanded, run)
@@ -176,7 +176,7 @@ def _overload_thresholds(
     def exposures(fraction: float) -> dict[FindingKey, float]:
         """Run the checks with this fraction of the assumed shares, and return each finding's exposure."""
         shares = {publish: share * fraction for publish, share in assumed.shares.items()}
-        load = KnownLoad(analyses.systems, shares, assumed.forwards)
+        load = KnownLoad(analyses.systems, shares, assumed.forwards, splits_evenly=True)
         rerun_findings = run(lambda check: check.code in codes, analyses.under(load), subjects.__contains__).raised
         return {finding_key(raised): raised.finding.exposure or 0.0 for raised in rerun_findings}
 
@@ -196,13 +196,16 @@ def _name_load_assumptions(raised: Raised, load: KnownLoad, threshold: float | N
     components = _components_with_relevant_load(raised.subject)
     publishes = load.assumed_for(components)
     forwards = load.forwarded_to(components)
-    if not publishes and not forwards:
+    split = next(load.even_splits(load.open_before(components)), None)
+    if not publishes and not forwards and split is None:
         return _as_lower_bound(raised)
     finding = raised.finding
     if publishes:
         finding = _add_publish_assumption(finding, publishes, load.shares[publishes[0]], threshold)
     if forwards:
         finding = _add_forward_assumption(finding, forwards[0])
+    if split is not None:
+        finding = with_assumption(finding, split)
     return replace(raised, finding=finding)
 
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain
+from archlint.analysis.requests.units import request_makes
 from archlint.checks.laws.failures.single_points.phrases import listed
 from archlint.checks.laws.failures.ways_around import work_without
 from archlint.plugin import INFO, WARNING, Call, Component, Evidence, Finding, Flow, Related, either, stated
@@ -71,7 +72,9 @@ def _is_on_path(edge: Dependency, flows: list[Flow], analyses: Analyses) -> bool
     """Return whether requests of any of the flows take the edge."""
     dependent_flows = {hit.flow for hit in analyses.single_failures.hits(edge.source)}
     flows_at_source = (flow for flow in flows if flow in dependent_flows or flow.entry is edge.source)
-    return any(not isinstance(edge.item, Call) or edge.item.taken_by(flow) is not False for flow in flows_at_source)
+    return any(
+        not isinstance(edge.item, Call) or request_makes(edge.item, flow) is not False for flow in flows_at_source
+    )
 
 
 def _flows_from_other_regions(

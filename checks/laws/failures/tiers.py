@@ -5,6 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.requests.paths import only_provider
 from archlint.analysis.requests.tiers import blocks_start
+from archlint.analysis.requests.units import restriction_of
 from archlint.checks.alternatives import quoted_on_each
 from archlint.phrases import listed
 from archlint.plugin import (
@@ -24,7 +25,6 @@ from archlint.plugin import (
     either,
     stated,
 )
-from archlint.system.elements import Send
 
 NAMED = 3
 """How many callers a message names. The rest are counted."""
@@ -148,7 +148,7 @@ def _serves_promised_requests(edge: Dependency, tier: str | None, analyses: Anal
 
     A flow that is itself of the lower `tier` does not count.
     """
-    names = set(edge.item.made_for if isinstance(edge.item, Send) else ())
+    names = set(restriction_of(edge.item))
     critical_flows = (flow for flow in edge.source.entered_by if flow.spec.tier == "critical")
     if not names or any(names & {flow.name, flow.spec.operation} for flow in critical_flows):
         return True

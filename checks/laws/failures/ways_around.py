@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
 from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import keeps_objects, runs
 from archlint.checks.alternatives import listed_changes, quoted_on_each
 from archlint.fix import joined, manual_step
@@ -113,7 +114,7 @@ def _calls_for(dependency: Component, flow: str) -> Sequence[Call]:
 
 
 def _is_made_for(call: Call, flow: str) -> bool:
-    return call.is_required and (not call.made_for or flow in call.made_for)
+    return call.is_required and (not restriction_of(call) or flow in restriction_of(call))
 
 
 def _queue_the_write(call: Call) -> str:

@@ -11,6 +11,7 @@ from archlint.analysis.formulas.thresholds import at_least, exceeds
 from archlint.analysis.load.mitigations import fails_on_timeout, hides_slow_answers
 from archlint.analysis.requests.objectives import flows_making
 from archlint.analysis.requests.slo_scope import SloScope
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.timing.retry_policy import first_to_give_up, retries_timeouts, try_limit
 from archlint.analysis.timing.slow_targets import tries_of_slow
 from archlint.analysis.values import Known
@@ -216,7 +217,7 @@ def _objective_for_call(call: Call, analyses: Analyses) -> _Promise | None:
     """Return the availability objective that covers the call, or None."""
     caller_objective = stated(call.caller.spec, "slo.availability")
     # A call that only some requests make counts only for the flows that make it.
-    if call.made_for:
+    if restriction_of(call):
         return _strictest_flow_objective(call)
     if isinstance(caller_objective, float):
         return _Promise(1 - caller_objective, f"the objective of {call.caller.label}", min(1.0, call.spec.share))

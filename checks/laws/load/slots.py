@@ -16,6 +16,7 @@ from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.storms import queue_wait
 from archlint.analysis.load.waiting import requests_making, requests_waiting
 from archlint.analysis.requests.kinds import calls_to_same_targets
+from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.timing.retry_policy import try_limit, waits
 from archlint.analysis.timing.slow_targets import rounds, time_held, time_waited, tries_of_slow
 from archlint.analysis.values import stated as value_of
@@ -404,10 +405,10 @@ def _other_requests_share_slots(call: Call, same_target_calls: list[Call], analy
     if not (call.is_hard or has_alternate):
         return True
     if not isinstance(requests, Known):
-        return all(other.share() < 1 or other.made_for for other in same_target_calls)
+        return all(other.share() < 1 or restriction_of(other) for other in same_target_calls)
     by_kind: dict[object, float] = {}
     for other in same_target_calls:
-        rate, kind = analyses.load.of_call(other), other.made_for
+        rate, kind = analyses.load.of_call(other), restriction_of(other)
         if isinstance(rate, Known):
             by_kind[kind] = max(requests_making(other, rate.value), by_kind.get(kind, 0.0))
     return exceeds(requests.value, sum(by_kind.values()))

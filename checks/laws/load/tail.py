@@ -16,6 +16,7 @@ from archlint.analysis.formulas.tail import (
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.mitigations import hides_failures, hides_slow_answers
 from archlint.analysis.requests.objectives import LatencyLimit
+from archlint.analysis.requests.units import restriction_of
 from archlint.checks.laws.load.latency_budgets import looser_objective_clears
 from archlint.plugin import (
     ERROR,
@@ -134,7 +135,7 @@ def fan_out_tail(call: Call, analyses: Analyses) -> Iterator[Finding]:
 def _broken_upstream_limits(call: Call, analyses: Analyses) -> Iterator[LatencyLimit]:
     """Yield the latency objectives upstream of the caller that their paths are known to exceed."""
     latencies = analyses.latencies
-    for limit in () if call.made_for else analyses.objectives.latency_on(call.caller):
+    for limit in () if restriction_of(call) else analyses.objectives.latency_on(call.caller):
         promiser = limit.at
         assert isinstance(promiser, Flow | Component)
         path = latencies.path(promiser) if isinstance(promiser, Flow) else latencies.path_of(promiser)

@@ -11,6 +11,7 @@ from archlint.analysis.load.callers import calls_at
 from archlint.analysis.load.instances import fewest, greatest
 from archlint.analysis.primitives.unsafe_writes import is_exposed
 from archlint.analysis.protections.duplicates import RETRIES_LOST_CONNECTIONS
+from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.analysis.technology import behaves
 from archlint.analysis.timing.balancers import Balancer, Failure, as_balancer, assumed_of, balancer_of
 from archlint.analysis.timing.proxies import passes_on
@@ -90,7 +91,7 @@ def _original_requests(route: Flow | Call) -> list[Flow | Call]:
     """
     if isinstance(route, Flow) or not passes_on(route) or route.access is not None or route.spec.retries is not None:
         return [route]
-    return [flow for flow in route.caller.entered_by if route.taken_by(flow) is not False] or [route]
+    return [flow for flow in route.caller.entered_by if request_makes(route, flow) is not False] or [route]
 
 
 def _is_balancer(component: Component) -> bool:
@@ -189,7 +190,7 @@ def _unsafe_writes(service: Component, route: Flow | Call, repeats_all: bool) ->
     calls = (
         call
         for call in getattr(service, "calls", ())
-        if call.trigger == "request" and (isinstance(route, Call) or call.taken_by(route) is not False)
+        if call.trigger == "request" and (isinstance(route, Call) or request_makes(call, route) is not False)
     )
     return [call for call in calls if _is_unsafe_to_repeat(call) and (repeats_all or call.spec.idempotency == "none")]
 
@@ -333,7 +334,8 @@ def _calls_of_some_requests(service: Service, routes: list[Flow | Call]) -> Iter
     """Yield the service's calls that some requests on these routes wait for, and other requests do not make."""
     for call in service.calls:
         is_made_by_route = {
-            call.taken_by(route) if isinstance(route, Flow) else None if call.made_for else True for route in routes
+            request_makes(call, route) if isinstance(route, Flow) else None if restriction_of(call) else True
+            for route in routes
         }
         if call.follows_request and is_made_by_route != {False} and (is_made_by_route != {True} or call.spec.share < 1):
             yield call

@@ -11,6 +11,7 @@ from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
 from archlint.analysis.limits.slow_answers import asked_through, flows_through, routes_of, slowest_answer
 from archlint.analysis.load.callers import calls_at
 from archlint.analysis.requests.kinds import may_cause
+from archlint.analysis.requests.units import is_always_made
 from archlint.analysis.technology import does, is_proxy, may_have_limits
 from archlint.analysis.timing.proxies import annotated_wait
 from archlint.analysis.timing.retry_policy import (
@@ -359,7 +360,7 @@ def _advise_deadline(call: Call, seconds: float) -> Remedy:
 
 def _fails_either_way(call: Call) -> bool:
     """Return whether every request fails while the call's target is slow, whatever the timeout is."""
-    return call.is_hard and call.is_always_made and not retries_timeouts(call)
+    return call.is_hard and is_always_made(call) and not retries_timeouts(call)
 
 
 def _killed_function_findings(function: Caller, cutoff: _Cutoff, analyses: Analyses) -> Iterator[Finding | Unknown]:

@@ -29,6 +29,7 @@ from archlint.analysis.replication.redundancy import redundancy
 from archlint.analysis.requests.covers import cover_of_failover
 from archlint.analysis.requests.slo_scope import is_best_effort
 from archlint.analysis.requests.tiers import blocks_start
+from archlint.analysis.requests.units import may_be_for
 from archlint.analysis.technology import logical_stores
 from archlint.checks.laws.failures.providers import is_sole_provider
 from archlint.plugin import (
@@ -52,6 +53,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import dataclass, replace
+from archlint.system.elements import Send
 
 if TYPE_CHECKING:
     from archlint.analysis.availability.budget_owners import DependencyLimit
@@ -210,17 +212,24 @@ def _loss_of_later_work(component: Component, analyses: Analyses) -> LosesMessag
     return PausesWork(component, cause, failure, _first_end(waiting, component, stopped, failure.recovery, analyses))
 
 
+def _is_spared(consume: Consume, stopped: Container[Component]) -> bool:
+    """Return whether only other jobs of the consumer need the components that have stopped."""
+    needed = (edge for edge in consume.consumer.outgoing if edge.fails_requests)
+    failing = [edge.item for edge in needed if all(target in stopped for target in edge.targets)]
+    return bool(failing) and all(isinstance(item, Send) and not may_be_for(item, consume) for item in failing)
+
+
 def _first_end(
     consumes: list[Consume], lost: Service, stopped: Container[Component], recovery: float, analyses: Analyses
 ) -> Unhandled | None:
     """Return the messages that expire or are given up before the lost service is back, or None."""
-    from archlint.analysis.unhandled_messages import is_spared, unhandled  # it imports much
+    from archlint.analysis.unhandled_messages import unhandled  # it imports much
 
     for consume in consumes:
         if consume.topic is None or cause_that_needs(consume, analyses) is None:
             continue
         is_running = consume.consumer is not lost
-        if is_running and is_spared(consume, lambda targets: all(target in stopped for target in targets)):
+        if is_running and _is_spared(consume, stopped):
             continue
         messages = unhandled(analyses, consume, consume.topic, is_running=is_running)
         # A message that expires into a dead-letter queue has used none of its tries, and waits there.

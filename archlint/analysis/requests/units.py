@@ -1,0 +1,385 @@
+"""Follows work from unit to unit. A unit is a component with what brought the work: a request, or one consume.
+
+Only `makes` says what `in` means, and `Units.walk` is the one walk. All flows walk together, as the bits of a number:
+a thousand flows may share a thousand services.
+"""
+
+from __future__ import annotations
+
+from collections import OrderedDict, defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import cache, cached_property, lru_cache, reduce
+from operator import or_
+from typing import Literal, TypeVar
+
+from archlint.analysis.formulas.closures.bits import Bits, chosen
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.requests.links import Link, RequestLinks, links_from
+from archlint.records import NamedTuple
+from archlint.system.elements import (
+    Cache,
+    Call,
+    Caller,
+    Client,
+    Component,
+    Consume,
+    Datastore,
+    Element,
+    Flow,
+    Publish,
+    Send,
+    System,
+    Topic,
+    stated,
+)
+
+Origin = TypeVar("Origin", bound=Element)
+
+ANY_ORIGIN = -1
+"""The bit mask with all origins. An origin is a flow, or a component that stands for any of its work."""
+
+NO_FLOW = 1
+"""The bit of the work that no flow starts: that of timers, jobs, clients, and senders that the manifest lacks."""
+
+
+class Unit(NamedTuple):
+    """A component and what brought its work: a consume, a "timer", or None for a request.
+
+    For a store or cache it is "read" or "write", if that is known. A "host" is only needed, and gets no work.
+    """
+
+    component: Component
+    via: Consume | str | None = None
+
+    @property
+    def consume(self) -> Consume | None:
+        return self.via if isinstance(self.via, Consume) else None
+
+
+class Step(NamedTuple):
+    """A way from one unit to the next, which the work of these `origins` may take.
+
+    A "link" brings work, and a "fallback" does so after a loss. A "need" brings none, such as that of a broker or host.
+    """
+
+    source: Unit
+    end: Unit
+    kind: Literal["link", "fallback", "need"]
+    item: Element | None
+    link: Link | None
+    origins: int = ANY_ORIGIN
+
+
+def makes(
+    send: Send, flow: Flow | None, consume: Consume | None = None, *, is_back: bool = False, entered: bool | None = None
+) -> bool | None:
+    """Return whether a request of the flow, or its message from this consume, makes the send. None means maybe.
+
+    `is_back`: the owner has itself caused the message. `entered`: the request comes straight from the flow's users.
+    """
+    if not send.made_for or consume in send.in_consumes:
+        return True
+    is_foreign = flow is not None and flow.system is not send.system
+    if flow is not None and not is_foreign and flow.name in send.made_for:
+        return not is_back
+    if consume is not None:
+        if is_only_for_users(send):
+            return False
+        is_foreign = is_foreign or consume.topic is None or consume.topic.system is not send.system
+    elif flow is not None and flow.spec.operation and send.in_operations:
+        is_at_entry = flow.entry is send.owner if entered is None else entered
+        if is_at_entry:
+            return flow.spec.operation in send.made_for
+    # What another system sends may be a part of any flow of this one.
+    return None if send.in_operations or (is_foreign and send.in_flows) else False
+
+
+def is_only_for_users(send: Send) -> bool:
+    """Return whether `in` names only flows that enter at the owner, and the operations that these ask for."""
+    asked_for = {name for flow in send.owner.entered_by for name in (flow.name, flow.spec.operation)}
+    return bool(send.made_for) and asked_for.issuperset(send.made_for)
+
+
+def starts_of(entries: Iterable[Origin]) -> list[tuple[Origin, Unit]]:
+    """Return each flow or component with the unit that its requests start. At a cache that is a read."""
+    components = ((entry, entry.entry if isinstance(entry, Flow) else entry) for entry in entries)
+    return [(entry, units_at(component)[0]) for entry, component in components if isinstance(component, Component)]
+
+
+def units_at(component: Component) -> list[Unit]:
+    """Return the unit of the requests to the component, and then one for each of its consumes."""
+    first = Unit(component, "read" if isinstance(component, Cache) else None)
+    return [first, *(Unit(component, consume) for consume in getattr(component, "consumes", ()))]
+
+
+class Causes(NamedTuple):
+    """The work that makes a call or publish. `names` are those under `in`, or none if these leave out no work.
+
+    `possible` has the origins that may make it, by their consume or None for requests, and `sure` those that do.
+    All messages of the `consumes` make it, and the work of the `flows` and `operations` besides.
+    """
+
+    possible: Mapping[Consume | None, int]
+    sure: Mapping[Consume | None, int]
+    names: tuple[str, ...] = ()
+    consumes: Sequence[Consume] = ()
+    flows: Sequence[Flow] = ()
+    operations: Sequence[str] = ()
+
+    @property
+    def origins(self) -> int:
+        return reduce(or_, self.possible.values(), 0)
+
+
+class Units:
+    """The units of work of a workspace. The steps of a unit are found when a walk first gets to it."""
+
+    def __init__(self, systems: Mapping[str, System], *, finds_returns: bool = True) -> None:
+        self.links = RequestLinks(systems)
+        self.origins = Bits[Element | None]()
+        self.steps_from = cache(self._steps_from)
+        self.causes_of = cache(self._causes_of)
+        self._systems = systems
+        self._finds_returns = finds_returns
+        self._flows = [None, *(flow for system in systems.values() for flow in system.flows.values())]
+        self._all_flows = self.origins.of(*self._flows)
+        self.flows_of = {system: self.origins.of(None, *system.flows.values()) for system in systems.values()}
+        self._selected = cache(self._select)
+        self._asking = cache(self._flows_by_operation)
+
+    def walk(
+        self, starts: Iterable[tuple[Element | None, Unit]], follows: Callable[[Step], bool] | None = None
+    ) -> Iterator[tuple[Step, int]]:
+        """Yield the steps that work takes from each origin and its first unit, nearest first, with their origins.
+
+        A step comes once for each origin. The walk takes only the steps that `follows` accepts.
+        """
+        reached: dict[Unit, int] = defaultdict(int)
+        for origin, unit in starts:
+            reached[unit] |= self.origins.of(origin)
+        waiting = OrderedDict(reached)
+        while waiting:
+            unit, origins = waiting.popitem(last=False)
+            for step in self.steps_from(unit):
+                taking = origins & step.origins
+                if taking and (follows is None or follows(step)):
+                    yield step, taking
+                    if new := taking & ~reached[step.end]:
+                        reached[step.end] |= new
+                        waiting[step.end] = waiting.get(step.end, 0) | new
+
+    def flows_in(self, origins: int) -> list[Flow]:
+        return list(filter(None, chosen(self._flows, origins & self._all_flows)))
+
+    def work_at(self, unit: Unit) -> int:
+        """Return the origins of all work that gets to the unit."""
+        return self._all_work[0].get(unit, 0)
+
+    def steps_into(self, unit: Unit) -> Mapping[Step, int]:
+        """Return the steps by which any work gets to the unit, each with its origins."""
+        return self._all_work[1].get(unit, {})
+
+    def reaches(self, flow: Flow, component: Component) -> bool:
+        """Return whether a request or message of the flow gets to the component."""
+        return any(self.work_at(unit) & self.origins.of(flow) for unit in units_at(component))
+
+    def _steps_from(self, unit: Unit) -> list[Step]:
+        """Return the steps that some work at the unit takes: its links, each with its fallbacks, then its needs."""
+        steps: list[Step] = []
+        for link in links_from(unit.component):
+            if origins := self._taking(link.item, unit, link.part):
+                steps += (
+                    Step(unit, _end_of(link, target), "link", link.item, link, origins) for target in link.targets
+                )
+                for fallback in filter(None, getattr(link.item, "fallbacks", ())):
+                    steps.append(Step(unit, _end_of(link, fallback), "fallback", link.item, link, origins))
+        for edge in unit.component.outgoing if unit.via != "timer" else ():
+            if edge.kind == "failover_to":
+                steps += (Step(unit, Unit(standby), "fallback", edge.item, None) for standby in edge.targets)
+            elif edge.phase == "runtime" and edge.kind not in ("call", "publish", "consume", "dead_letter"):
+                origins = self._taking(edge.item, unit) if isinstance(edge.item, Send) else ANY_ORIGIN
+                for target in edge.targets if origins else ():
+                    via = "host" if edge.kind == "runs_on" or isinstance(target, Datastore) else None
+                    steps.append(Step(unit, Unit(target, via), "need", edge.item, None, origins))
+        return steps
+
+    def _taking(self, item: Element | None, unit: Unit, part: str = "total") -> int:
+        """Return the origins whose work at the unit may take a link, which passes on this part of the requests."""
+        has_own_pace = isinstance(item, Call) and item.trigger != "request"
+        if unit.via == "host" or has_own_pace != (unit.via == "timer"):
+            return 0
+        if isinstance(item, Send) and item.made_for and not has_own_pace:
+            return self._selected(item, unit.consume)[0]
+        return ANY_ORIGIN if part == "total" or unit.via in (None, part.removesuffix("s")) else 0
+
+    def _select(self, send: Send, consume: Consume | None) -> tuple[int, int]:
+        """Return the origins whose requests, or messages from this consume, may make the send, and surely do."""
+        named = [send.system.flows[name] for name in send.made_for if name in send.system.flows]
+        returning = self._returning(consume, named) if consume is not None and named else 0
+        asking = self._asking(send.owner) if send.in_operations else {}
+        # `makes` is asked once for each group of flows that `in` does not tell apart.
+        groups = [*map(self.origins.of, named), *(asking.get(name, 0) for name in send.made_for)]
+        groups += (sum(asking.values()), self.flows_of[send.system], self._all_flows)
+        possible = sure = asked = 0
+        for group in groups:
+            if flows := group & ~asked:
+                is_made = makes(send, self._flows[flows.bit_length() - 1], consume, is_back=bool(flows & returning))
+                possible |= 0 if is_made is False else flows
+                sure |= flows if is_made else 0
+                asked |= flows
+        # A component as an origin stands for the work of any flow.
+        return possible | ~self._all_flows if possible else 0, sure
+
+    def _flows_by_operation(self, entry: Component) -> dict[str, int]:
+        asking: dict[str, int] = defaultdict(int)
+        for flow in entry.entered_by:
+            if flow.spec.operation is not None:
+                asking[flow.spec.operation] |= self.origins.of(flow)
+        return asking
+
+    def _returning(self, consume: Consume, flows: list[Flow]) -> int:
+        """Return those of the flows whose messages get to the consume only because its consumer has caused them."""
+        consumer = consume.consumer
+        if not self._finds_returns or not consume.topic or not self.links.are_in_one_cycle(consume.topic, consumer):
+            return 0
+        returning = self.origins.of(*flows)
+        around = self._without_returns.walk(starts_of(flows), lambda step: step.source.component is not consumer)
+        for step, origins in around:
+            if step.item is consume:
+                returning &= ~origins
+        return returning
+
+    @cached_property
+    def _without_returns(self) -> Units:
+        # Its walk gets to the same units: what a message that is back would make, its cause has made before.
+        return Units(self._systems, finds_returns=False)
+
+    @cached_property
+    def _all_work(self) -> tuple[dict[Unit, int], dict[Unit, dict[Step, int]]]:
+        """Return the origins at each unit, and the steps into it. The flows go first, then the work of no flow."""
+        work: dict[Unit, int] = defaultdict(int)
+        steps: dict[Unit, dict[Step, int]] = defaultdict(dict)
+
+        def add(starts: Sequence[tuple[Flow | None, Unit]], follows: Callable[[Step], bool] | None) -> None:
+            for origin, unit in starts:
+                work[unit] |= self.origins.of(origin)
+            for step, origins in self.walk(starts, follows):
+                work[step.end] |= origins
+                steps[step.end][step] = steps[step.end].get(step, 0) | origins
+
+        add(starts_of(filter(None, self._flows)), None)
+        components = (component for system in self._systems.values() for component in system.components.values())
+        others = [(None, unit) for component in components for unit in self._other_starts(component, work)]
+        # What a client sends to an entry are the requests of its flows.
+        add(others, lambda step: not (isinstance(step.source.component, Client) and step.end.component.entered_by))
+        return work, steps
+
+    def _other_starts(self, component: Component, flows_at: Mapping[Unit, int]) -> Iterator[Unit]:
+        """Yield the units that have work which no flow explains, because of what the component states."""
+        units = units_at(component)
+        arriving = reduce(or_, (flows_at.get(unit, 0) for unit in units))
+        peak = stated(component.spec, "load.peak") or stated(component.spec, "load.reads")
+        if peak and exceeds(peak, sum(flow.spec.peak or 0.0 for flow in self.flows_in(arriving))):
+            yield units[0]
+        working = units[1:] or units
+        if isinstance(component, Caller | Topic):
+            yield from (unit for unit in working if not flows_at.get(unit))
+        if isinstance(component, Caller):
+            yield Unit(component, "timer")
+            named = (flow for send in (*component.calls, *component.publishes) for flow in send.in_flows)
+            # A named flow that no link brings here may come in any way.
+            if self.origins.of(*named) & ~arriving:
+                yield from working
+                yield from (step.end for unit in units for step in self.steps_from(unit) if step.kind == "link")
+
+    def _causes_of(self, send: Send) -> Causes:
+        work = {unit.consume: origins for unit in units_at(send.owner) if (origins := self.work_at(unit))}
+        if not send.made_for:
+            return Causes(work, work)
+        possible = {via: origins & self._selected(send, via)[0] for via, origins in work.items()}
+        sure = {via: origins & self._selected(send, via)[1] for via, origins in work.items()}
+        if work and sure == work:
+            return Causes(work, work)
+        consumes = [via for via in work if via is not None and sure[via] == work[via]]
+        missing = [flow for flow in send.in_flows if not self.reaches(flow, send.owner)]
+        elsewhere = reduce(or_, (sure[via] for via in work if via not in consumes), 0)
+        flows = [flow for flow in send.in_flows if flow in missing or elsewhere & self.origins.of(flow)]
+        for via in work:
+            if missing or (via is not None and _may_start_a_flow(via, send)):
+                possible[via] |= NO_FLOW
+        possible = {via: origins for via, origins in possible.items() if origins}
+        return Causes(possible, sure, send.made_for, consumes, flows, send.in_operations)
+
+
+def _end_of(link: Link, target: Component) -> Unit:
+    if isinstance(link.item, Consume):
+        return Unit(target, link.item)
+    return Unit(target, link.access if isinstance(target, Datastore | Cache) else None)
+
+
+def _may_start_a_flow(consume: Consume, send: Send) -> bool:
+    """Return whether nobody publishes the messages, and a flow that enters at their consumer may mean them."""
+    if consume.topic is not None and (consume.topic.publishers or consume.topic.entered_by):
+        return False
+    return any(stated(flow.spec, "slo.completion") and makes(send, flow) for flow in send.owner.entered_by)
+
+
+def units_of(system: System) -> Units:
+    """Return the units of the system's workspace."""
+    return _units_of_workspace(next(iter(system.workspace.values()), system))
+
+
+@lru_cache(maxsize=4)  # not `once`: answers ask too, and no multiple of the load changes a unit
+def _units_of_workspace(first_system: System) -> Units:
+    return Units(first_system.workspace or {first_system.name: first_system})
+
+
+def causes_of(send: Send) -> Causes:
+    return units_of(send.system).causes_of(send)
+
+
+def restriction_of(item: Element) -> tuple[str, ...]:
+    """Return the names of the only work that makes a call or publish; none if all the work of its owner does."""
+    return causes_of(item).names if isinstance(item, Send) and item.made_for else ()
+
+
+def request_makes(send: Send, flow: Flow, *, entered: bool | None = None) -> bool | None:
+    """Return whether a request of the flow that gets to the owner makes the send. None means maybe."""
+    return makes(send, flow, entered=entered) if send.made_for and causes_of(send).names else True
+
+
+def message_may_make(item: Element, flow: Flow | None, consume: Consume) -> bool:
+    """Return whether `in` lets a message of the flow, or with None of no flow, make a call or publish."""
+    if not isinstance(item, Send) or not restriction_of(item):
+        return True
+    return bool(causes_of(item).possible.get(consume, 0) & units_of(item.system).origins.of(flow))
+
+
+def may_be_for(send: Send, consume: Consume | None) -> bool:
+    """Return whether a message of the consume, or with None a request, can cause this call or publish."""
+    return not send.made_for or not (causes := causes_of(send)).names or consume in causes.possible
+
+
+def is_always_made(call: Call | Publish) -> bool:
+    """Return whether each request and message of the owner makes the call or publish."""
+    return call.has_full_share and not restriction_of(call)
+
+
+def accompanies(other: Send, send: Send) -> bool:
+    """Return whether all the work that may make the send makes the other too, whatever their shares are."""
+    names = restriction_of(send)
+    if not restriction_of(other) or (names and set(names) <= set(other.made_for)):
+        return True
+    sure, possible = causes_of(other).sure, causes_of(send).possible
+    return bool(possible) and not any(origins & ~sure.get(via, 0) for via, origins in possible.items())
+
+
+def are_apart(first: Send, second: Send) -> bool:
+    """Return whether no request or message makes both calls or publishes of one owner."""
+    if not restriction_of(first) or not restriction_of(second) or set(first.made_for) & set(second.made_for):
+        return False
+    names = {*first.made_for, *second.made_for}
+    if names <= first.owner.operations.keys() or names <= first.system.flows.keys():
+        return True  # a request is of one operation and of one flow, even where it is not known of which
+    theirs = causes_of(second).possible
+    return not any(origins & theirs.get(via, 0) for via, origins in causes_of(first).possible.items())
