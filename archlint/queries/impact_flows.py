@@ -16,7 +16,7 @@ from archlint.analysis.cascades.ejection import Ejected
 from archlint.analysis.cascades.expiry import Expired, Timely
 from archlint.analysis.cascades.minimal_sets import failing_between
 from archlint.analysis.cascades.occupancy import FullPool
-from archlint.analysis.cascades.paths import SLIGHT, FailingPaths, SlowPaths, search_substitutes
+from archlint.analysis.cascades.paths import SLIGHT, FailingPaths, SlowPaths
 from archlint.analysis.cascades.supplies import Supply
 from archlint.analysis.cascades.transitions import running_short
 from archlint.analysis.cascades.workers import Needed, start_of
@@ -95,7 +95,6 @@ class FlowStates:
             self._full = answers_after(figures, cascade.loss, cascade.refused, fully=True, pools=cascade.full_pools)
         self._paths, self._paths_if_hanging = FailingPaths(losses, answers), FailingPaths(losses, waiting.answers)
         self._paths_of_reduced = FailingPaths(losses, self._full)
-        self._instead = search_substitutes(losses, answers)
         self._units = units_of(next(iter(analyses.systems.values())))
         self._unhandled = cache(partial(unhandled_after, analyses, answers))
         self._needed = Needed(losses.graph)
@@ -197,7 +196,8 @@ class FlowStates:
             if len(path) > 1 and self._cascade.answers.is_down(path[-1]):
                 wait = f" up to {show(seconds, 's')}" if seconds else ""
                 return "slower", self._labels(path), f"requests wait{wait} for {path[-1].label}"
-        for lost, instead in self._instead.nearest_first(entry):
+        if entry in self._substitutes:
+            lost, instead = self._substitutes[entry]
             return "slower", (lost.label, instead.label), f"{instead.label} is asked instead"
         messages = self._message_effects.get(entry)
         return messages or shortage or self._without_messages(entry) or self._untouched_or_unknown(entry)
@@ -226,6 +226,31 @@ class FlowStates:
                 return _shortage_effect("at risk", supply)
             late = late or _shortage_effect("late", supply)
         return late
+
+    @cached_property
+    def _substitutes(self) -> dict[Element | None, tuple[Component, Component]]:
+        """Return for each entry the nearest component that does not answer, and the one that is asked instead."""
+        losses, answers = self._analyses.outages.losses, self._cascade.answers
+        needed: set[tuple[Element | None, Component]] = set()
+        replaced: dict[tuple[Element | None, Component], tuple[Component, Component]] = {}
+        for edge in (edge for component in answers.touched for edge in component.outgoing):
+            providers = losses.provider_components(edge, fully=True)
+            lost = next((part for part in edge.served_by if part in providers and answers.failing(part) > SLIGHT), None)
+            others = [provider for provider in providers if provider is not lost]
+            if lost is None or not others:
+                needed.update((edge.item, provider) for provider in providers)
+            else:
+                instead = next((other for other in others if answers.failing(other) < 1 - SLIGHT), others[0])
+                replaced[edge.item, edge.targets[0]] = lost, instead
+        by_entry: dict[Element | None, tuple[Component, Component]] = {}
+        needed.update(replaced)
+        starts = starts_of(entries(self._analyses)) if replaced else ()
+        for step, origins in self._units.walk(starts, lambda step: step.is_among(needed)):
+            target = step.end.component
+            if substitute := replaced.get((step.item, target)) or replaced.get((step.item, target.host)):
+                for entry in self._units.origins.named(origins):
+                    by_entry.setdefault(entry, substitute)
+        return by_entry
 
     @cached_property
     def _work(self) -> list[tuple[Step, int]]:

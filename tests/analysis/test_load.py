@@ -359,9 +359,15 @@ CASES: dict[str, tuple[str, str, float | None]] = {
         "c",
         30,
     ),
+    "a call in a flow behind a share that only this flow passes": (
+        "services: {a: {calls: [{to: b, share: 50%}]}, b: {calls: [{to: c, in: [f]}]}, c: {}}\n"
+        "flows: {f: {entry: a, peak: 30/s}, g: {entry: b, peak: 70/s}}",
+        "c",
+        15,
+    ),
     "a call in a flow of which an unknown part comes here is unknown": (
         "services: {a: {calls: [{to: b, share: 50%}]}, b: {calls: [{to: c, in: [f]}]}, c: {}}\n"
-        "flows: {f: {entry: a, peak: 30/s}}",
+        "flows: {f: {entry: a, peak: 30/s}, g: {entry: a, peak: 70/s}}",
         "c",
         None,
     ),

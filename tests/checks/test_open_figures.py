@@ -223,7 +223,7 @@ def test_too_many_ways_to_a_call_leave_its_rate_unknown(ways, kind):
     middle = [f"m{number}" for number in range(ways)]
     services = "".join(f"  {name}: {{calls: [last]}}\n" for name in middle)
     text = f"""
-flows: {{f: {{entry: first, peak: 1/s}}}}
+flows: {{f: {{entry: first, peak: 1/s}}, g: {{entry: last, peak: 1/s}}}}
 services:
   first: {{calls: [{", ".join(middle)}]}}
 {services}  last: {{calls: [{{to: db, access: write, in: [f]}}]}}

@@ -12,7 +12,7 @@ ROOT = Path(__file__).resolve().parents[2]
 
 OWNED = {
     "access": "Call.reads, writes, may_read, may_write",
-    "only_in": "Send.made_for, taken_by, share",
+    "only_in": "requests.units",
     "hard": "Dependency.fails_requests, or RequestGraph",
     "per_try_timeout": "Call.timeout, timeout_field, total_timeout",
     "factor": "replication.counts.replication_of, copies_of",

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Iterator
 
 from archlint.analysis.capabilities.requirements import Entrance
-from archlint.analysis.requests.graph import RequestGraph
+from archlint.analysis.requests.units import Step, Unit, units_of
 from archlint.analysis.technology import served_at
 from archlint.records import dataclass
 from archlint.system.elements import (
@@ -16,14 +15,11 @@ from archlint.system.elements import (
     Component,
     Consume,
     Datastore,
-    Dependency,
     Publish,
     Topic,
     Transaction,
     stated,
 )
-
-_FOLLOWED_EDGE_KINDS = frozenset({"call", "publish", "backed_by", "transaction"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,46 +101,27 @@ class Journey:
 
 
 def journey(entrance: Entrance) -> Journey:
-    """Return all components, calls and messages that requests from the entrance reach.
-
-    The search is breadth first, and visits each component once.
-    """
-    graph, flow = RequestGraph(), entrance.flow
-    reached: dict[Component, None] = {entrance.component: None}
-    calls = dict.fromkeys(_calls_from_clients(entrance.component))
-    publishes: dict[Publish, None] = {}
-    consumes: dict[Consume, None] = {}
-    to_visit = deque(reached)
-    while to_visit:
-        component = to_visit.popleft()
-        successors: list[Component] = []
-        for edge in graph.out_of(component, flow, entered=component is entrance.component):
-            if not _is_caused_by_request(edge):
-                continue
-            item = edge.item
-            if isinstance(item, Call):
-                calls[item] = None
-            elif isinstance(item, Publish):
-                publishes[item] = None
-            successors += edge.targets
-        if isinstance(component, Topic):
-            consumes |= dict.fromkeys(component.consumers)
-            successors += (consume.consumer for consume in component.consumers)
-        to_visit.extend(dict.fromkeys(successor for successor in successors if successor not in reached))
-        reached |= dict.fromkeys(successors)
-    return Journey(entrance, tuple(reached), tuple(calls), tuple(publishes), tuple(consumes))
+    """Return all components, calls and messages that requests from the entrance reach."""
+    entry = entrance.component
+    steps = [step for step, _ in units_of(entry.system).walk([(entrance.entry, Unit(entry))], _is_part_of_journey)]
+    from_clients = (call for call in entry.incoming_calls if isinstance(call.caller, Client))
+    items = dict.fromkeys([*from_clients, *(step.item for step in steps)])
+    return Journey(
+        entrance,
+        components=tuple(dict.fromkeys([entry, *(step.end.component for step in steps)])),
+        calls=tuple(item for item in items if isinstance(item, Call)),
+        publishes=tuple(item for item in items if isinstance(item, Publish)),
+        consumes=tuple(item for item in items if isinstance(item, Consume)),
+    )
 
 
-def _calls_from_clients(entry: Component) -> Iterator[Call]:
-    return (call for call in entry.incoming_calls if isinstance(call.caller, Client))
-
-
-def _is_caused_by_request(edge: Dependency) -> bool:
-    """Return whether a request causes use of the edge, and not a timer, a start-up or a deploy."""
-    if edge.kind not in _FOLLOWED_EDGE_KINDS or edge.phase != "runtime":
-        return False
-    call = edge.call
-    return call is None or not call.is_periodic or isinstance(call.caller, Client)
+def _is_part_of_journey(step: Step) -> bool:
+    """Return whether the step is a stated call or message, the store of a cache, or a step of a transaction."""
+    if step.kind == "link":
+        return step.item is not None
+    source = step.source.component
+    is_behind_cache = isinstance(source, Cache) and source.backed_by is step.end.component
+    return is_behind_cache or isinstance(step.item, Transaction)
 
 
 def transactions_of(journey: Journey) -> Iterator[Transaction]:

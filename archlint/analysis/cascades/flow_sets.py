@@ -21,15 +21,10 @@ class FlowSets:
         self._units = Units(systems)
         self._named: dict[int, tuple[str, ...]] = {}
         needs = cache(graph.needs_of)
-
-        def is_needed(step: Step) -> bool:
-            target = step.end.component  # a call that writes to a topic needs its broker
-            return not needs(step.source.component).isdisjoint([(step.item, target), (step.item, target.host)])
-
         starts = starts_of(flow for system in systems.values() for flow in system.flows.values())
         networks = [(flow, Unit(network)) for flow, _ in starts for network in flow.through]
         self._loading = self._flows_at(starts, lambda step: step.kind != "fallback")
-        self._needing = self._flows_at(starts + networks, is_needed)
+        self._needing = self._flows_at(starts + networks, lambda step: step.is_among(needs(step.source.component)))
         for flow, _ in starts:
             for element in (flow.system, *flow.through):
                 self._loading[element] |= self._units.origins.of(flow)

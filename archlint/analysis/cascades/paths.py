@@ -1,88 +1,23 @@
-"""Finds the paths from an entry to the effects of a loss: what fails, what is waited for, what is asked instead.
+"""Finds the paths from an entry to the effects of a loss: what fails, and what is waited for.
 
 A thousand flows may share a thousand components, so each component is examined only once.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
-from functools import cache, partial
-from typing import Generic, TypeAlias, TypeVar
+from collections.abc import Callable
+from functools import partial
 
 from archlint.analysis.availability.losses import Losses
 from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.cascades.delays import Delays
 from archlint.analysis.cascades.workers import start_of
-from archlint.analysis.formulas.closures.widest import Closures
 from archlint.analysis.replication.leaders import StoreLeader
-from archlint.analysis.requests.graph import RequestGraph
 from archlint.analysis.requests.paths import Entry
 from archlint.system.elements import Component, Dependency
 
-T = TypeVar("T")
-
 SLIGHT = 1e-6
 """A share of requests below this is a rounding error."""
-
-_Look: TypeAlias = Callable[[Dependency], tuple[Sequence[T], Sequence[Component]]]
-"""A function that returns the matches on an edge, and the components at which the search continues."""
-
-
-class Search(Generic[T]):
-    """What there is to find on the edges that requests of an entry take."""
-
-    def __init__(self, ways: RequestGraph, look: _Look[T]) -> None:
-        self._ways = ways
-        self._look = cache(look)
-        self._below = Closures[Component](
-            self._next_components, lambda component: any(self._look(edge)[0] for edge in component.outgoing)
-        )
-        self._shared_steps: dict[Component, tuple[list[T], list[Component]]] = {}
-        self._leads_to_match = cache(lambda component: self._below.of([component]))
-
-    def nearest_first(self, entry: Entry) -> Iterator[T]:
-        """Yield the matches on the edges that an entry's requests take, breadth first."""
-        start, flow = start_of(entry)
-        seen, queue = {start}, [start]
-        for component in queue:
-            if (step := self._shared_steps.get(component)) is None:
-                step = self._examine_edges(self._ways.out_of(component, flow, entered=component is start))
-                if self._ways.are_for_all(component):
-                    self._shared_steps[component] = step
-            yield from step[0]
-            for other in step[1]:
-                if other not in seen:
-                    seen.add(other)
-                    queue.append(other)
-
-    def _examine_edges(self, edges: Sequence[Dependency]) -> tuple[list[T], list[Component]]:
-        """Return the matches on the edges, and the next components that lead to further matches."""
-        outcomes = list(map(self._look, edges))
-        onward = (other for _, others in outcomes for other in others)
-        return [match for matches, _ in outcomes for match in matches], [
-            other for other in onward if self._leads_to_match(other)
-        ]
-
-    def _next_components(self, component: Component) -> list[tuple[float, Component]]:
-        """Return the components at which the search continues from a component, each with the weight 1."""
-        return [(1.0, other) for edge in component.outgoing for other in self._look(edge)[1]]
-
-
-def search_substitutes(losses: Losses, answers: FailureRates) -> Search[tuple[Component, Component]]:
-    """Return a search for components that do not answer, each with the component that is asked instead."""
-
-    def look(edge: Dependency) -> tuple[list[tuple[Component, Component]], Sequence[Component]]:
-        """Return the failing provider of an edge with its substitute, or else the providers to search next."""
-        providers = losses.provider_components(edge, fully=True) if edge.source in answers.touched else ()
-        lost = next(
-            (server for server in edge.served_by if server in providers and answers.failing(server) > SLIGHT), None
-        )
-        others = [provider for provider in providers if provider is not lost]
-        if lost is None or not others:
-            return [], providers
-        return [(lost, next((other for other in others if answers.failing(other) < 1 - SLIGHT), others[0]))], ()
-
-    return Search(losses.graph, look)
 
 
 class FailingPaths:

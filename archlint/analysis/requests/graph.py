@@ -5,8 +5,6 @@ from __future__ import annotations
 import heapq
 from collections.abc import Callable, Collection, Container, Iterable, Iterator, Sequence
 from functools import cache, cached_property
-from operator import itemgetter
-from typing import TypeAlias
 
 from archlint.analysis.formulas.closures.bits import Bits
 from archlint.analysis.formulas.closures.widest import Closures, Edges
@@ -29,10 +27,6 @@ from archlint.system.implied_calls import to_broker
 
 FEW = 16
 """Up to this many edges, testing each one is as quick as an index by flow."""
-
-
-_NumberedEdge: TypeAlias = tuple[int, Dependency]
-"""An edge and its position among those of its source."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +61,7 @@ class SameFlows:
 
     def _flow_specific_edge_bits(self, component: Component) -> int:
         """Return the bits of the component's edges that only some flows take, and record which flows these are."""
-        edges = list(filter(_is_flow_specific, component.outgoing))
+        edges = [edge for edge in component.outgoing if restriction_of(edge.item)]
         for edge in edges:
             for name in restriction_of(edge.item):
                 self._naming[name] = self._naming.get(name, 0) | self._bits.of(edge)
@@ -113,7 +107,7 @@ class RequestGraph:
         self._for_all: dict[Component, bool] = {}
         self._asked: dict[Component, list[tuple[float, Component]]] = {}
         self._to_brokers: dict[Publish, Call | None] = {}
-        self._placed: dict[Component, tuple[list[_NumberedEdge], dict[str, list[_NumberedEdge]]]] = {}
+        self._positions = cache(_index_edges_by_flow)
         self._needed = cache(_needed_providers)
 
     @cached_property
@@ -195,7 +189,7 @@ class RequestGraph:
         if not any(lost.isdisjoint(_arrival_points(flow)) for flow in flows):
             return flows  # without a walk through all their callers
         stopped_for_some = self.stopped_by(components)
-        stopped_for_all = self.stopped_by(components, lambda edge: not _is_flow_specific(edge))
+        stopped_for_all = self.stopped_by(components, lambda edge: not restriction_of(edge.item))
 
         def is_stopped(flow: Flow) -> bool:
             if not stopped_for_all.isdisjoint(_arrival_points(flow)):
@@ -220,7 +214,8 @@ class RequestGraph:
         if flow is None or self.are_for_all(component):
             return edges
         if flow.system is component.system and len(edges) > FEW:
-            edges = self._edges_for_flow(component, flow)
+            positions = self._positions(component)
+            edges = [edges[position] for position in sorted(positions.get(None, []) + positions.get(flow.name, []))]
         return [edge for edge in edges if is_on_path(edge, flow, entered=entered)]
 
     def awaited_on(self, edge: Dependency) -> Call | None:
@@ -268,20 +263,13 @@ class RequestGraph:
     def are_for_all(self, component: Component) -> bool:
         """Return whether every request may take each edge of the component, whatever its flow or operation."""
         if component not in self._for_all:
-            self._for_all[component] = not any(map(_is_flow_specific, component.outgoing))
+            self._for_all[component] = not any(restriction_of(edge.item) for edge in component.outgoing)
         return self._for_all[component]
 
     def _is_cut(self, edge: Dependency, lost: set[Component]) -> bool:
         """Return whether the edge is needed, and all its alternatives are lost."""
         options = self._needed(edge, False, True)
         return bool(options) and lost.issuperset(options)
-
-    def _edges_for_flow(self, component: Component, flow: Flow) -> list[Dependency]:
-        """Return the component's edges that name this flow, and those that name no flow, in their order."""
-        if component not in self._placed:
-            self._placed[component] = _index_edges_by_flow(component)
-        general, by_flow = self._placed[component]
-        return [edge for _, edge in sorted([*general, *by_flow.get(flow.name, ())], key=itemgetter(0))]
 
 
 @once
@@ -320,28 +308,14 @@ def _edges_needing(component: Component) -> Iterator[Dependency]:
             yield from (other for other in edge.source.outgoing if other.item is edge.item and other is not edge)
 
 
-def _is_flow_specific(edge: Dependency) -> bool:
-    """Return whether only some flows or operations take the edge."""
-    return bool(restriction_of(edge.item))
-
-
-def _index_edges_by_flow(component: Component) -> tuple[list[_NumberedEdge], dict[str, list[_NumberedEdge]]]:
-    """Return the component's edges that name no flow, and the other edges by the names of their flows."""
-    general: list[_NumberedEdge] = []
-    by_flow: dict[str, list[_NumberedEdge]] = {}
-    for numbered in enumerate(component.outgoing):
-        names = _flow_names_of(numbered[1])
-        for name in names:
-            by_flow.setdefault(name, []).append(numbered)
-        if not names:
-            general.append(numbered)
-    return general, by_flow
-
-
-def _flow_names_of(edge: Dependency) -> set[str]:
-    """Return the names of the only flows that take the edge, or an empty set if other flows may take it."""
-    names = set(restriction_of(edge.item))
-    return names if names.isdisjoint(edge.source.operations) else set()
+def _index_edges_by_flow(component: Component) -> dict[str | None, list[int]]:
+    """Return the positions of the component's edges by the flows that alone take them; under None, all others."""
+    positions: dict[str | None, list[int]] = {}
+    for position, edge in enumerate(component.outgoing):
+        names = set(restriction_of(edge.item))
+        for name in names if names and names.isdisjoint(component.operations) else [None]:
+            positions.setdefault(name, []).append(position)
+    return positions
 
 
 @old_keyword("ways", now="graph")

@@ -7,7 +7,7 @@ a thousand flows may share a thousand services.
 from __future__ import annotations
 
 from collections import OrderedDict, defaultdict
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from functools import cache, cached_property, lru_cache, reduce
 from operator import or_
 from typing import Literal, TypeVar
@@ -68,6 +68,10 @@ class Step(NamedTuple):
     item: Element | None
     link: Link | None
     origins: int = ANY_ORIGIN
+
+    def is_among(self, needs: Container[tuple[Element | None, Component]]) -> bool:
+        """Return whether its item and target are among these. A call that writes to a topic needs the broker."""
+        return (self.item, self.end.component) in needs or (self.item, self.end.component.host) in needs
 
 
 def makes(
