@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+from functools import partial
 
 from archlint.analysis.analyses import Analyses
 from archlint.engine.linting import check_sources, settings_finder
@@ -10,6 +11,7 @@ from archlint.engine.loading import load_workspace
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.results import ReportedFinding
+from archlint.engine.running.worse import is_worse, new_or_worse
 from archlint.engine.teams.reading import read_with_others
 from archlint.files.errors import UsageError
 from archlint.plugin import ERROR, INFO
@@ -27,7 +29,7 @@ class OverrideTrials:
     def __init__(self, request: Request, analyses: Analyses) -> None:
         size = sum(len(system.components) for system in analyses.systems.values())
         self._request, self._runs = request, max(FEWEST_RUNS, WORK // max(1, size))
-        self._before: dict[str, ReportedFinding] | None = None
+        self._before: Sequence[ReportedFinding] | None = None
         self._harms: dict[str, list[ReportedFinding] | None] = {}
 
     def harms(self, value: str) -> list[ReportedFinding] | None:
@@ -43,12 +45,12 @@ class OverrideTrials:
     def _run_trial(self, value: str) -> list[ReportedFinding] | None:
         """Run the checks with a `--set` value, and return the new or worse findings, or None if it is invalid."""
         if self._before is None:
-            self._before = {finding.fingerprint: finding for finding in _run_checks(self._request)}
+            self._before = _run_checks(self._request)
         try:
             after = _run_checks(self._request_with(value))
         except UsageError:
             return None
-        worse = [finding for finding in after if is_worse(finding, self._before.get(finding.fingerprint))]
+        worse = added_by_advice(after, self._before)
         is_invalid = any(finding.code.startswith("MAN") and finding.severity == ERROR for finding in worse)
         return None if is_invalid else _outage_findings(worse)
 
@@ -76,12 +78,14 @@ class CheckRuns:
         return CheckRuns(replace(self._request, select=tuple(sorted(codes)), extend_select=()))
 
 
-def is_worse(after: ReportedFinding, before: ReportedFinding | None) -> bool:
-    """Return whether a finding is new, more severe, or has an exposure that is over 1% higher."""
-    return before is None or after.severity > before.severity or (after.exposure or 0) > 1.01 * (before.exposure or 0)
+def added_by_advice(after: Iterable[ReportedFinding], before: Iterable[ReportedFinding]) -> list[ReportedFinding]:
+    """Return the findings that are new or worse with an advised value."""
+    # Someone follows this advice in an incident, and no review comes between. So any sign of harm counts.
+    is_harmed = partial(is_worse, tolerance=1.01, even_if_milder=True, unknown_exposure=0)
+    return new_or_worse(after, before, is_harmed)
 
 
-def _run_checks(request: Request) -> Iterable[ReportedFinding]:
+def _run_checks(request: Request) -> Sequence[ReportedFinding]:
     registry = load_registry(deferred=True)
     request, sources = read_with_others(request)
     return check_sources(sources, request, settings_finder(request, registry), registry).findings

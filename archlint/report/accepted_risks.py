@@ -8,7 +8,7 @@ from itertools import groupby
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.accepted import exposure_text
-from archlint.engine.acceptance.suppression import has_worsened
+from archlint.engine.running.worse import has_worsened
 from archlint.report.closing import counted, unread_system_lines
 from archlint.report.style import visible, wrapped
 

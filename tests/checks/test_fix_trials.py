@@ -24,7 +24,7 @@ from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import edited
 from archlint.engine.acceptance.admission import admit_all
 from archlint.engine.causes import distinct_findings
-from archlint.engine.comparing.matching.risks import is_milder_for_one_instance, is_worse
+from archlint.engine.comparing.matching.risks import is_milder_for_one_instance, is_worse_for_gate
 from archlint.engine.comparing.one_production import compare
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.fixes.stage import with_tried_fixes
@@ -231,7 +231,7 @@ class Fixture:
         if risk.fingerprint not in self.before:
             return True
         # The gate cannot be asked about deployment files here. tests/cli/test_fixes.py shows that it lets this pass.
-        return is_worse(risk, self.before[risk.fingerprint]) and not is_milder_for_one_instance(risk, fixed)
+        return is_worse_for_gate(risk, self.before[risk.fingerprint]) and not is_milder_for_one_instance(risk, fixed)
 
 
 def is_named_next_step(risk: ReportedFinding, alternative: ReportedAlternative) -> bool:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Protocol
 
-from archlint.engine.acceptance.suppression import has_worsened
 from archlint.engine.results import EvidenceRow, Report, ReportedFinding
+from archlint.engine.running.worse import Size, has_worsened, is_worse
 from archlint.plugin import Severity, Trait
 from archlint.records import dataclass, replace
 
@@ -26,11 +26,11 @@ class Accepted:
         limit = finding.limit if Trait.DEMAND_IS_MAXIMUM in finding.traits else None
         return cls(finding.severity, finding.exposure, limit)
 
-    def outgrown_by(self, finding: ReportedFinding) -> bool:
+    def outgrown_by(self, finding: ReportedFinding, *, even_if_milder: bool = True) -> bool:
         """Return whether the finding is now worse than when it was accepted, by severity or by exposure."""
         if self.limit is not None and (finding.limit or 0) >= self.limit:
             return finding.severity > self.severity and Trait.DEMAND_IS_MAXIMUM not in finding.traits
-        return finding.severity > self.severity or has_worsened(finding.exposure, self.exposure)
+        return is_worse(finding, Size(self.severity, self.exposure), even_if_milder=even_if_milder)
 
     def rows(self, finding: ReportedFinding, exposure_label: str, severity_label: str) -> Iterator[EvidenceRow]:
         """Yield an evidence row with the accepted exposure and one with the accepted severity, if that has risen."""

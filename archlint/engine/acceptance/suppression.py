@@ -15,9 +15,6 @@ from archlint.engine.results import Cause, Report, ReportedFinding, Summary, Sup
 from archlint.plugin import Severity
 from archlint.records import replace
 
-TOLERANCE = 1.1
-"""A finding that was accepted returns when its exposure is above this multiple of what was accepted."""
-
 
 class Suppressor(Protocol):
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
@@ -116,8 +113,3 @@ def recount_findings(summary: Summary, findings: Sequence[ReportedFinding]) -> S
         info=counts[Severity.INFO],
         suppressed=sum(finding.suppressed is not None for finding in findings),
     )
-
-
-def has_worsened(exposure: float | None, accepted: float | None) -> bool:
-    """Return whether the exposure is over TOLERANCE times the accepted exposure. Return False if either is None."""
-    return exposure is not None and accepted is not None and exposure > TOLERANCE * accepted

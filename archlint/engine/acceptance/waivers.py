@@ -14,9 +14,10 @@ from itertools import takewhile
 from archlint.engine.acceptance.accepted import exposure_text
 from archlint.engine.acceptance.admission import COUNTING_STANDINGS, EXACT, Admits, Standing, admit_all, not_counted_row
 from archlint.engine.acceptance.reach import Reach, is_unknown_production
-from archlint.engine.acceptance.suppression import deciding_suppression, has_worsened
+from archlint.engine.acceptance.suppression import deciding_suppression
 from archlint.engine.acceptance.targets import Target, Targets
 from archlint.engine.results import EvidenceRow, Report, ReportedFinding, Suppressed
+from archlint.engine.running.worse import has_worsened
 from archlint.engine.sites import Site
 from archlint.files.paths import with_slashes
 from archlint.manifest.routes import RouteError, RouteStep, parse_route

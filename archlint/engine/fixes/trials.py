@@ -17,6 +17,7 @@ from archlint.engine.fixes.values import ReadValues, UnfitValueError, fields_of,
 from archlint.engine.linting import Linked, Trial, check_linked, link_files
 from archlint.engine.priority import by_urgency
 from archlint.engine.results import AdvisedValue, Report, ReportedFinding
+from archlint.engine.running.worse import new_or_worse
 from archlint.manifest.loading import Loaded
 from archlint.manifest.overrides import AssumedSpans
 from archlint.manifest.text.reader import Document
@@ -67,7 +68,12 @@ class FixTrials:
         files = [with_values(file, values, self._read) for file in self._linked.files]
         report = self._check(files, self._find_affected_by(system, values))
         risks = [finding for finding in report.unsuppressed if finding.severity >= WARNING and finding.harm]
-        return sorted(distinct_findings(filter(self._is_added, risks)), key=by_urgency)
+        if not risks:
+            return []
+        # The gate will judge the change that follows the Fix.
+        from archlint.engine.comparing.matching.risks import is_worse_for_gate
+
+        return sorted(distinct_findings(new_or_worse(risks, self._findings_before, is_worse_for_gate)), key=by_urgency)
 
     def may_cause(self, system: System, values: Sequence[AdvisedValue], risks: Sequence[ReportedFinding]) -> bool:
         """Return whether setting these values can affect the component of one of the risks."""
@@ -83,19 +89,11 @@ class FixTrials:
             return lambda _: True
         return find_affected(system, fields_of(values, system.document.data, self._read))
 
-    def _is_added(self, finding: ReportedFinding) -> bool:
-        """Return whether the finding is new or worse than before the values were set."""
-        from archlint.engine.comparing.matching.risks import is_worse
-
-        before = self._findings_before.get(finding.fingerprint)
-        return before is None or is_worse(finding, before)
-
     @cached_property
-    def _findings_before(self) -> dict[str, ReportedFinding]:
-        """Return the findings of the unchanged systems by fingerprint, including the subsumed ones."""
+    def _findings_before(self) -> tuple[ReportedFinding, ...]:
         report = self._unchanged or self._check(self._linked.files, lambda _: True)
         # A finding that another one replaces existed before, so a Fix does not add it.
-        return {finding.fingerprint: finding for finding in (*report.subsumed, *report.findings)}
+        return *report.subsumed, *report.findings
 
     def _check(self, files: list[Loaded], is_affected: Callable[[Element], bool]) -> Report:
         """Link the files, run the checks of a trial on the affected elements, and return the report."""

@@ -17,9 +17,9 @@ from archlint.analysis.load.known_load import KnownLoad, assumed_load, calls_wit
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import (
     FindingKey,
+    added_by_reading,
     finding_key,
     merge_findings,
-    new_or_worse,
     only_in_harsher_reading,
     with_assumption,
     with_harsher_reading,
@@ -57,7 +57,7 @@ def with_partial_loads(outcomes: Outcomes, analyses: Analyses, run: Run, *, with
         known_outcomes = run(
             grows_with_load, analyses.under(KnownLoad(load.systems, {})), _reads_load_of(partly_loaded)
         )
-        proven = [_as_lower_bound(raised) for raised in new_or_worse(known_outcomes.raised, outcomes.raised)]
+        proven = [_as_lower_bound(raised) for raised in added_by_reading(known_outcomes.raised, outcomes.raised)]
         outcomes = merge_findings(outcomes, proven, known_outcomes)
     assumed = assumed_load(load)
     if assumed.shares or assumed.forwards:

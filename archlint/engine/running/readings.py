@@ -17,6 +17,7 @@ from collections.abc import Sequence
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.engine.running.outcomes import Outcomes, Raised
+from archlint.engine.running.worse import Size, is_worse, new_or_worse
 from archlint.plugin import ERROR, INFO, WARNING, Element, Finding, Severity
 from archlint.records import replace
 from archlint.system.elements import Path
@@ -34,7 +35,7 @@ def only_in_harsher_reading(mild: Outcomes, harsh: Outcomes) -> list[Raised]:
     # A warning that something is nearly full must not hide that it may be overloaded.
     overloaded = {finding_key(raised) for raised in harsh.raised if _is_over_limit(raised)}
     standing = [raised for raised in mild.raised if _is_over_limit(raised) or finding_key(raised) not in overloaded]
-    return new_or_worse(harsh.raised, standing, at_most=WARNING)
+    return added_by_reading(harsh.raised, standing, at_most=WARNING)
 
 
 def with_harsher_reading(mild: Outcomes, harsh: Outcomes, explained: list[Raised]) -> Outcomes:
@@ -62,18 +63,15 @@ def lowered_for_guess(raised: Raised, without_guess: Severity | None, guess: Pat
     return replace(raised, finding=finding, deciding_guess=guess if is_silenced else None)
 
 
-def new_or_worse(candidates: Sequence[Raised], known: Sequence[Raised], at_most: Severity = ERROR) -> list[Raised]:
-    """Return the candidates that are not known, or are more severe, or as severe and more harmful.
+def added_by_reading(candidates: Sequence[Raised], known: Sequence[Raised], at_most: Severity = ERROR) -> list[Raised]:
+    """Return the candidates that are new or worse. Their severity counts only up to `at_most`."""
 
-    Their severity counts only up to `at_most`.
-    """
-    findings = sorted((raised for raised in known if not raised.finding.question), key=_severity_and_harm)
-    before = {finding_key(raised): _severity_and_harm(raised) for raised in findings}
-    return [
-        raised
-        for raised in candidates
-        if not raised.finding.question and _severity_and_harm(raised, at_most) > before.get(finding_key(raised), (0, 0))
-    ]
+    def is_more_harmful(now: Raised, before: Raised) -> bool:
+        return is_worse(_size(now, at_most), _size(before), tolerance=1)
+
+    findings = (raised for raised in candidates if not raised.finding.question)
+    before = sorted((raised for raised in known if not raised.finding.question), key=_size)
+    return new_or_worse(findings, before, is_more_harmful, finding_key)
 
 
 def merge_findings(outcomes: Outcomes, new: list[Raised], rerun: Outcomes) -> Outcomes:
@@ -97,9 +95,10 @@ def merge_findings(outcomes: Outcomes, new: list[Raised], rerun: Outcomes) -> Ou
     return merged
 
 
-def _severity_and_harm(raised: Raised, at_most: Severity = ERROR) -> tuple[int, int]:
+def _size(raised: Raised, at_most: Severity = ERROR) -> Size:
+    """Return the severity, and the harm in place of the exposure: a harsher reading always has more of that."""
     harm = raised.check.harm if raised.finding.harm is None else raised.finding.harm
-    return min(raised.severity, at_most), harm
+    return Size(min(raised.severity, at_most), harm)
 
 
 def _is_over_limit(raised: Raised) -> bool:

@@ -13,6 +13,7 @@ from archlint.engine.places import place_of_field
 from archlint.engine.registry import Registry
 from archlint.engine.request import Request
 from archlint.engine.results import Report, ReportedFinding
+from archlint.engine.running.worse import is_worse
 from archlint.engine.teams.moving import is_their_own_matter, moved, with_other_teams
 from archlint.engine.teams.own_acceptances import OwnAcceptances, ways_between
 from archlint.manifest.loading import Loaded, load
@@ -83,10 +84,9 @@ def _without_own(linked: Linked) -> Iterator[Loaded]:
 
 def _concerns_own(finding: ReportedFinding, alone: ReportedFinding | None, own_files: set[str]) -> bool:
     """Return whether the own systems cause the finding, add to it, or suffer from it. `alone` is it without them."""
-    if alone is None or finding.severity > alone.severity:
+    if alone is None or is_worse(finding, alone, tolerance=_SAME_EXPOSURE, even_if_milder=True, unknown_exposure=0):
         return True
-    has_more_load = (finding.exposure or 0) > _SAME_EXPOSURE * (alone.exposure or 0)
-    return has_more_load or any(related.file in own_files for related in finding.related)
+    return any(related.file in own_files for related in finding.related)
 
 
 def _at_link(

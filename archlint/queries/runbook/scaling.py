@@ -10,7 +10,7 @@ from archlint.analysis.values import Known
 from archlint.engine.results import ReportedFinding
 from archlint.manifest.routes import format_route
 from archlint.queries.runbook.advice import most_instances
-from archlint.queries.trials import CheckRuns, is_worse
+from archlint.queries.trials import CheckRuns, added_by_advice
 from archlint.records import dataclass
 from archlint.system.elements import Component, Service, stated
 
@@ -18,8 +18,6 @@ RUNS = 24
 """The most trials. A service that is not judged by then gets no advice to grow."""
 
 Counts = Mapping[Component, int]
-Findings = Mapping[str, ReportedFinding]
-"""By fingerprint."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,17 +37,18 @@ def growth(components: list[Component], runs: CheckRuns) -> Growth:
     if not targets:
         return Growth({}, {})
     before = _findings_with_counts(now, runs)
-    worse = _worse_findings(before, _findings_with_counts(now | targets, runs))
+    worse = added_by_advice(_findings_with_counts(now | targets, runs), before)
     if not worse:
         return Growth(targets, {})
     runs = runs.of_checks({finding.code for finding in worse})
     # A finding that one more instance eases is a shortage, not a harm of growing.
-    further = _findings_with_counts({service: count + 1 for service, count in targets.items()}, runs)
+    one_more = {service: count + 1 for service, count in targets.items()}
+    further = {finding.fingerprint: finding for finding in _findings_with_counts(one_more, runs)}
     shortages = {finding.fingerprint for finding in worse if _eases(finding, further.get(finding.fingerprint))}
     before = _findings_with_counts(now, runs)
 
     def harms(counts: Counts) -> list[ReportedFinding]:
-        findings = _worse_findings(before, _findings_with_counts({**now, **counts}, runs))
+        findings = added_by_advice(_findings_with_counts({**now, **counts}, runs), before)
         return [finding for finding in findings if finding.fingerprint not in shortages]
 
     return _search(now, targets, harms)
@@ -78,10 +77,6 @@ def _search(now: Counts, targets: Counts, harms: Callable[[Counts], list[Reporte
     return Growth(safe, refused)
 
 
-def _worse_findings(before: Findings, after: Findings) -> list[ReportedFinding]:
-    return [finding for key, finding in after.items() if is_worse(finding, before.get(key))]
-
-
 def _eases(finding: ReportedFinding, further: ReportedFinding | None) -> bool:
     """Return whether the finding has a lower exposure with one more instance."""
     return further is not None and (further.exposure or 0) < (finding.exposure or 0)
@@ -99,9 +94,9 @@ def _instance_ranges(components: list[Component]) -> tuple[dict[Component, int],
     return now, targets
 
 
-def _findings_with_counts(counts: Counts, runs: CheckRuns) -> Findings:
+def _findings_with_counts(counts: Counts, runs: CheckRuns) -> list[ReportedFinding]:
     """Run the checks with these numbers of replicas, and return the findings."""
     changed = {part: count for part, count in counts.items() if stated(part.spec, "replicas") != count}
     routes = {part: format_route((*part.path, "replicas"), part.system.document.data) for part in changed}
     overrides = tuple(f"{part.system.name}:{routes[part]}={count}" for part, count in changed.items())
-    return {finding.fingerprint: finding for finding in runs.findings(overrides)}
+    return runs.findings(overrides)

@@ -4,8 +4,9 @@ import datetime
 
 import pytest
 
-from archlint.engine.acceptance.suppression import has_worsened, suppressed
+from archlint.engine.acceptance.suppression import suppressed
 from archlint.engine.results import Report, ReportedFinding, Summary, Suppressed
+from archlint.engine.running.worse import has_worsened
 from archlint.manifest.text.problems import Place
 from archlint.plugin import ERROR, INFO, WARNING, Severity
 from archlint.records import dataclass, field

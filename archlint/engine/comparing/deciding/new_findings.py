@@ -17,7 +17,7 @@ from archlint.engine.comparing.deciding.weakenings import repairing_cuts, repeat
 from archlint.engine.comparing.edits.stated_edits import StatedEdits
 from archlint.engine.comparing.loading.sides import Side, Sides
 from archlint.engine.comparing.matching.pairing import Pairing
-from archlint.engine.comparing.matching.risks import is_worse
+from archlint.engine.comparing.matching.risks import is_worse_for_gate
 from archlint.engine.lazy_rows import LazyRows
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.results import EvidenceRow, Report, ReportedFinding, Since, Suppressed, UnjudgedFinding
@@ -201,7 +201,7 @@ class Comparison(JudgedChange):
         if accepted is None or accepted.by not in ("inline", "waiver") or accepted.is_new or accepted.at is not None:
             return False
         before = self.matching.old.get(finding.fingerprint)
-        return before is not None and is_worse(finding, before) and self._reason(finding) is None
+        return before is not None and is_worse_for_gate(finding, before) and self._reason(finding) is None
 
     def _fixed_findings(self, revealed: Sequence[ReportedFinding]) -> Iterator[ReportedFinding]:
         """Yield the fixed old findings, unless their component has a new or revealed finding that is as severe."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from archlint.engine.comparing.matching.risks import is_worse
+from archlint.engine.comparing.matching.risks import is_worse_for_gate
 from archlint.engine.fingerprint import route_steps
 from archlint.plugin import INFO, Trait
 from archlint.records import replace
@@ -24,7 +24,7 @@ def with_moved_ignores_as_old(report: Report, matching: Matching) -> Report:
 
 def _as_accepted_before(finding: ReportedFinding, matching: Matching) -> ReportedFinding:
     old = matching.old.get(finding.fingerprint)
-    if finding.suppressed is None or old is None or is_worse(finding, old):
+    if finding.suppressed is None or old is None or is_worse_for_gate(finding, old):
         return finding
     is_same = replace(finding.suppressed, is_new=False) == old.suppressed
     return replace(finding, suppressed=old.suppressed) if is_same and finding.suppressed.by == "inline" else finding

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from archlint.engine.acceptance.suppression import has_worsened
 from archlint.engine.between_systems import subject_of, target_in_other_system
 from archlint.engine.comparing.deciding.copied_parts import is_copied_in
 from archlint.engine.comparing.matching.risks import (
@@ -17,6 +16,7 @@ from archlint.engine.comparing.matching.risks import (
 )
 from archlint.engine.fingerprint import COMPONENT, route_steps
 from archlint.engine.priority import LOSS_OF_DATA, is_practice
+from archlint.engine.running.worse import has_worsened
 from archlint.plugin import Trait
 from archlint.records import dataclass
 from archlint.system.elements import Component

@@ -8,10 +8,11 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.edits.fields import ChangedField, taken_back
 from archlint.engine.comparing.loading.rewriting import rewritten
-from archlint.engine.comparing.matching.risks import Risk, has_less_exposure, risk_of
+from archlint.engine.comparing.matching.risks import Risk, risk_of
 from archlint.engine.judging import SystemChecker
 from archlint.engine.linting import Linked, link_files, load_catalogue
 from archlint.engine.reporting import Checked, build_report
+from archlint.engine.running.worse import is_worse
 from archlint.manifest.loading import Loaded, load_document
 from archlint.records import replace
 
@@ -53,18 +54,13 @@ class RevertTrials:
         if not current:
             return None
         reverted = self._findings(tuple(fields), finding.code).get(risk, [])
-        if len(reverted) < len(current):
-            return True
-        current_finding, reverted_finding = current[0], reverted[0]
-        return reverted_finding.severity < current_finding.severity or (
-            reverted_finding.severity == current_finding.severity
-            and has_less_exposure(reverted_finding, current_finding)
-        )
+        # No tolerance: each of several small edits is a cause.
+        return len(reverted) < len(current) or is_worse(current[0], reverted[0], tolerance=1)
 
     def shows(self, field: ChangedField, finding: ReportedFinding) -> bool:
         """Return whether the system has the finding, at least as bad, with the old value of this field."""
         reverted = self._findings((field,), finding.code).get(_risk_without_field(finding), [])
-        return any(other.severity >= finding.severity and not has_less_exposure(other, finding) for other in reverted)
+        return any(not is_worse(finding, other, tolerance=1, even_if_milder=True) for other in reverted)
 
     def _run_check(self, fields: tuple[ChangedField, ...], code: str) -> dict[Risk, list[ReportedFinding]]:
         """Run one check on the system with these fields rolled back, and return its findings by risk."""

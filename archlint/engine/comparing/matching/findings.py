@@ -11,7 +11,7 @@ from archlint.engine.comparing.matching.risks import (
     Risk,
     has_less_exposure,
     is_same_risk_of_host,
-    is_worse,
+    is_worse_for_gate,
     may_be_of_host,
     risk_of,
     without_name_of_domain,
@@ -29,8 +29,8 @@ _IDENTITIES: tuple[Callable[[Risk], Hashable], ...] = (
     without_name_of_domain,
 )
 _PREFERENCES: tuple[Callable[[ReportedFinding, ReportedFinding], bool], ...] = (
-    lambda finding, before: finding.evidence == before.evidence and not is_worse(finding, before),
-    lambda finding, before: not is_worse(finding, before),
+    lambda finding, before: finding.evidence == before.evidence and not is_worse_for_gate(finding, before),
+    lambda finding, before: not is_worse_for_gate(finding, before),
     lambda finding, before: True,
 )
 """Among several findings of one risk, match first those with the same figures, and last those that got worse."""
@@ -92,7 +92,7 @@ class Matching:
     def existed_before(self, finding: ReportedFinding) -> bool:
         """Return whether the older revision has the finding, and it is no worse now."""
         before = self.old.get(finding.fingerprint)
-        return before is not None and not is_worse(finding, before)
+        return before is not None and not is_worse_for_gate(finding, before)
 
     def is_gone(self, old: ReportedFinding) -> bool:
         """Return whether an old finding has no match in the newer revision."""

@@ -76,16 +76,18 @@ def without_name_of_domain(risk: Risk) -> Risk:
     return Risk(risk.system, risk.rule, risk.field[:2], risk.key.partition(" ")[0], (), is_of_domain=True)
 
 
-def is_worse(finding: ReportedFinding, before: ReportedFinding) -> bool:
-    """Return whether a finding is worse than the old finding of the same risk, by severity or by exposure."""
+def is_worse_for_gate(finding: ReportedFinding, before: ReportedFinding) -> bool:
+    """Return whether a finding is worse than the old finding of the same risk.
+
+    It adds to `is_worse` what an edit by hand can do: hand a risk to another check, state a default, or add a doubt.
+    """
     if finding.code != before.code:
         return finding.severity > before.severity  # each check has its own measure of exposure
     if _may_rest_on_default(before) and has_less_exposure(finding, before):
         return False  # to raise a default is to state it, which turns a warning into an error
+    # A finding that is milder only because it is less certain has not got better.
     is_less_certain = _may_rest_on_default(finding) or finding.is_doubted
-    if finding.severity < before.severity and not is_less_certain:
-        return False  # a warning measures its exposure from a lower threshold than the error did
-    return Accepted.of(before).outgrown_by(finding)
+    return Accepted.of(before).outgrown_by(finding, even_if_milder=is_less_certain)
 
 
 def _may_rest_on_default(finding: ReportedFinding) -> bool:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.acceptance.suppression import recount_findings
 from archlint.engine.between_systems import link_towards, routes_around, subject_of
 from archlint.engine.comparing.loading.values import THERE
-from archlint.engine.comparing.matching.risks import has_less_exposure, is_worse
+from archlint.engine.comparing.matching.risks import has_less_exposure, is_worse_for_gate
 from archlint.engine.comparing.teams.broken_references import broken_by_change, reference_of, removal_edits
 from archlint.engine.comparing.teams.own_ignores import ignores_at
 from archlint.engine.comparing.teams.own_waivers import advise_waiver, waived
@@ -216,7 +216,7 @@ class Authors:
                 return replace(finding, suppressed=suppression)
         way = next((way for own_ways in ways for way in own_ways), None)
         before = comparison.matching.old.get(finding.fingerprint)
-        has_grown = before is not None and before.severity >= WARNING and is_worse(finding, before)
+        has_grown = before is not None and before.severity >= WARNING and is_worse_for_gate(finding, before)
         if way is not None and (has_grown or self._outgrows_a_waiver(finding)):
             return replace(finding, how_to_accept=advise_waiver(finding, way, comparison.request.today))
         file = comparison.file(finding.file)

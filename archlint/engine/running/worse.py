@@ -1,0 +1,65 @@
+"""The one definition of "worse": a risk is more severe than it was, or its exposure has grown beyond a tolerance.
+
+Each caller that differs from the defaults says why, next to its argument.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterable
+from operator import attrgetter
+from typing import TYPE_CHECKING, TypeVar
+
+from archlint.records import NamedTuple
+
+if TYPE_CHECKING:
+    from archlint.engine.results import ReportedFinding
+    from archlint.plugin import Severity
+
+_Finding = TypeVar("_Finding")
+
+TOLERANCE = 1.1
+"""A risk that a team lives with counts again when its exposure is above this multiple of what it was."""
+
+
+class Size(NamedTuple):
+    """How bad a risk is, where no reported finding is at hand."""
+
+    severity: Severity
+    exposure: float | None = None
+
+
+def is_worse(
+    now: ReportedFinding | Size,
+    before: ReportedFinding | Size,
+    *,
+    tolerance: float = TOLERANCE,
+    even_if_milder: bool = False,
+    unknown_exposure: float | None = None,
+) -> bool:
+    """Return whether a risk is more severe than before, or as severe with over `tolerance` times the exposure.
+
+    With `even_if_milder`, more exposure also counts at a lower severity. `unknown_exposure` takes the place of an
+    exposure that the risk did not have before. Without it, only the severities are compared then.
+    """
+    if now.severity > before.severity:
+        return True
+    # A warning measures its exposure from a lower threshold than the error did.
+    if now.severity < before.severity and not even_if_milder:
+        return False
+    return has_worsened(now.exposure, unknown_exposure if before.exposure is None else before.exposure, tolerance)
+
+
+def has_worsened(exposure: float | None, before: float | None, tolerance: float = TOLERANCE) -> bool:
+    """Return whether the exposure is over `tolerance` times what it was. Return False if either is None."""
+    return exposure is not None and before is not None and exposure > tolerance * before
+
+
+def new_or_worse(
+    findings: Iterable[_Finding],
+    known: Iterable[_Finding],
+    is_worse: Callable[[_Finding, _Finding], bool],
+    same_risk: Callable[[_Finding], Hashable] = attrgetter("fingerprint"),
+) -> list[_Finding]:
+    """Return the findings whose risk is not among the `known`, or is worse than there. Of several, the last counts."""
+    before = {same_risk(finding): finding for finding in known}
+    return [now for now in findings if (old := before.get(same_risk(now))) is None or is_worse(now, old)]
