@@ -27,8 +27,8 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.acceptance.baseline import Baseline
+    from archlint.engine.comparing.edits.edited_sides import SideChecker
     from archlint.engine.comparing.loading.sides import Side
-    from archlint.engine.comparing.one_production import SideChecker
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.registry import Registry
     from archlint.engine.results import Report

@@ -68,7 +68,8 @@ def fixed(gate) -> list[str]:
 def test_the_manual_lists_the_reasons_in_their_order():
     page = (Path(__file__).parents[2] / "docs/reference/gate-rules.md").read_text(encoding="utf-8")
     table = page.partition("| reason | the finding |")[2].partition("\n\n")[0]
-    assert re.findall(r"^\| ([a-z ]+) \|", table, re.MULTILINE) == [reason.name for reason in REASONS]
+    sentences = [reason.sentence.format(revision="REV") for reason in REASONS]
+    assert re.findall(r"^\| ([^|]+) \|", table, re.MULTILINE) == sentences
 
 
 @pytest.mark.tier("ci")

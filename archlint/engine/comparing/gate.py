@@ -8,7 +8,8 @@ from typing import TYPE_CHECKING
 from archlint.engine.comparing.accounting.notes import changed_policy, gate_notes
 from archlint.engine.comparing.accounting.uncompared import add_uncompared
 from archlint.engine.comparing.deciding.change import Compared
-from archlint.engine.comparing.one_production import SideChecker, compare_production
+from archlint.engine.comparing.edits.edited_sides import SideChecker
+from archlint.engine.comparing.one_production import compare_production
 from archlint.engine.comparing.teams.broken_manifests import without_broken_manifests
 from archlint.engine.teams.accounting import with_others_named
 from archlint.files.live_manifests import is_live
@@ -62,6 +63,7 @@ def check_change(
         readable_request, readable_sources = readable
         return check_change(readable_sources, readable_request, checker_for, settings_of, baselines, try_fixes)
     report = default_comparison.report
+    # Compare the further productions, and give each changed deployment file a verdict.
     if request.revision.commit and any(map(is_live, (*default_comparison.before.sources, *sources))):
         from archlint.engine.comparing.productions.judging import check_deployments
 
@@ -69,6 +71,7 @@ def check_change(
         report = check_deployments(default_comparison, sources, request, compare, settings_of, named)
     else:
         report = add_uncompared(report, request.revision, request)
+    # Name what the change does to the way in which it and later changes are checked.
     policy = changed_policy(request.revision, sources, request)
     report = replace(report, notes=(*gate_notes(request.revision, sources, request, report, policy), *report.notes))
     if request.revision.commit and (policy or (request.configurations and request.configurations.left_out)):

@@ -1,1 +1,1 @@
-"""Step 5: apply the ignores and waivers that a change adds for itself."""
+"""Applies the ignores and waivers that a change adds for itself."""

@@ -1,1 +1,1 @@
-"""Step 6: account for each changed file, so that only what was compared can pass."""
+"""Accounts for each changed file, so that only what was compared can pass."""

@@ -10,7 +10,7 @@ from archlint.engine.acceptance.admission import PLACEHOLDER
 from archlint.engine.acceptance.suppression import recount_findings
 from archlint.engine.comparing.accounting.dropped_plugins import dropped_plugins, edited_configurations
 from archlint.engine.comparing.accounting.switched_off import Easing, find_easings
-from archlint.engine.comparing.deciding.older_acceptances import accepted_name
+from archlint.engine.comparing.deciding.acceptances import accepted_name
 from archlint.engine.comparing.edits.lines import ChangedFile
 from archlint.engine.fingerprint import fingerprint
 from archlint.engine.plugins import find_entry_points

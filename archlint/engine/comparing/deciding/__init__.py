@@ -1,1 +1,1 @@
-"""Step 4: decide which findings are new, and which are fixed."""
+"""Decides which findings are new, and which are fixed."""

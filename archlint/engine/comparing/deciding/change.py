@@ -10,12 +10,13 @@ from typing import TYPE_CHECKING
 from archlint.engine.comparing.deciding.fixed_findings import Repairs
 from archlint.engine.comparing.deciding.lost_parts import LostParts
 from archlint.engine.comparing.edits.causes import Edits
+from archlint.engine.comparing.edits.edited_sides import Sides
 from archlint.engine.comparing.edits.fields import overlap
 from archlint.engine.comparing.edits.lines import ChangedFile
 from archlint.engine.comparing.edits.listing import EditList
 from archlint.engine.comparing.edits.reverting import LinkWithOthers, RevertTrials
-from archlint.engine.comparing.edits.stated_edits import JudgedEdit, StatedEdits
-from archlint.engine.comparing.loading.sides import Side, Sides
+from archlint.engine.comparing.edits.stated_edits import JudgedEdit
+from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.comparing.loading.values import as_text
 from archlint.engine.comparing.matching.findings import Matching
 from archlint.engine.fingerprint import Route, route_steps
@@ -53,32 +54,27 @@ class Compared:
 class JudgedChange:
     """Both checked sides of a change, with the matches, edits, lost parts and repairs between them.
 
-    `matching` compares with the informed side (see `Sides`). `parts` and `edits` take the name of a system, and `file`
-    takes the name of a file. `stated_edits` are those from the older revision as it was written.
+    `matching` compares the newer side with `before_with_new_facts` (see `Sides`), and `matching_as_written` with the
+    older side as it was. `parts` and `edits` take the name of a system, and `file` takes the name of a file.
     """
 
-    def __init__(
-        self, revision: Difference, sides: Sides, stated_edits: StatedEdits, request: Request, settings_of: SettingsOf
-    ) -> None:
+    def __init__(self, revision: Difference, sides: Sides, request: Request, settings_of: SettingsOf) -> None:
         self.revision = revision
+        self.sides = sides
         self.before = sides.before
-        self.informed = sides.informed
         self.after = sides.after
-        self.restored = sides.restored
-        self.uneased = sides.uneased
-        self.joined = sides.joined
         self.request = request
         self.settings_of = settings_of
-        self.stated_edits = stated_edits
-        self.matching = self.matching_as_written = Matching(sides.before, sides.after, stated_edits.pairing)
-        if sides.informed is not sides.before:
-            self.matching = Matching(sides.informed, sides.after)
-        self.matching_by_same_guess = Matching(sides.guessing, sides.after) if sides.guessing else None
+        self.matching = self.matching_as_written = Matching(sides.before, sides.after, sides.edits.pairing)
+        if sides.before_with_new_facts is not sides.before:
+            self.matching = Matching(sides.before_with_new_facts, sides.after)
+        with_entries = sides.before_with_new_entries
+        self.matching_with_new_entries = Matching(with_entries, sides.after) if with_entries else None
         self.file = cache(lambda name: ChangedFile(name, revision.tree, revision.now))
-        self.edit_list = EditList(stated_edits, revision, self.file)
+        self.edit_list = EditList(sides.edits, revision, self.file)
         self.changed = [display_name(Path(path)) for path in revision.changed]
         self.parts = cache(lambda system: LostParts(self.matching.pair(system), self.file, self.changed))
-        self.edits = cache(self.edits_of)
+        self.edits = cache(self.find_edits)
         checks = (rule.definition for rule in self.after.report.rules if isinstance(rule.definition, Check))
         self.codes_of_changes = frozenset(check.code for check in checks if check.subject in CHANGE_SUBJECTS)
         self.repairs = Repairs(sides, self.matching, self.edits, self.parts, self._weakened_in_manifests)
@@ -87,7 +83,7 @@ class JudgedChange:
         self.in_other_parents: set[str] = set()
         """In a merge, the fingerprints of the findings that are not new for another parent."""
 
-    def edits_of(self, system: str, link: LinkWithOthers | None = None) -> Edits:
+    def find_edits(self, system: str, link: LinkWithOthers | None = None) -> Edits:
         """Return the edits of one system, in the changed files that a draft has read. `link` is for their trials."""
         pair = self.matching.pair(system)
         read_files = {
@@ -98,24 +94,26 @@ class JudgedChange:
 
     def differs_only_by_form(self, finding: ReportedFinding) -> bool:
         """Return whether a finding comes or goes although no fact changes: a name or an order decides a tie."""
-        if not finding.harm or not self.stated_edits.has_same_facts:
+        if not finding.harm or not self.sides.edits.has_same_facts:
             return False
         # A plug-in may judge names, or blocks of its own.
         rules = (rule for rule in self.after.report.rules if rule.definition.code == finding.code)
         return all(rule.distribution == BUILT_IN for rule in rules)
 
-    def edits_that_hide(self, finding: ReportedFinding) -> list[JudgedEdit]:
-        """Return the deleted or eased values with which `uneased` has this finding.
+    def edits_that_remove_finding(self, finding: ReportedFinding) -> list[JudgedEdit]:
+        """Return the edits that delete or ease a value, and without which the newer side would have this finding.
 
-        If no single one shows it, or too many would have to be tried, return the nearest.
+        If no single one removes it, or too many would have to be tried, return the nearest.
         """
-        edits = self.stated_edits.saying_less
+        edits = self.sides.edits.deleted_or_eased
         if len(edits) == 1:
             return edits
         route = route_steps(finding.path)
         nearest = sorted(edits, key=lambda edit: _distance(edit, route))[:_MOST_TRIED]
-        showing = [edit for edit in nearest if self.edits(edit.pair.name).reverting.shows(edit.change, finding)]
-        return showing or nearest[:1]
+        removing = [
+            edit for edit in nearest if self.edits(edit.pair.name).reverting.has_with_old_value(edit.change, finding)
+        ]
+        return removing or nearest[:1]
 
     def is_advised(self, edit: JudgedEdit) -> bool:
         """Return whether the edit writes what the Fix of a warning or an error asked for, and that finding is gone."""
@@ -135,7 +133,7 @@ class JudgedChange:
 
     def _weakened_in_manifests(self) -> set[tuple[str, str]]:
         """Return the system and name of each component or topic whose stated safeguards the change weakens."""
-        edits = (edit for edit in self.stated_edits.stated if edit.has_effect("weakened") and not self.is_advised(edit))
+        edits = (edit for edit in self.sides.edits.stated if edit.has_effect("weakened") and not self.is_advised(edit))
         return {(edit.pair.name, edit.component) for edit in edits}
 
 

@@ -2,25 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.undecided import UnevaluatedPlaces
 from archlint.engine.comparing.deciding.retired_work import Retirement
-from archlint.engine.comparing.deciding.weakenings import weakened_components
 from archlint.engine.comparing.edits.fields import ChangedField, overlap
 from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.comparing.matching.findings import Matching
 from archlint.engine.fingerprint import Route, route_steps
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.running.runner import EVALUATION
-from archlint.plugin import Check
+from archlint.plugin import Check, Trait
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.lost_parts import LostParts
     from archlint.engine.comparing.edits.causes import Edits
-    from archlint.engine.comparing.loading.sides import Sides
+    from archlint.engine.comparing.edits.edited_sides import Sides
     from archlint.engine.results import Report, ReportedFinding
 
 
@@ -40,7 +39,7 @@ class Repairs:
         self._edits = edits
         self._parts = parts
         # Before repeated weakenings are dropped from the report.
-        weakened_in_files = weakened_components(self._sides.after.report.findings)
+        weakened_in_files = _weakened_components(self._sides.after.report.findings)
         self._weakened = cache(lambda: weakened_in_files | weakened_in_manifests())
         self._retirement = cache(lambda system: Retirement(self._matching.pair(system), self._edits(system).fields))
 
@@ -52,8 +51,8 @@ class Repairs:
 
     def _goes_with_guess(self, old: ReportedFinding) -> bool:
         """Return whether the older revision has the finding only by its own guess of where flows start."""
-        guessing = self._sides.guessing
-        return guessing is not None and all(old.fingerprint != other.fingerprint for other in guessing.report.findings)
+        side = self._sides.before_with_new_entries
+        return side is not None and all(old.fingerprint != other.fingerprint for other in side.report.findings)
 
     def is_cleared(self, old: ReportedFinding) -> bool:
         """Return whether an old finding is gone, its check ran again, and no weaker safeguard may be the reason."""
@@ -112,9 +111,10 @@ class Repairs:
     @cached_property
     def _hidden_by_manifest(self) -> set[str]:
         """Return the fingerprints of old findings that would remain if the manifest kept the removed facts."""
-        if self._sides.restored is None:
+        if self._sides.after_with_old_demands is None:
             return set()
-        return {finding.fingerprint for finding in Matching(self._sides.informed, self._sides.restored).old.values()}
+        matching = Matching(self._sides.before_with_new_facts, self._sides.after_with_old_demands)
+        return {finding.fingerprint for finding in matching.old.values()}
 
     @cached_property
     def hidden_by_edits(self) -> dict[str, ReportedFinding]:
@@ -122,14 +122,14 @@ class Repairs:
 
         Each is given as the newer revision has it with the old values.
         """
-        uneased = self._sides.uneased
-        if uneased is None or not self._matching.gone:
+        with_old_values = self._sides.after_with_old_values
+        if with_old_values is None or not self._matching.gone:
             return {}
-        matching = Matching(self._sides.informed, uneased)
-        newer = (*uneased.report.findings, *uneased.report.subsumed)
+        matching = Matching(self._sides.before_with_new_facts, with_old_values)
+        newer = (*with_old_values.report.findings, *with_old_values.report.subsumed)
         kept = {old.fingerprint: finding for finding in newer if (old := matching.old.get(finding.fingerprint))}
         # If the old values do not fit the new manifest, nothing shows that a finding is gone without them.
-        untried = self._sides.after.report.scope.systems - uneased.report.scope.systems
+        untried = self._sides.after.report.scope.systems - with_old_values.report.scope.systems
         return {
             old.fingerprint: kept.get(old.fingerprint, old)
             for old in self._matching.gone
@@ -140,6 +140,16 @@ class Repairs:
     def no_longer_judged(self) -> list[ReportedFinding]:
         """Return the old findings that are gone only because their check now misses a value."""
         return list(_no_longer_judged(self._matching, self._sides.after.report, self._edits))
+
+
+def _weakened_components(findings: Iterable[ReportedFinding]) -> set[tuple[str, str]]:
+    """Return the system and name of each component whose safeguards the change weakens or cuts.
+
+    No finding on them counts as fixed: one replica needs no spread, but that is no repair. The name is empty for the
+    values of a chart or module, which may be for any component.
+    """
+    weakenings = (finding for finding in findings if Trait.WEAKENING in finding.traits)
+    return {(finding.system, finding.component) for finding in weakenings if Trait.LOWERED_LIMIT not in finding.traits}
 
 
 def _no_longer_judged(matching: Matching, report: Report, edits: Callable[[str], Edits]) -> Iterator[ReportedFinding]:

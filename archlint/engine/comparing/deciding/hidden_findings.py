@@ -37,7 +37,7 @@ def add_blind_spots(comparison: Comparison) -> set[str]:
     findings: list[ReportedFinding] = []
     for manifest, system, file, subject in (*_lost_parts(comparison), *less_stated):
         findings += findings_on(comparison, (subject,), system, manifest, file)
-    comparison.add(findings)
+    comparison.add_findings(findings)
     return {manifest for manifest, *_ in less_stated}
 
 
@@ -75,11 +75,11 @@ def _changed_file_in(part: str, changed: Sequence[str]) -> str:
 
 def _less_stated(comparison: Comparison) -> Iterator[tuple[str, str, str, LessStated]]:
     """Yield the manifest, system, file and subject for each live manifest whose removed facts hide findings."""
-    if (restored := comparison.restored) is None:
+    if (with_old_demands := comparison.sides.after_with_old_demands) is None:
         return
-    hidden = _hidden_findings(comparison, restored)
+    hidden = _hidden_findings(comparison, with_old_demands)
     report = comparison.after.report
-    for name, draft in restored.drafts.items():
+    for name, draft in with_old_demands.drafts.items():
         system = system_of(draft)
         messages = tuple(finding.message for finding in hidden if finding.system == system)
         is_broken = name in report.sources and system not in report.scope.systems
@@ -87,18 +87,18 @@ def _less_stated(comparison: Comparison) -> Iterator[tuple[str, str, str, LessSt
             yield name, system, name, LessStated(_first_edit(comparison, name), messages)
 
 
-def _hidden_findings(comparison: Comparison, restored: Side) -> list[ReportedFinding]:
+def _hidden_findings(comparison: Comparison, with_old_demands: Side) -> list[ReportedFinding]:
     """Return the warnings and errors that vanish, or become info, without the facts that the change removes."""
-    # The restored manifest has lost its comments, so what these accepted before is known from the older revision.
+    # An edited manifest has lost its comments, so what these accepted before is known from the older revision.
     accepted = {finding.fingerprint for finding in comparison.before.report.findings if finding.suppressed}
-    matching = Matching(restored, comparison.after)
+    matching = Matching(with_old_demands, comparison.after)
     mild = (finding.fingerprint for finding in comparison.after.report.findings if finding.severity < Severity.WARNING)
     hidden = distinct_findings(
         finding
         for finding in (*matching.gone, *filter(None, map(matching.old.get, mild)))
         if finding.harm and finding.severity >= Severity.WARNING and finding.fingerprint not in accepted
     )
-    retired = restored.orphans - comparison.after.orphans
+    retired = with_old_demands.orphans - comparison.after.orphans
     return sorted((finding for finding in hidden if finding.component not in retired), key=by_urgency)
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.causes import distinct_findings
@@ -23,23 +23,19 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.new_findings import Comparison
     from archlint.engine.comparing.edits.stated_edits import JudgedEdit
-    from archlint.engine.comparing.loading.rewriting import Rewrite
     from archlint.engine.comparing.loading.sides import Side
     from archlint.engine.listed_edits import ListedEdit
     from archlint.engine.results import ReportedFinding
 
-CheckRewritten = Callable[[Sequence["Rewrite"]], "Side | None"]
-"""Checks the newer revision with other values."""
 _Group = tuple["ListedEdit", list["JudgedEdit"]]
 
 
 class ManifestFindings:
     """Runs the checks of changes on the stated edits of a comparison."""
 
-    def __init__(self, comparison: Comparison, check_rewritten: CheckRewritten) -> None:
+    def __init__(self, comparison: Comparison) -> None:
         self._comparison = comparison
-        self._edits = comparison.stated_edits
-        self._check_rewritten = check_rewritten
+        self._edits = comparison.sides.edits
 
     def findings(self, reported: Container[str]) -> list[ReportedFinding]:
         """Return the findings. `reported` are the manifests of which a finding says already that they hide a risk."""
@@ -52,7 +48,7 @@ class ManifestFindings:
         for listed, edits in groups:
             if listed.effect != "weakened" or listed.effect_name or listed in shown:
                 subject = self._subject(listed, edits[0], shown.get(listed, ""))
-                yield from self._judge(listed, edits[0], subject, Revisions(Production(), Production()))
+                yield from self._run_checks_on(listed, edits[0], subject, Revisions(Production(), Production()))
 
     def _subject(self, listed: ListedEdit, edit: JudgedEdit, shown: str) -> EditedField:
         assert edit.effect is not None
@@ -76,15 +72,15 @@ class ManifestFindings:
         Only those are tried that are no warning by their name.
         """
         tried = [group for group in groups if group[0].after is None and not group[0].effect_name]
-        put_back = {edit.change for edit in self._edits.saying_less}
-        edits = [edit for _, members in tried for edit in members if edit.change in put_back]
-        uneased = self._comparison.uneased
-        worst = self._check_rewritten(self._edits.put_back(edits)) if edits and uneased else None
-        if worst is None or uneased is None:
+        deleted_or_eased = {edit.change for edit in self._edits.deleted_or_eased}
+        edits = [edit for _, members in tried for edit in members if edit.change in deleted_or_eased]
+        sides = self._comparison.sides
+        with_worst_values = sides.after_with(self._edits.old_values(worst=edits)) if edits else None
+        if with_worst_values is None or sides.after_with_old_values is None:
             return {}
-        with_old_values = Matching(uneased, worst)
+        with_old_values = Matching(sides.after_with_old_values, with_worst_values)
         shown: dict[ListedEdit, str] = {}
-        for finding in self._only_in(worst):
+        for finding in self._new_only_in(with_worst_values):
             if not with_old_values.existed_before(finding):
                 nearest = max(tried, key=lambda group: max(_nearness(edit, finding) for edit in group[1]))
                 shown.setdefault(nearest[0], finding.message)
@@ -94,16 +90,17 @@ class ManifestFindings:
         """Yield a finding for each edit that hides a risk which the same change adds."""
         comparison = self._comparison
         hidden: dict[ListedEdit, tuple[JudgedEdit, list[str]]] = {}
-        for finding in self._only_in(comparison.uneased) if comparison.uneased else ():
-            listed, edits = comparison.edit_list.grouped(comparison.edits_that_hide(finding))[0]
+        with_old_values = comparison.sides.after_with_old_values
+        for finding in self._new_only_in(with_old_values) if with_old_values else ():
+            listed, edits = comparison.edit_list.grouped(comparison.edits_that_remove_finding(finding))[0]
             hidden.setdefault(listed, (edits[0], []))[1].append(finding.message)
         for listed, (edit, messages) in hidden.items():
             if listed.file not in reported:
                 at = line_origin(comparison, listed.file, listed.line)
                 is_of_figure = listed.effect_name in MEASURABLE
-                yield from self._judge(listed, edit, LessStated(at, tuple(messages), listed.text, is_of_figure))
+                yield from self._run_checks_on(listed, edit, LessStated(at, tuple(messages), listed.text, is_of_figure))
 
-    def _only_in(self, trial: Side) -> list[ReportedFinding]:
+    def _new_only_in(self, trial: Side) -> list[ReportedFinding]:
         """Return the new warnings and errors of a trial that the change itself neither shows nor has accepted."""
         comparison = self._comparison
         as_written = Matching(trial, comparison.after)
@@ -111,12 +108,12 @@ class ManifestFindings:
             old.fingerprint
             for finding in comparison.after.report.findings
             if (old := as_written.old.get(finding.fingerprint))
-            if finding.suppressed or (finding.severity >= WARNING and not comparison.suppress(finding))
+            if finding.suppressed or (finding.severity >= WARNING and comparison.is_new(finding))
         }
         new = (finding for finding in comparison.new_in(trial) if finding.harm and finding.severity >= WARNING)
         return sorted(distinct_findings(finding for finding in new if finding.fingerprint not in seen), key=by_urgency)
 
-    def _judge(self, listed: ListedEdit, edit: JudgedEdit, *arguments: object) -> Iterator[ReportedFinding]:
+    def _run_checks_on(self, listed: ListedEdit, edit: JudgedEdit, *arguments: object) -> Iterator[ReportedFinding]:
         """Yield the findings on a subject, each at the field of its edit."""
         version = edit.spot.version
         document = version.document

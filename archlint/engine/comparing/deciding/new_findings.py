@@ -2,21 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.accepted import Accepted
 from archlint.engine.causes import distinct_findings
 from archlint.engine.comparing.deciding.change import JudgedChange
-from archlint.engine.comparing.deciding.lost_volumes import merge_lost_volumes
-from archlint.engine.comparing.deciding.older_acceptances import with_moved_ignores_as_old, with_unused_as_info
-from archlint.engine.comparing.deciding.reasons import REPAIR, Reason, why_not_new
-from archlint.engine.comparing.deciding.shared_acceptances import without_shared_acceptance
+from archlint.engine.comparing.deciding.reasons import Reason, why_not_new
 from archlint.engine.comparing.deciding.waiver_dates import WaiverDates
-from archlint.engine.comparing.deciding.weakenings import repairing_cuts, repeated_weakenings
-from archlint.engine.comparing.edits.stated_edits import StatedEdits
-from archlint.engine.comparing.loading.sides import Side, Sides
-from archlint.engine.comparing.matching.pairing import Pairing
+from archlint.engine.comparing.edits.edited_sides import Sides
+from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.comparing.matching.risks import is_worse_for_gate
 from archlint.engine.lazy_rows import LazyRows
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
@@ -36,10 +31,8 @@ _MAX_HIDING_EDITS = 2
 class Comparison(JudgedChange):
     """Suppresses each finding that is not new for one of the `REASONS`."""
 
-    def __init__(
-        self, revision: Difference, sides: Sides, stated_edits: StatedEdits, request: Request, settings_of: SettingsOf
-    ) -> None:
-        super().__init__(revision, sides, stated_edits, request, settings_of)
+    def __init__(self, revision: Difference, sides: Sides, request: Request, settings_of: SettingsOf) -> None:
+        super().__init__(revision, sides, request, settings_of)
         self._reasons: dict[str, Reason | None] = {}
 
     @property
@@ -59,42 +52,19 @@ class Comparison(JudgedChange):
         """Let a finding count as new, whatever the older revision has."""
         self._reasons[finding.fingerprint] = None
 
-    def add(self, findings: Sequence[ReportedFinding]) -> None:
+    def add_findings(self, findings: Sequence[ReportedFinding]) -> None:
         """Add findings on what the change hides to the newer report.
 
         An error among them gives the verdict that unread files cannot give, so it clears the report's gaps.
         """
         if findings:
-            report = self.after.report
-            all_findings = sorted((*report.findings, *findings), key=lambda finding: finding.order)
-            gaps = () if any(finding.severity == ERROR for finding in findings) else report.gaps
-            self.after.report = replace(report, findings=tuple(all_findings), gaps=gaps)
+            self.set_findings(sorted((*self.after.report.findings, *findings), key=lambda finding: finding.order))
+        if any(finding.severity == ERROR for finding in findings):
+            self.after.report = replace(self.after.report, gaps=())
 
-    def narrow_shared_acceptances(self) -> None:
-        """Show the findings that are new in this production, and that only a shared ignore or waiver accepts."""
-        report = self.after.report
-        if not any(finding.suppressed and finding.suppressed.shared_in for finding in report.findings):
-            return
-        allows_new = self.request.allow_new_ignores
-        findings = []
-        for finding in report.findings:
-            narrowed = without_shared_acceptance(finding, self, allows_new)
-            findings.append(finding if narrowed is finding or self._reason(narrowed) else narrowed)
-        self.after.report = replace(report, findings=tuple(findings))
-
-    def follow_acceptances(self) -> None:
-        """Count an ignore that only moves as old. One that the change leaves unused is information, as is a waiver."""
-        report = with_moved_ignores_as_old(self.after.report, self.matching_as_written)
-        self.after.report = with_unused_as_info(report, self.before.report, self.matching_as_written)
-
-    def drop_repeated_weakenings(self) -> None:
-        """Remove the findings on weakenings, cuts and lost volumes that repeat another finding or go with a fix."""
-        report = self.after.report
-        new = [replace(finding, suppressed=None) for finding in report.findings if not self.suppress(finding)]
-        repeated = repeated_weakenings(new, lambda finding: self._with_edits(finding).edits)
-        repeated |= repairing_cuts(new, filter(self.repairs.is_fixed, self.matching.gone))
-        remaining = [finding for finding in report.findings if finding.fingerprint not in repeated]
-        self.after.report = replace(report, findings=tuple(merge_lost_volumes(remaining, new, self.matching)))
+    def set_findings(self, findings: Iterable[ReportedFinding]) -> None:
+        """Replace the findings of the newer report."""
+        self.after.report = replace(self.after.report, findings=tuple(findings))
 
     def with_former_fingerprints(self, report: Report) -> Report:
         """Return the report with the old fingerprint of each finding on a renamed thing, so that a baseline has it."""
@@ -109,17 +79,20 @@ class Comparison(JudgedChange):
 
     def new_in(self, trial: Side) -> list[ReportedFinding]:
         """Return the findings that would be new if the newer revision were this trial."""
-        sides = Sides(self.before, self.informed, trial, None)
-        edits = StatedEdits(Pairing(self.before, trial), is_first=False)
-        comparison = Comparison(self.revision, sides, edits, self.request, self.settings_of)
+        comparison = Comparison(self.revision, self.sides.with_other_after(trial), self.request, self.settings_of)
         # A trial has lost the comments of its manifests, so the older revision says what these accept.
         older = comparison.matching_as_written.old
         return [new for new in comparison.new if not (new.fingerprint in older and older[new.fingerprint].suppressed)]
 
+    def is_new(self, finding: ReportedFinding) -> bool:
+        return self._reason(finding) is None
+
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         """Return a suppression with the reason why the finding is not new, or None if it is new."""
         reason = self._reason(finding)
-        return None if reason is None else Suppressed(SUPPRESSOR_NAME, reason.text.format(revision=self.revision.name))
+        if reason is None:
+            return None
+        return Suppressed(SUPPRESSOR_NAME, reason.sentence.format(revision=self.revision.name))
 
     def _reason(self, finding: ReportedFinding) -> Reason | None:
         """Return why the finding is not new, or None if it is new. The answer is cached."""
@@ -138,7 +111,7 @@ class Comparison(JudgedChange):
 
         The findings that are not new must already be suppressed.
         """
-        findings = tuple(self._with_edits(finding) for finding in report.findings)
+        findings = tuple(self.with_edits(finding) for finding in report.findings)
         not_new = (finding for finding in findings if finding.suppressed and finding.suppressed.by == SUPPRESSOR_NAME)
         revealed = tuple(finding for finding in not_new if (reason := self._reason(finding)) and reason.is_listed)
         waivers = WaiverDates(self)
@@ -173,7 +146,7 @@ class Comparison(JudgedChange):
         missing = {old.fingerprint for old in self.repairs.no_longer_judged}
         gone = (old for old in self.matching.gone if old.fingerprint in missing or old.fingerprint in hidden)
         for old in distinct_findings(old for old in gone if old.severity >= WARNING):
-            edits = self.edits_that_hide(hidden[old.fingerprint]) if old.fingerprint in hidden else ()
+            edits = self.edits_that_remove_finding(hidden[old.fingerprint]) if old.fingerprint in hidden else ()
             if old.harm or not edits:  # a mistake in the manifest itself does go with its line
                 listed = tuple(edit for edit, _ in self.edit_list.grouped(edits))
                 yield UnjudgedFinding(old, listed[:_MAX_HIDING_EDITS], old.fingerprint in missing)
@@ -185,7 +158,7 @@ class Comparison(JudgedChange):
         for pair in map(self.matching.pair, systems):
             yield from ((pair.name, component) for component in pair.callers_of_lost_hosts())
 
-    def _with_edits(self, finding: ReportedFinding) -> ReportedFinding:
+    def with_edits(self, finding: ReportedFinding) -> ReportedFinding:
         """Return an unsuppressed finding with the edits that it follows from."""
         if finding.suppressed is not None or finding.code in MANIFEST_ERRORS or finding.edits or finding.elsewhere:
             return finding
@@ -201,12 +174,15 @@ class Comparison(JudgedChange):
         if accepted is None or accepted.by not in ("inline", "waiver") or accepted.is_new or accepted.at is not None:
             return False
         before = self.matching.old.get(finding.fingerprint)
-        return before is not None and is_worse_for_gate(finding, before) and self._reason(finding) is None
+        return before is not None and is_worse_for_gate(finding, before) and self.is_new(finding)
 
     def _fixed_findings(self, revealed: Sequence[ReportedFinding]) -> Iterator[ReportedFinding]:
         """Yield the fixed old findings, unless their component has a new or revealed finding that is as severe."""
         worst: dict[tuple[str, str], int] = {}
-        for finding in (*self.new, *(finding for finding in revealed if self._reason(finding) is not REPAIR)):
+        blocking = (
+            finding for finding in revealed if (reason := self._reason(finding)) and not reason.is_rest_of_fixed
+        )
+        for finding in (*self.new, *blocking):
             pair = self.matching.pair(finding.system)
             for name in (finding.component, pair.decided.get(finding.component, finding.component)):
                 worst[pair.name, name] = max(finding.severity, worst.get((pair.name, name), -1))

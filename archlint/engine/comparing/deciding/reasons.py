@@ -1,4 +1,13 @@
-"""Why a finding is not new. The table in docs/reference/gate-rules.md mirrors `REASONS`."""
+"""Why a finding is not new: the table `REASONS`, at the end of this file.
+
+A report has the sentence of the reason, in JSON as `suppressed.reason`. Its row names the function that decided.
+
+To add a reason, write such a function, give it a row, and add that row to docs/reference/gate-rules.md.
+tests/cli/test_what_is_new.py has examples.
+
+Two rules need more than one comparison, and so have no row: a new production inherits the findings of the first
+(productions/merging.py), and a change that harms another team is new despite any reason (teams/authors.py).
+"""
 
 from __future__ import annotations
 
@@ -6,7 +15,6 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from archlint.engine.between_systems import subject_of, target_in_other_system
-from archlint.engine.comparing.deciding.copied_parts import is_copied_in
 from archlint.engine.comparing.matching.risks import (
     has_less_exposure,
     has_more_room,
@@ -33,16 +41,16 @@ _MIN_SIBLINGS = 2
 
 @dataclass(frozen=True, slots=True)
 class Reason:
-    """One reason why a finding is not new. `text` is what reports say.
+    """One reason why a finding is not new. `sentence` is what reports say."""
 
-    Only a reason with `for_changes` can excuse a finding of the checks of changes.
-    """
-
-    name: str
-    text: str
+    sentence: str
     applies: Callable[[ReportedFinding, JudgedChange], bool]
     is_listed: bool = True
+    """Whether reports list it as "Not new". Then only more severe findings of its component count as fixed."""
+    is_rest_of_fixed: bool = False
+    """Whether all findings of its component may count as fixed although it is listed."""
     for_changes: bool = False
+    """Whether it also excuses a finding of the checks of changes."""
 
 
 def _existed_before(finding: ReportedFinding, change: JudgedChange) -> bool:
@@ -75,12 +83,12 @@ def _follows_from_new_facts(finding: ReportedFinding, change: JudgedChange) -> b
 
 def _is_harm_of_new_system(finding: ReportedFinding, change: JudgedChange) -> bool:
     """Return whether the change adds a system, and another system suffers from the finding."""
-    pairs = {pair.name: pair for pair in change.stated_edits.pairs} if change.request.others.joined else {}
-    if change.joined is None or not any(pair.old is None for pair in pairs.values()):
+    pairs = {pair.name: pair for pair in change.sides.edits.pairs} if change.request.others.joined else {}
+    if change.sides.joined is None or not any(pair.old is None for pair in pairs.values()):
         return False
     if finding.system not in pairs:
         return True
-    workspace = change.joined.after.workspace
+    workspace = change.sides.joined.after.workspace
     subject = subject_of(finding, workspace)
     if finding.harm < LOSS_OF_DATA or not isinstance(subject, Component):
         return False
@@ -93,7 +101,7 @@ def _is_harm_of_new_system(finding: ReportedFinding, change: JudgedChange) -> bo
 
 def _follows_from_other_guess(finding: ReportedFinding, change: JudgedChange) -> bool:
     """Return whether the older revision has the finding too, if its flows start where the newer one guesses."""
-    matching = change.matching_by_same_guess
+    matching = change.matching_with_new_entries
     return matching is not None and matching.existed_before(finding)
 
 
@@ -170,6 +178,8 @@ def _was_unread(finding: ReportedFinding, change: JudgedChange) -> bool:
     parts = change.parts(finding.system)
     if not parts.regained:
         return False
+    from archlint.engine.comparing.deciding.copied_parts import is_copied_in
+
     edits = change.edits(finding.system).suspects(finding)
     if is_copied_in(finding, change.matching.pair(finding.system), parts.regained, change.file):
         edits = [edit for edit in edits if edit.before or change.file(edit.file).old]
@@ -247,28 +257,28 @@ def _is_like_siblings(finding: ReportedFinding, change: JudgedChange) -> bool:
     return len(siblings) >= _MIN_SIBLINGS
 
 
-REPAIR = Reason("repair", "it is what is left of a worse finding", _is_left_by_repair)
+# The first reason that applies counts. The order decides the sentence and the flags, never whether a finding is new.
 REASONS = (
-    # The same risk, no worse: nobody needs to hear of it.
-    Reason("existed", "stood at {revision}", _existed_before, is_listed=False, for_changes=True),
-    Reason("same facts", "only names or the form have changed", _has_same_facts, is_listed=False),
+    # The same risk, no worse. These come first, so that no other reason lists a finding that nobody needs to hear of.
+    Reason("stood at {revision}", _existed_before, is_listed=False, for_changes=True),
+    Reason("only names or the form have changed", _has_same_facts, is_listed=False),
     # Production had the risk, whatever the change edits.
-    Reason("merged", "the branch that is merged has it", _is_merged, for_changes=True),
-    Reason("first manifest", "the change adds the first manifest", _is_in_first_manifest),
-    Reason("new facts", "the manifest only states more", _follows_from_new_facts),
-    Reason("other guess", "only the guess of what users reach has changed", _follows_from_other_guess),
-    # Before those below: only this one lets the older finding count as fixed.
-    REPAIR,
-    # One side could not be seen. From the whole thing down to one value.
-    Reason("imported", "it is imported, so it ran before", _is_imported),
-    Reason("was undecided", "it was not known before whether this is deployed", _was_undecided),
-    Reason("no longer read", "it follows from what is no longer read", _follows_from_lost_part, for_changes=True),
-    Reason("was not read", "its files were not read before", _was_unread),
-    Reason("was unknown", "its value was not known before", _was_unknown),
-    Reason("first alarms", "this alarm was missing before too", _follows_from_first_alarms),
+    Reason("the branch that is merged has it", _is_merged, for_changes=True),
+    Reason("the change adds the first manifest", _is_in_first_manifest),
+    Reason("the manifest only states more", _follows_from_new_facts),
+    Reason("only the guess of what users reach has changed", _follows_from_other_guess),
+    # After those above, which show that nothing was repaired. Before those below, which would hide the repair.
+    Reason("it is what is left of a worse finding", _is_left_by_repair, is_rest_of_fixed=True),
+    # One side could not be seen. From the whole thing down to one value, because the larger cause explains more.
+    Reason("it is imported, so it ran before", _is_imported),
+    Reason("it was not known before whether this is deployed", _was_undecided),
+    Reason("it follows from what is no longer read", _follows_from_lost_part, for_changes=True),
+    Reason("its files were not read before", _was_unread),
+    Reason("its value was not known before", _was_unknown),
+    Reason("this alarm was missing before too", _follows_from_first_alarms),
     # Last, because these risks do grow. Both hold only for missing practices.
-    Reason("new user", "it is unchanged, and only has a new user", _only_gets_users),
-    Reason("like its siblings", "two or more of its siblings do the same", _is_like_siblings),
+    Reason("it is unchanged, and only has a new user", _only_gets_users),
+    Reason("two or more of its siblings do the same", _is_like_siblings),
 )
 
 

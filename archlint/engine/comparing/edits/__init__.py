@@ -1,1 +1,1 @@
-"""Step 3: find the edited lines and fields, and which of them cause a finding."""
+"""Finds the edited lines and fields, and which of them cause a finding."""

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from archlint.engine.comparing.loading.versions import targets_of_link
 from archlint.engine.comparing.matching.parts import NAMED_SECTIONS, TOPICS
 from archlint.manifest.layering import EDGE_KEYS
-from archlint.manifest.routes import item_name
 from archlint.manifest.text.tree import value_at
 from archlint.records import NamedTuple
 from archlint.system.build import COMPONENT_SECTIONS
@@ -57,16 +57,8 @@ def owner_of(path: Path) -> Owner:
 def ends_of(link: Owner, version: Version) -> list[tuple[str, str]]:
     """Return the source and the target of each way that a link takes. Messages go from a topic to its consumer."""
     holder = str(link.path[1])
-    ends = [(holder, target) for target in _targets(value_at(version.merged, link.path))]
+    ends = [(holder, target) for target in targets_of_link(value_at(version.merged, link.path))]
     return [(target, source) for source, target in ends] if link.kind == "consumes" else ends
-
-
-def _targets(fields: object) -> list[str]:
-    if not isinstance(fields, dict):
-        return []
-    holder = fields["to"] if isinstance(fields.get("to"), dict) else fields
-    alternatives = holder.get("any_of")
-    return list(map(str, alternatives)) if isinstance(alternatives, list) else [item_name(fields) or "?"]
 
 
 def label_of(owner: Owner, version: Version) -> str:

@@ -57,7 +57,7 @@ class RevertTrials:
         # No tolerance: each of several small edits is a cause.
         return len(reverted) < len(current) or is_worse(current[0], reverted[0], tolerance=1)
 
-    def shows(self, field: ChangedField, finding: ReportedFinding) -> bool:
+    def has_with_old_value(self, field: ChangedField, finding: ReportedFinding) -> bool:
         """Return whether the system has the finding, at least as bad, with the old value of this field."""
         reverted = self._findings((field,), finding.code).get(_risk_without_field(finding), [])
         return any(not is_worse(finding, other, tolerance=1, even_if_milder=True) for other in reverted)

@@ -57,7 +57,7 @@ class JudgedEdit:
         return self.effect is not None and self.effect.kind in kinds
 
     @property
-    def says_less(self) -> bool:
+    def deletes_or_eases(self) -> bool:
         """Return whether the edit deletes or eases a value that can be put back."""
         change = self.change
         is_deleted = change.old is not None and change.new is None and self.effect is not None
@@ -73,7 +73,7 @@ class StatedEdits:
     def __init__(self, pairing: Pairing, is_first: bool) -> None:
         self._is_first = is_first
         self.pairing = pairing
-        self.of = cache(_edits_of)
+        self.of = cache(_judge_edits)
         scopes = (side.report.scope.systems for side in (pairing.before, pairing.after))
         self._valid_before, self._valid_after = scopes
 
@@ -95,9 +95,9 @@ class StatedEdits:
         return [edit for pair in edited for edit in self.of(pair) if edit.is_stated]
 
     @cached_property
-    def saying_less(self) -> list[JudgedEdit]:
+    def deleted_or_eased(self) -> list[JudgedEdit]:
         """Return the stated edits that a trial puts back: deleted and eased values, but no retired work."""
-        return [edit for edit in self.stated if edit.says_less and not self._is_retired(edit)]
+        return [edit for edit in self.stated if edit.deletes_or_eases and not self._is_retired(edit)]
 
     @cached_property
     def has_same_facts(self) -> bool:
@@ -121,9 +121,9 @@ class StatedEdits:
             if leaf.old_spot and leaf.new and leaf.new.origin
         ]
 
-    def put_back(self, worst: Sequence[JudgedEdit] = ()) -> list[Rewrite]:
-        """Return the old values of the edits that say less. The deleted safeguards of `worst` get their worst value."""
-        rewrites = [taken_back(edit.change, edit.pair) for edit in self.saying_less]
+    def old_values(self, worst: Sequence[JudgedEdit] = ()) -> list[Rewrite]:
+        """Return the old values of what is deleted or eased. The safeguards of `worst` get their worst value."""
+        rewrites = [taken_back(edit.change, edit.pair) for edit in self.deleted_or_eased]
         for edit in worst:
             assert edit.effect is not None
             spot = edit.spot
@@ -178,7 +178,7 @@ def _ends_link_of(edit: JudgedEdit, flow: Part) -> bool:
     return any(target == flow for _, target in references_in(link.data, link.version))
 
 
-def _edits_of(pair: Pair) -> list[JudgedEdit]:
+def _judge_edits(pair: Pair) -> list[JudgedEdit]:
     changes = differences(pair)
     judge = ChangeJudge(changes)
     return [JudgedEdit(pair, change, judge.effect_of(change), _is_stated(change)) for change in changes]

@@ -1,1 +1,1 @@
-"""Step 1: load both revisions, each with the configuration and the facts that it is checked with."""
+"""Loads both revisions, each with the configuration and the facts that it is checked with."""

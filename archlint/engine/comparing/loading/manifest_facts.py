@@ -1,6 +1,6 @@
 """Carries the facts of a live manifest to the other revision: an edit of it changes what is known, not what runs.
 
-So the old files are checked with the facts that the change adds, and the new files once more with the facts that it
+So the old files are checked with the facts that the change adds, and the new files once more with the demands that it
 removes.
 """
 
@@ -11,10 +11,11 @@ from collections.abc import Container, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from archlint.engine.comparing.loading.rewriting import data_of, with_data
-from archlint.engine.comparing.loading.versions import Data, mappings_in
+from archlint.engine.comparing.loading.versions import Data, mappings_in, targets_of_link
 from archlint.engine.reporting import system_name_in
 from archlint.engine.teams.links import Described
 from archlint.files.discovery import Source
+from archlint.files.live_manifests import is_live
 from archlint.files.paths import with_slashes
 from archlint.manifest.layering import EDGE_KEYS
 from archlint.manifest.layers import DEPLOYED, FROM, MISREAD
@@ -35,8 +36,9 @@ class ManifestChanges:
     def __init__(self, old: Sequence[Source], new: Sequence[Source]) -> None:
         self._old = old
         self._new = new
-        before = _data_by_file(old)
-        after = _data_by_file(new)
+        has_live = any(map(is_live, (*old, *new)))  # else no manifest must be parsed
+        before = _data_by_file(old) if has_live else {}
+        after = _data_by_file(new) if has_live else {}
         pairs = [(former_file(name, before, after), name) for name in after]
         paired = {old for old, _ in pairs}
         self._dropped = {name: data for name, data in before.items() if name not in paired and FROM in data}
@@ -57,15 +59,15 @@ class ManifestChanges:
                 continue
             facts = _without_components(new, absent)
             other_systems = next(Described(source).referred for source in self._new if source.name == name)
-            informed = _merge_missing(old, _without_links(facts, other_systems), None) if old else facts
-            informed[FROM] = (
+            with_facts = _merge_missing(old, _without_links(facts, other_systems), None) if old else facts
+            with_facts[FROM] = (
                 _choose_from_field(new, old, old_name, tree) if FROM in old else _reachable_from_field(new, name, tree)
             )
-            if informed != old:
-                changed[old_name or name] = informed
+            if with_facts != old:
+                changed[old_name or name] = with_facts
         return with_data(self._old, changed)
 
-    def new_with_old_facts(self, tree: Tree) -> list[Source] | None:
+    def new_with_old_demands(self, tree: Tree) -> list[Source] | None:
         """Return the new manifests with the demands that the change removes put back, or None if it removes none."""
         changed = {name: data for name, data in self._dropped.items() if not tree.has(name)}
         for _, old, name, new in self._pairs:
@@ -155,14 +157,7 @@ def _without_links(value: Any, systems: Container[str]) -> Any:
 
 
 def _leads_to(edge: object, systems: Container[str]) -> bool:
-    targets = _targets_of(edge) if isinstance(edge, dict) else []
-    return any("/" in target and target.partition("/")[0] in systems for target in targets)
-
-
-def _targets_of(item: Data) -> list[str]:
-    holder = item["to"] if isinstance(item.get("to"), dict) else item
-    alternatives = holder.get("any_of")
-    return list(map(str, alternatives)) if isinstance(alternatives, list) else [item_name(item) or ""]
+    return any("/" in target and target.partition("/")[0] in systems for target in targets_of_link(edge))
 
 
 def _restore_silencing_keys(new: Data, old: Data) -> Data:

@@ -13,10 +13,9 @@ from archlint.engine.reporting import system_name_in
 from archlint.files.inventory import Contents
 from archlint.manifest.loading import load_document
 from archlint.manifest.text.reader import Document, read
-from archlint.records import dataclass, replace
+from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.comparing.loading.added_loads import JoinedSystems
     from archlint.engine.live.joining import Joined
     from archlint.engine.request import Request
     from archlint.engine.results import Report
@@ -128,26 +127,6 @@ class Side:
             if old_draft := self.drafts.get(former_file(name, old, new)):
                 names[system_of(old_draft)] = system_of(draft)
         return names
-
-
-@dataclass(frozen=True, slots=True)
-class Sides:
-    """The checked sides of one comparison.
-
-    `informed` is the older revision with the facts that the change adds to a live manifest. `restored` is the newer
-    revision with the facts that the change removes, or None if there are none. `guessing` is `informed` with the
-    entries that the newer revision guesses, or None if both have the same. `uneased` is the newer revision with each
-    stated value put back that the change deletes or eases, or None if there is none.
-    """
-
-    before: Side
-    informed: Side
-    after: Side
-    restored: Side | None
-    guessing: Side | None = None
-    joined: JoinedSystems | None = None
-    """The systems that references join with the changed ones, if the run has several."""
-    uneased: Side | None = None
 
 
 def system_of(draft: Joined) -> str:

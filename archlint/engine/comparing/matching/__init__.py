@@ -1,1 +1,1 @@
-"""Step 2: match the systems, components and findings of the older revision with those of the newer one."""
+"""Matches the systems, components and findings of the older revision with those of the newer one."""

@@ -1,1 +1,1 @@
-"""Repeat the steps for each production that a change touches, and merge the reports."""
+"""Repeats the comparison for each production that a change touches, and merges the reports."""

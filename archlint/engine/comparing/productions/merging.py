@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from archlint.engine.acceptance.suppression import recount_findings
 from archlint.engine.comparing.deciding.change import Compared
+from archlint.engine.comparing.deciding.new_findings import SUPPRESSOR_NAME
 from archlint.engine.lazy_rows import LazyRows
 from archlint.engine.results import Report, ReportedFinding, Since, Suppressed
 from archlint.files.inventory import ProductionPair
@@ -93,7 +94,7 @@ def _new_findings_of(pair: ProductionPair, other: Compared, first: Compared) -> 
         if finding.file in pair.manifests and not finding.harm:
             continue
         if pair.before is None and _is_inherited(finding, first.before.report):
-            yield replace(finding, suppressed=Suppressed("new-since", "the older production has it too"))
+            yield replace(finding, suppressed=Suppressed(SUPPRESSOR_NAME, "the older production has it too"))
         else:
             yield finding
 

@@ -37,7 +37,7 @@ class Authors:
         self._joined = joined
         self._others = request.others
         self._copies = {source.name for source in comparison.after.sources if source.is_other}
-        self._joint_edits = cache(lambda system: comparison.edits_of(system, joined.link_with))
+        self._joint_edits = cache(lambda system: comparison.find_edits(system, joined.link_with))
 
     def lift_their_acceptances(self) -> None:
         """Show again what the change adds to another system, if only that system's past or its team has accepted it."""
@@ -49,7 +49,7 @@ class Authors:
             replace(finding, suppressed=None) if self._is_accepted_by_others(finding) else finding
             for finding in report.findings
         )
-        self._comparison.after.report = replace(report, findings=tuple(findings))
+        self._comparison.set_findings(findings)
 
     def _is_accepted_by_others(self, finding: ReportedFinding) -> bool:
         if finding.suppressed is None:
@@ -121,7 +121,7 @@ class Authors:
         """Return the finding as the change's author sees it, or None if it is none of the author's doing."""
         if finding.code in MANIFEST_ERRORS:
             return None if self._is_excused(finding) else self._at_removal(finding)
-        is_new = finding.suppressed is None and self._comparison.suppress(finding) is None
+        is_new = finding.suppressed is None and self._comparison.is_new(finding)
         if not is_new:
             return finding
         if not self._is_joined(finding.system):

@@ -26,7 +26,7 @@ _MAX_NAMED = 4
 
 def lost_publishers(comparison: Comparison, joined: JoinedSystems) -> Iterator[ReportedFinding]:
     """Yield a finding at the edit that ends the last publish to each such topic."""
-    edits = comparison.stated_edits
+    edits = comparison.sides.edits
     # A system that cannot be read now is not among them: it has not stopped publishing.
     authors = [pair for pair in edits.pairs if any(_may_end_a_publish(edit.change.route) for edit in edits.of(pair))]
     for pair in authors:

@@ -1,0 +1,108 @@
+"""Follows the older ignores and waivers through a change that shares them, moves them, or leaves them unused."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from archlint.engine.acceptance.admission import PLACEHOLDER
+from archlint.engine.comparing.matching.risks import is_worse_for_gate
+from archlint.engine.fingerprint import route_steps
+from archlint.engine.results import EvidenceRow
+from archlint.plugin import INFO, Trait
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.comparing.deciding.new_findings import Comparison
+    from archlint.engine.comparing.matching.findings import Matching
+    from archlint.engine.results import Report, ReportedFinding
+
+
+def narrow_shared_acceptances(comparison: Comparison) -> None:
+    """Show the findings that are new in this production, and that only a shared ignore or waiver accepts."""
+    findings = comparison.after.report.findings
+    if any(finding.suppressed and finding.suppressed.shared_in for finding in findings):
+        comparison.set_findings(_narrowed_if_new(finding, comparison) for finding in findings)
+
+
+def _narrowed_if_new(finding: ReportedFinding, comparison: Comparison) -> ReportedFinding:
+    narrowed = _without_shared_acceptance(finding, comparison)
+    return narrowed if narrowed is not finding and comparison.is_new(narrowed) else finding
+
+
+def _without_shared_acceptance(finding: ReportedFinding, change: Comparison) -> ReportedFinding:
+    """Return the finding unsuppressed if it is new here, and was accepted without naming this place."""
+    accepted = finding.suppressed
+    if accepted is None or not accepted.shared_in or finding.fingerprint in change.matching_as_written.old:
+        return finding
+    production = change.after.report.scope.sites[finding.system].production
+    if accepted.by == "waiver":
+        if accepted.is_new:
+            return finding
+        label = "waived"
+        advice = f"To accept it here too, add {production or 'production'} to `productions` of the waiver."
+    else:
+        if change.request.allow_new_ignores and _adds_reason(change, accepted.shared_in, accepted.reason):
+            return replace(finding, suppressed=replace(accepted, is_new=True))
+        label = "ignored"
+        advice = f"The ignore in {accepted.shared_in} covers only what it covered before."
+    text = f"only for what had this risk at {change.revision.revision}"
+    evidence = (*finding.evidence, EvidenceRow(label, text, "", text))
+    return replace(finding, suppressed=None, evidence=evidence, remedy=f"{finding.remedy} {advice}".lstrip())
+
+
+def _adds_reason(change: Comparison, name: str, reason: str | None) -> bool:
+    """Return whether the change writes an ignore with this reason into the file."""
+    if not reason or reason == PLACEHOLDER:
+        return False
+    file = change.file(name)
+    old, new = (sum("archlint:" in line and reason in line for line in lines) for lines in (file.old, file.new))
+    return new > old
+
+
+def follow_older_acceptances(comparison: Comparison) -> None:
+    """Count an ignore that only moves as old. One that the change leaves unused is information, as is a waiver."""
+    matching = comparison.matching_as_written
+    if comparison.after.report.newly_accepted:
+        comparison.set_findings(_as_accepted_before(finding, matching) for finding in comparison.after.report.findings)
+    comparison.after.report = _with_unused_as_info(comparison.after.report, comparison.before.report, matching)
+
+
+def _as_accepted_before(finding: ReportedFinding, matching: Matching) -> ReportedFinding:
+    """Return the finding without `is_new` on an ignore that accepts it as before, only on another line."""
+    old = matching.old.get(finding.fingerprint)
+    if finding.suppressed is None or old is None or is_worse_for_gate(finding, old):
+        return finding
+    is_same = replace(finding.suppressed, is_new=False) == old.suppressed
+    return replace(finding, suppressed=old.suppressed) if is_same and finding.suppressed.by == "inline" else finding
+
+
+def _with_unused_as_info(report: Report, older: Report, matching: Matching) -> Report:
+    """Return the report with each newly unused ignore or waiver as information, if the change ends its finding."""
+    unused = [
+        finding
+        for finding in report.findings
+        if Trait.UNUSED_ACCEPTANCE in finding.traits and finding.fingerprint not in matching.old
+    ]
+    if not unused:
+        return report
+    names = {
+        name for old in _no_longer_accepted(older, matching) for name in (old.code, old.name, old.selector, old.key)
+    }
+    lowered = {id(finding) for finding in unused if accepted_name(finding) in names}
+    findings = (replace(finding, severity=INFO) if id(finding) in lowered else finding for finding in report.findings)
+    return replace(report, findings=tuple(findings))
+
+
+def _no_longer_accepted(older: Report, matching: Matching) -> Iterator[ReportedFinding]:
+    """Yield the accepted findings that are gone, or whose subject has another name or manifest now."""
+    accepted = (old for old in older.findings if old.suppressed and old.suppressed.by in ("inline", "waiver"))
+    for old in (*accepted, *older.subsumed):
+        place = old.system, route_steps(old.path)
+        if matching.is_gone(old) or matching.pairing.moved(*place) != place:
+            yield old
+
+
+def accepted_name(unused: ReportedFinding) -> str:
+    """Return the check or limit that an ignore or a waiver names: its finding has it as key, or in its route."""
+    return unused.key or route_steps(unused.path)[-1].partition("#")[0]
