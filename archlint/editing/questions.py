@@ -7,10 +7,11 @@ import re
 from collections.abc import Iterable
 
 from archlint.engine.acceptance.admission import admit_all
-from archlint.engine.linting import check_linked, link_files, load_catalogue, settings_finder
+from archlint.engine.linting import check_linked, load_catalogue, settings_finder
 from archlint.engine.registration import load_registry
 from archlint.engine.results import Report, ReportedFinding
 from archlint.engine.running.profiles import is_beyond_sources
+from archlint.engine.running.trials import link_files
 from archlint.engine.session import Request, run
 from archlint.manifest.layers import Layers
 from archlint.manifest.loading import load_document

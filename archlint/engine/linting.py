@@ -2,26 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterator, Sequence
 from functools import cache, partial
 from itertools import chain
 from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.limits.filling import read_settings
 from archlint.engine.acceptance.admission import Admits, admit_all
 from archlint.engine.asking.questions import Questions
 from archlint.engine.configuration.settings import CommandLine, SettingsFinder, SettingsOf, verify_required_plugins
 from archlint.engine.drafts import Drafts
-from archlint.engine.judging import SystemChecker, all_checks
+from archlint.engine.judging import SystemChecker
 from archlint.engine.offers import with_offers_as_info
 from archlint.engine.possible_fixes import with_possible_fixes
 from archlint.engine.registry import Registry
-from archlint.engine.reporting import Checked, build_report
+from archlint.engine.reporting import build_report
 from archlint.engine.request import Request
-from archlint.engine.results import Fault, Report
+from archlint.engine.results import Report
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS, may_accept_findings
+from archlint.engine.running.trials import Linked, Trial, analyses_without_figures, link_files
 from archlint.engine.scope import group_by_system
 from archlint.engine.selection import Layer, split_selectors
 from archlint.engine.texts import load_sources, validate_extension_blocks
@@ -30,45 +30,17 @@ from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
 from archlint.files.log import stage
 from archlint.knowledge.catalogue import Catalogue, CatalogueError
-from archlint.manifest.loading import Loaded, load_document
+from archlint.manifest.loading import load_document
 from archlint.plugin import Trait
-from archlint.records import dataclass, field, replace
-from archlint.system.elements import Element, Path, System
-from archlint.system.workspace import Workspace, link
+from archlint.records import replace
+from archlint.system.elements import Element, System
 
 if TYPE_CHECKING:
     from archlint.engine.asking.gaps import Gaps
     from archlint.engine.asking.trials import AnswerTrials
     from archlint.engine.live.stages import LiveSystem
-    from archlint.manifest.load_multiplier import LoadMultiplier
     from archlint.manifest.text.reader import Document
     from archlint.manifest.validation import Known
-
-
-@dataclass(frozen=True, slots=True)
-class Linked:
-    """The manifests of a run as linked systems, with their analyses."""
-
-    files: list[Loaded]
-    workspace: Workspace
-    analyses: Analyses
-    assumptions: tuple[str, ...]
-    faults: tuple[Fault, ...]
-    drafts: Drafts = field(default_factory=Drafts)
-
-    def judged(self, settings_of: SettingsOf, registry: Registry) -> Checked:
-        """Return the record of what this run checks: its files, systems, selected checks and assumptions."""
-        checks = all_checks([settings_of(file.document.name) for file in self.files])
-        today = self.analyses.today
-        return Checked(self.files, self.workspace, checks, today, self.assumptions, registry.rules(checks), settings_of)
-
-
-@dataclass(frozen=True, slots=True)
-class Trial:
-    """A run of a few checks on the elements that a change affects. It reports only warnings and errors."""
-
-    codes: Container[str]
-    is_affected: Callable[[Element], bool]
 
 
 def load_and_link(sources: Sequence[Source], request: Request, registry: Registry) -> Linked:
@@ -78,50 +50,8 @@ def load_and_link(sources: Sequence[Source], request: Request, registry: Registr
         loaded, assumptions = load_sources(sources, request, drafts)
         files, faults = validate_extension_blocks(loaded, registry)
     with stage("link"):
-        return replace(link_files(files, request, load_catalogue(request), assumptions, faults), drafts=drafts)
-
-
-def link_files(
-    files: list[Loaded],
-    request: Request,
-    catalogue: Catalogue,
-    assumptions: tuple[str, ...] = (),
-    faults: tuple[Fault, ...] = (),
-) -> Linked:
-    """Link loaded manifests into systems, read their technology settings, and set up their analyses."""
-    workspace = link(files, catalogue)
-    read_settings(workspace, catalogue)
-    drafted = all(file.document.layers for file in files)
-    analyses = Analyses(workspace.systems, catalogue, request.today, drafted)
-    return Linked(files, workspace, analyses, assumptions, faults)
-
-
-def analyses_with_multiplier(multiplier: LoadMultiplier, analyses: Analyses) -> Analyses:
-    """Return the analyses of a copy of the systems whose loads follow the multiplier."""
-    systems = analyses.systems.values()
-    files = [Loaded(system.document, multiplier.attached(system.document, system.manifest)) for system in systems]
-    return _link_and_analyse(files, analyses)
-
-
-def _analyses_without_figures(analyses: Analyses, figures: Mapping[System, list[Path]]) -> Analyses | None:
-    """Return the analyses of a copy of the systems without these figures; None if a copy is not valid then."""
-    from archlint.manifest.origins import without_figures
-
-    files = []
-    for system in analyses.systems.values():
-        if system not in figures:
-            files.append(Loaded(system.document, system.manifest))
-        elif document := without_figures(system.document, figures[system]):
-            files.append(load_document(document))
-    reduced = _link_and_analyse(files, analyses)
-    return reduced if len(reduced.systems) == len(analyses.systems) else None
-
-
-def _link_and_analyse(files: Sequence[Loaded], analyses: Analyses) -> Analyses:
-    """Link the files and return their analyses, with the same catalogue and date as `analyses`."""
-    workspace = link(files, analyses.knowledge)
-    read_settings(workspace, analyses.knowledge)
-    return Analyses(workspace.systems, analyses.knowledge, analyses.today, analyses.drafted)
+        linked = link_files(files, request, load_catalogue(request))
+    return replace(linked, assumptions=assumptions, faults=faults, drafts=drafts)
 
 
 def check_sources(
@@ -152,7 +82,7 @@ def check_linked(
     checked = linked.judged(settings_of, registry)
     analyses = linked.analyses
     systems = [system for system in analyses.systems.values() if only is None or system.document.name in only]
-    analyses_without = partial(_analyses_without_figures, analyses)
+    analyses_without = partial(analyses_without_figures, analyses)
     checker = SystemChecker(
         systems,
         settings_of,

@@ -11,10 +11,11 @@ from archlint.engine.acceptance.admission import Admits, admit_all
 from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.exit_codes import exit_code
 from archlint.engine.fixes.stage import with_tried_fixes
-from archlint.engine.linting import Linked, check_linked, check_sources, load_and_link, settings_finder
+from archlint.engine.linting import check_linked, check_sources, load_and_link, settings_finder
 from archlint.engine.other_systems import ACCEPTED, NO_OTHERS
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
+from archlint.engine.running.trials import Linked
 from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import names_of, read_sources
 from archlint.files.discovery import Note, ignore_note, is_manifest, repository_paths, searched_paths

@@ -13,29 +13,31 @@ from archlint.engine.request import Request
 from archlint.engine.results import ReportedFinding
 from archlint.engine.running.worse import is_worse, new_or_worse
 from archlint.engine.teams.reading import read_with_others
+from archlint.engine.trial_budget import FOR_ADVICE, TrialBudget
 from archlint.files.errors import UsageError
 from archlint.plugin import ERROR, INFO
 from archlint.records import replace
 
 _IGNORED_FAMILIES = ("MAN", "PRF")
 """Checks of the manifest itself and of missing tests. Their findings do not explain an outage."""
-WORK, FEWEST_RUNS = 1000, 2
-"""The most trials times components for one answer. Each trial costs a run of `check`."""
+_FEWEST_TRIALS = 2
+"""An answer gets so many trials, however large the system is."""
 
 
 class OverrideTrials:
     """Each value is a text for `--set`, such as `shop:services.web.replicas=8`."""
 
     def __init__(self, request: Request, analyses: Analyses) -> None:
-        size = sum(len(system.components) for system in analyses.systems.values())
-        self._request, self._runs = request, max(FEWEST_RUNS, WORK // max(1, size))
+        self._request = request
+        self._size = max(1, sum(len(system.components) for system in analyses.systems.values()))
+        self._budget = TrialBudget(max(FOR_ADVICE, _FEWEST_TRIALS * self._size), least_cost=1)
         self._before: Sequence[ReportedFinding] | None = None
         self._harms: dict[str, list[ReportedFinding] | None] = {}
 
     def harms(self, value: str) -> list[ReportedFinding] | None:
         """Return the findings that a `--set` value adds or worsens, or None if it is invalid or no trial is left."""
         if value not in self._harms:
-            self._harms[value] = self._run_trial(value) if len(self._harms) < self._runs else None
+            self._harms[value] = self._run_trial(value) if self._budget.spend(self._size) else None
         return self._harms[value]
 
     def analyses(self, value: str) -> Analyses:

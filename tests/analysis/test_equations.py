@@ -10,9 +10,9 @@ from archlint.analysis.load.equations import LoadEquations
 from archlint.analysis.load.offered_load import handled, states_peak
 from archlint.analysis.load.propagation import solve
 from archlint.analysis.load.traffic import TrafficMap
-from archlint.engine.linting import analyses_with_multiplier
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
+from archlint.engine.running.trials import analyses_with_multiplier
 from archlint.manifest.load_multiplier import LoadMultiplier
 from archlint.queries.headroom import headroom
 from archlint.testing import TODAY, whole

@@ -14,11 +14,12 @@ from archlint.analysis.formulas.onset import crossing, onset
 from archlint.analysis.formulas.polyline import Polyline
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.compat.unused import too_few_from
-from archlint.engine.linting import analyses_with_multiplier, settings_finder
+from archlint.engine.linting import settings_finder
 from archlint.engine.loading import load_workspace
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.running.runner import run_checks
+from archlint.engine.running.trials import analyses_with_multiplier
 from archlint.manifest.load_multiplier import LoadMultiplier
 from archlint.manifest.text.reader import read
 from archlint.manifest.validation import validate

@@ -30,12 +30,13 @@ from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.fixes.stage import with_tried_fixes
 from archlint.engine.fixes.trials import with_values
 from archlint.engine.fixes.values import UnfitValueError
-from archlint.engine.linting import Trial, check_linked, link_files, load_and_link
+from archlint.engine.linting import check_linked, load_and_link
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.registration import load_registry
 from archlint.engine.registry import Registry
 from archlint.engine.request import Request
 from archlint.engine.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding
+from archlint.engine.running.trials import Trial, link_files
 from archlint.engine.session import check_side
 from archlint.files.discovery import Source
 from archlint.manifest.loading import Loaded

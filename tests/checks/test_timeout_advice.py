@@ -8,7 +8,7 @@ import itertools
 import pytest
 
 from archlint.engine.configuration.settings import uniform_settings
-from archlint.engine.fixes.plan import alternative_to_try
+from archlint.engine.fixes.stage import alternative_to_try
 from archlint.engine.registration import load_registry
 from archlint.engine.session import Request, check_sources
 from archlint.files.discovery import Source

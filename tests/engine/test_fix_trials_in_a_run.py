@@ -103,7 +103,7 @@ def test_the_trial_of_a_lower_objective_needs_no_pydantic(tmp_path) -> None:
 
 
 def test_a_run_without_the_budget_for_a_trial_says_so(monkeypatch) -> None:
-    monkeypatch.setattr("archlint.engine.fixes.plan.TRIAL_BUDGET", 39)  # a trial costs 40
+    monkeypatch.setattr("archlint.engine.fixes.stage.FOR_FIXES", 39)  # a trial costs 40
     finding, notes = report_with(remedy="Run " + edit("replicas", 16) + " replicas.")
     assert (finding.remedy, len(finding.advised)) == ("Run 16 replicas.", 1)
     assert notes == (TOO_LARGE,)

@@ -7,8 +7,9 @@ import pytest
 
 from archlint.cli.sources import drafted_text
 from archlint.engine.acceptance.admission import admit_all
-from archlint.engine.linting import check_linked, link_files, load_catalogue, settings_finder
+from archlint.engine.linting import check_linked, load_catalogue, settings_finder
 from archlint.engine.registration import load_registry
+from archlint.engine.running.trials import link_files
 from archlint.engine.session import Request, run
 from archlint.importers import SOURCES
 from archlint.importers.importing import Asked, importer_of

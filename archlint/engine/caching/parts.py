@@ -25,8 +25,8 @@ if TYPE_CHECKING:
 
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.judging import SystemChecker
-    from archlint.engine.linting import Linked
     from archlint.engine.registry import Registry
+    from archlint.engine.running.trials import Linked
     from archlint.files.discovery import Source
 
 Admitted = tuple[tuple[tuple[str, ...], str], ...]

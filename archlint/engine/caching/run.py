@@ -15,7 +15,8 @@ from archlint.engine.caching.keys import run_key, settings_key
 from archlint.engine.caching.neighbourhoods import Neighbourhood, find_neighbourhoods, full_neighbourhood
 from archlint.engine.caching.outlines import Outline, outline_of
 from archlint.engine.caching.parts import ReportPart, join_parts, parts_of
-from archlint.engine.linting import answer_trials, check_linked, check_sources, link_files, load_catalogue
+from archlint.engine.linting import answer_trials, check_linked, check_sources, load_catalogue
+from archlint.engine.running.trials import link_files
 from archlint.engine.texts import read_document
 from archlint.files.discovery import searched_paths
 from archlint.files.log import debug

@@ -7,61 +7,68 @@ from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING
 
-from archlint.engine.fixes.plan import alternative_to_try
 from archlint.engine.fixes.second_changes import TryValues, complete_fix
 from archlint.engine.fixes.trials import FixTrials
 from archlint.engine.fixes.values import UnfitValueError
-from archlint.engine.linting import Linked, load_and_link, settings_finder
+from archlint.engine.linting import load_and_link, settings_finder
 from archlint.engine.priority import by_urgency
 from archlint.engine.results import TriedFix
-from archlint.engine.trial_budget import TrialBudget
+from archlint.engine.running.trials import Linked
+from archlint.engine.trial_budget import MIN_TRIAL_COST, TrialBudget
 from archlint.files.live_manifests import is_live
 from archlint.plugin import quantity
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.fixes.plan import TrialPlan
     from archlint.engine.registry import Registry
     from archlint.engine.request import Request
     from archlint.engine.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding
     from archlint.files.discovery import Source
+    from archlint.system.elements import System
+
+FixToTry = tuple["ReportedFinding", "ReportedAlternative"]
 
 
 def try_fixes(
-    findings: Sequence[ReportedFinding],
+    fixes: Sequence[FixToTry],
     report: Report,
     sources: Sequence[Source],
     request: Request,
     registry: Registry,
     whole: Linked | None,
-    plan: TrialPlan,
+    budget: TrialBudget,
+    *,
+    is_split: bool,
 ) -> Iterator[TriedFix]:
     """Try the Fix of each finding, and yield those that add risks, fit no manifest, or find the budget spent.
 
     `report` is the report of these sources, without what a comparison adds. `whole` saves reading them again.
+    With `is_split`, a trial has only one manifest.
     """
-    unchanged = None if plan.is_split or request.select else report
-    budget = TrialBudget(plan.budget)
+    unchanged = None if is_split or request.select else report
+    least_cost = MIN_TRIAL_COST if is_split else report.summary.components
     # The gate that checks the repair also runs the checks that `--select` leaves out.
     request = replace(request, select=(), extend_select=(*request.select, *request.extend_select), before=None)
     settings_of = settings_finder(request, registry)
     trials: dict[tuple[Source, ...], FixTrials] = {}
-    for group in _group_by_system(findings):
-        if budget.left < plan.least_cost:
-            yield from map(_skipped, group)
+    for group in _group_by_system(fixes):
+        if budget.left < least_cost:
+            yield from (_skipped(finding) for finding, _ in group)
             continue
-        needed = _sources_for_trial(group[0], sources) if plan.is_split else tuple(sources)
+        first, _ = group[0]
+        needed = _sources_for_trial(first, sources) if is_split else tuple(sources)
         if needed not in trials:
-            linked = load_and_link(needed, request, registry) if plan.is_split or whole is None else whole
+            linked = load_and_link(needed, request, registry) if is_split or whole is None else whole
             trials[needed] = FixTrials(linked, request, settings_of, registry, budget, unchanged)
-        yield from _try_fixes_of_system(group, trials[needed])
+        if system := trials[needed].systems.get(first.system):
+            yield from _try_fixes_of_system(system, group, trials[needed])
 
 
-def _group_by_system(findings: Sequence[ReportedFinding]) -> list[list[ReportedFinding]]:
-    """Return the findings in one list for each system, the most urgent first."""
-    groups: dict[str, list[ReportedFinding]] = {}
-    for finding in sorted(findings, key=by_urgency):
-        groups.setdefault(finding.system, []).append(finding)
+def _group_by_system(fixes: Sequence[FixToTry]) -> list[list[FixToTry]]:
+    """Return the Fixes in one list for each system, the most urgent first."""
+    groups: dict[str, list[FixToTry]] = {}
+    for finding, alternative in sorted(fixes, key=lambda fix: by_urgency(fix[0])):
+        groups.setdefault(finding.system, []).append((finding, alternative))
     return list(groups.values())
 
 
@@ -71,21 +78,17 @@ def _sources_for_trial(finding: ReportedFinding, sources: Sequence[Source]) -> t
     return manifest or tuple(filter(is_live, sources))
 
 
-def _try_fixes_of_system(findings: Sequence[ReportedFinding], trials: FixTrials) -> Iterator[TriedFix]:
+def _try_fixes_of_system(system: System, fixes: Sequence[FixToTry], trials: FixTrials) -> Iterator[TriedFix]:
     """Yield the Fix of each finding whose values add risks, fit no manifest, or find the budget spent.
 
     Most Fixes add none, and one trial of all shows that. Only a Fix that may be the cause of a risk is tried alone.
     """
-    system = trials.systems.get(findings[0].system)
-    if system is None:
-        return
-    tried = [(finding, alternative) for finding in findings if (alternative := alternative_to_try(finding))]
-    sharing = [alternative for _, alternative in tried if not _adds_shards_or_proxies(alternative)]
+    sharing = [alternative for _, alternative in fixes if not _adds_shards_or_proxies(alternative)]
     together = None
     if len(sharing) > 1:
         with suppress(UnfitValueError):  # the trial of each Fix alone tells which
             together = trials.run(system, _ascending_values(sharing))
-    for finding, alternative in tried:
+    for finding, alternative in fixes:
         is_alone = together is None or _adds_shards_or_proxies(alternative)
         if not is_alone and not trials.may_cause(system, alternative.values, together or ()):
             continue

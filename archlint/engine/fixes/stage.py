@@ -5,19 +5,21 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.fixes.plan import alternative_to_try, plan_trials
-from archlint.engine.results import Report, TriedFix
+from archlint.engine.results import Report, ReportedAlternative, ReportedFinding, TriedFix
+from archlint.engine.trial_budget import FOR_FIXES, FOR_FIXES_IN_GATE, TrialBudget
 from archlint.files.log import debug, stage
 from archlint.plugin import WARNING, Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.linting import Linked
     from archlint.engine.registry import Registry
     from archlint.engine.request import Request
+    from archlint.engine.running.trials import Linked
     from archlint.files.discovery import Source
 
 Cache = Callable[[Sequence[str], Callable[[], list[TriedFix]]], list[TriedFix]]
+LARGE_WORKSPACE = 200
+"""Components from which a plain manifest is tried without the other manifests of the run."""
 TOO_LARGE = "this run is too large to try each Fix against shared limits: check again after you follow one"
 
 
@@ -40,13 +42,17 @@ def with_tried_fixes(
     if not request.tries_fixes or report.faults:
         return report
     checked = uncompared or report
-    plan = plan_trials(checked.summary.components, len(sources), request)
+    components = checked.summary.components
+    is_split = components > LARGE_WORKSPACE and len(sources) > 1 and not request.overrides
+    budget = TrialBudget(FOR_FIXES if request.revision is None else FOR_FIXES_IN_GATE)
     risks = [finding for finding in report.unsuppressed if finding.harm and finding.remedy]
-    if risks and plan.least_cost > plan.budget:
+    if risks and not is_split and components > budget.left:
         return replace(report, notes=(*report.notes, TOO_LARGE))
     # The Fix for a shared budget gives back what other Fixes take, so it needs no trial.
-    findings = [risk for risk in risks if Trait.SHARED_BUDGET not in risk.traits and alternative_to_try(risk)]
-    if not findings:
+    fixes = [
+        (risk, way) for risk in risks if Trait.SHARED_BUDGET not in risk.traits and (way := alternative_to_try(risk))
+    ]
+    if not fixes:
         return report
 
     def try_all() -> list[TriedFix]:
@@ -55,10 +61,19 @@ def with_tried_fixes(
 
         debug("trying Fixes: each trial passes the stages again")
         with stage("try"):
-            return list(try_fixes(findings, checked, sources, request, registry, linked, plan))
+            return list(try_fixes(fixes, checked, sources, request, registry, linked, budget, is_split=is_split))
 
-    tried = cache([finding.fingerprint for finding in findings], try_all) if cache else try_all()
+    tried = cache([finding.fingerprint for finding, _ in fixes], try_all) if cache else try_all()
     return _with_results(report, {fix.fingerprint: fix for fix in tried})
+
+
+def alternative_to_try(finding: ReportedFinding) -> ReportedAlternative | None:
+    """Return the first alternative that sets a figure or zones, or whose values are guessed."""
+    for alternative in finding.alternatives:
+        for value in alternative.values:
+            if alternative.is_guessed or value.value[:1].isdigit() or value.path.endswith(".zones"):
+                return alternative
+    return None
 
 
 def _with_results(report: Report, fixes: Mapping[str, TriedFix]) -> Report:

@@ -14,9 +14,10 @@ from archlint.engine.acceptance.admission import admit_all
 from archlint.engine.causes import distinct_findings
 from archlint.engine.fixes.reach import find_affected
 from archlint.engine.fixes.values import ReadValues, UnfitValueError, fields_of, with_fields
-from archlint.engine.linting import Linked, Trial, check_linked, link_files
+from archlint.engine.linting import check_linked
 from archlint.engine.priority import by_urgency
 from archlint.engine.results import AdvisedValue, Report, ReportedFinding
+from archlint.engine.running.trials import Linked, Trial, with_edits
 from archlint.engine.running.worse import new_or_worse
 from archlint.manifest.loading import Loaded
 from archlint.manifest.overrides import AssumedSpans
@@ -56,7 +57,7 @@ class FixTrials:
         self._budget = budget
         self._read: ReadValues = {}
         self.systems = linked.workspace.systems
-        self._size = sum(len(system.components) for system in self.systems.values())
+        self._size = linked.size
 
     def run(self, system: System, values: Sequence[AdvisedValue]) -> list[ReportedFinding] | None:
         """Return the warnings and errors that these values add or make worse, the most urgent first.
@@ -65,8 +66,8 @@ class FixTrials:
         """
         if not self._budget.spend(self._size):
             return None
-        files = [with_values(file, values, self._read) for file in self._linked.files]
-        report = self._check(files, self._find_affected_by(system, values))
+        edited = [with_values(file, values, self._read) for file in self._linked.files]
+        report = self._check(edited, self._find_affected_by(system, values))
         risks = [finding for finding in report.unsuppressed if finding.severity >= WARNING and finding.harm]
         if not risks:
             return []
@@ -91,16 +92,15 @@ class FixTrials:
 
     @cached_property
     def _findings_before(self) -> tuple[ReportedFinding, ...]:
-        report = self._unchanged or self._check(self._linked.files, lambda _: True)
+        report = self._unchanged or self._check([], lambda _: True)
         # A finding that another one replaces existed before, so a Fix does not add it.
         return *report.subsumed, *report.findings
 
-    def _check(self, files: list[Loaded], is_affected: Callable[[Element], bool]) -> Report:
-        """Link the files, run the checks of a trial on the affected elements, and return the report."""
-        linked = link_files(files, self._request, self._linked.analyses.knowledge)
-        linked = replace(linked, drafts=self._linked.drafts)
+    def _check(self, edited: list[Loaded], is_affected: Callable[[Element], bool]) -> Report:
+        """Run the checks of a trial on the affected elements of a copy with these manifests, and return the report."""
+        copy = with_edits(self._linked, edited)
         trial = Trial(self._codes, is_affected)
-        return check_linked(linked, self._request, self._settings_of, self._registry, admit_all, trial=trial)[0]
+        return check_linked(copy, self._request, self._settings_of, self._registry, admit_all, trial=trial)[0]
 
 
 def with_values(file: Loaded, values: Sequence[AdvisedValue], read: ReadValues | None = None) -> Loaded:

@@ -17,8 +17,8 @@ from archlint.plugin import WARNING
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.linting import Linked
     from archlint.engine.results import Report, ReportedFinding, Suppressed
+    from archlint.engine.running.trials import Linked
     from archlint.files.discovery import Source
     from archlint.system.elements import System
 

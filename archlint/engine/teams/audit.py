@@ -8,11 +8,12 @@ from archlint.engine.acceptance.admission import admit_all
 from archlint.engine.acceptance.suppression import recount_findings
 from archlint.engine.between_systems import link_towards, subject_of
 from archlint.engine.configuration.settings import SettingsOf
-from archlint.engine.linting import Linked, check_linked, link_files
+from archlint.engine.linting import check_linked
 from archlint.engine.places import place_of_field
 from archlint.engine.registry import Registry
 from archlint.engine.request import Request
 from archlint.engine.results import Report, ReportedFinding
+from archlint.engine.running.trials import Linked, link_files
 from archlint.engine.running.worse import is_worse
 from archlint.engine.teams.moving import is_their_own_matter, moved, with_other_teams
 from archlint.engine.teams.own_acceptances import OwnAcceptances, ways_between

@@ -16,7 +16,7 @@ from archlint.system.elements import Component, Element, Flow, System
 from archlint.system.suppressions import Ignore, Waiver
 
 if TYPE_CHECKING:
-    from archlint.engine.linting import Linked
+    from archlint.engine.running.trials import Linked
 
 _LINKS = ("calls", "publishes", "consumes", "depends_on")
 

@@ -18,13 +18,14 @@ from archlint.analysis.growing.drivers import drivers_of, replica_steps
 from archlint.analysis.growing.growing_analyses import GrowingAnalyses
 from archlint.analysis.load.demand import DemandedLoad, HiddenLoad
 from archlint.analysis.load.known_load import with_defaults
-from archlint.engine.linting import analyses_with_multiplier, settings_finder
+from archlint.engine.linting import settings_finder
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
 from archlint.engine.running.deferral import load_check
 from archlint.engine.running.outcomes import Raised
 from archlint.engine.running.partial_loads import hidden_load_of, reruns_on_hidden_load, reruns_on_known_load
 from archlint.engine.running.runner import run_checks
+from archlint.engine.running.trials import analyses_with_multiplier
 from archlint.manifest.load_multiplier import LoadMultiplier
 from archlint.plugin import ERROR, Check
 from archlint.queries.walls.probes import (

@@ -9,10 +9,11 @@ from typing import TYPE_CHECKING
 from archlint.engine.comparing.edits.fields import ChangedField, taken_back
 from archlint.engine.comparing.loading.rewriting import rewritten
 from archlint.engine.comparing.matching.risks import Risk, risk_of
-from archlint.engine.judging import SystemChecker
-from archlint.engine.linting import Linked, link_files, load_catalogue
+from archlint.engine.linting import load_catalogue
 from archlint.engine.reporting import Checked, build_report
+from archlint.engine.running.trials import Linked, link_files, run_named_checks
 from archlint.engine.running.worse import is_worse
+from archlint.engine.trial_budget import FOR_JOINT_ROLLBACKS, FOR_ROLLBACKS, TrialBudget
 from archlint.manifest.loading import Loaded, load_document
 from archlint.records import replace
 
@@ -23,11 +24,8 @@ if TYPE_CHECKING:
     from archlint.engine.results import ReportedFinding
     from archlint.knowledge.catalogue import Catalogue
 
-_WORK_BUDGET = 1_500
-"""How many components may be linked in total. Counting work, not time, gives the same edits on a slow machine."""
-_JOINT_WORK_BUDGET = 6_000
-"""The same for trials of several systems. Nothing else shows which edit has caused a finding in another system."""
 _MIN_TRIAL_COST = 30
+"""A trial runs only one check, so it costs less than others."""
 
 LinkWithOthers = Callable[[Loaded], Linked]
 """Links a changed manifest with the other systems of the run."""
@@ -43,7 +41,7 @@ class RevertTrials:
         self._link = link
         self._request = request
         self._settings_of = settings_of
-        self._work_left = _JOINT_WORK_BUDGET if link else _WORK_BUDGET
+        self._budget = TrialBudget(FOR_JOINT_ROLLBACKS if link else FOR_ROLLBACKS, least_cost=_MIN_TRIAL_COST)
         self._linked = cache(self._link_reverted)
         self._findings = cache(self._run_check)
 
@@ -60,6 +58,7 @@ class RevertTrials:
     def has_with_old_value(self, field: ChangedField, finding: ReportedFinding) -> bool:
         """Return whether the system has the finding, at least as bad, with the old value of this field."""
         reverted = self._findings((field,), finding.code).get(_risk_without_field(finding), [])
+        # It must be as bad in both ways: a rollback that gives only the severity or the exposure explains too little.
         return any(not is_worse(finding, other, tolerance=1, even_if_milder=True) for other in reverted)
 
     def _run_check(self, fields: tuple[ChangedField, ...], code: str) -> dict[Risk, list[ReportedFinding]]:
@@ -68,10 +67,7 @@ class RevertTrials:
             return {}
         assert self._pair.new is not None
         checks = [check for check in self._settings_of(self._pair.new.document.name).checks if check.code == code]
-        systems = linked.analyses.systems.values()
-        outcomes = SystemChecker(systems, self._settings_of, linked.analyses, self._request.check_timeout, {}).run(
-            checks
-        )
+        outcomes = run_named_checks(linked, checks, self._settings_of, self._request.check_timeout)
         report = build_report(Checked(linked.files, linked.workspace, checks, self._request.today), outcomes)
         by_risk: dict[Risk, list[ReportedFinding]] = {}
         for finding in report.findings:
@@ -79,30 +75,28 @@ class RevertTrials:
         return by_risk
 
     @cached_property
-    def _trial_cost(self) -> int:
-        """Return the cost of linking the system once, in components."""
-        return max(_MIN_TRIAL_COST, len(self._pair.new.kinds) if self._pair.new else 0)
-
-    @cached_property
     def _catalogue(self) -> Catalogue:
-        """Return the catalogue of technologies and prices for the request."""
         return load_catalogue(self._request)
 
     def _link_reverted(self, fields: tuple[ChangedField, ...]) -> Linked | None:
         """Link the newer system with these fields rolled back. Return None if it is invalid or the budget is spent."""
-        if (fields and self._work_left < self._trial_cost) or self._pair.old is None or self._pair.new is None:
+        new = self._pair.new
+        if self._pair.old is None or new is None:
+            return None
+        cost = max(_MIN_TRIAL_COST, len(new.kinds))
+        if not self._budget.spend(cost) and fields:
             return None
         rewrites = (taken_back(field, self._pair) for field in fields)
-        document = replace(self._pair.new.document, data=rewritten(self._pair.new.data, rewrites))
-        loaded = load_document(document)
-        linked = self._link(loaded) if self._link else link_files([loaded], self._request, self._catalogue)
-        size = sum(len(system.components) for system in linked.analyses.systems.values()) if self._link else 0
-        self._work_left -= max(self._trial_cost, size)
-        system = linked.analyses.systems.get(self._pair.name)
-        if system is None:
+        edited = load_document(replace(new.document, data=rewritten(new.data, rewrites)))
+        if self._link is None:
+            linked = link_files([edited], self._request, self._catalogue)
+        else:
+            linked = self._link(edited)
+            self._budget.left -= max(0, linked.size - cost)  # only now is the cost of the other systems known
+        if self._pair.name not in linked.analyses.systems:
             return None
         # A reference to another system may have been broken by their copy, and so on both sides.
-        return linked if (self._link and not fields) or self._has_no_new_problem(linked, document.name) else None
+        return linked if (self._link and not fields) or self._has_no_new_problem(linked, new.document.name) else None
 
     def _has_no_new_problem(self, linked: Linked, file: str) -> bool:
         problems = linked.workspace.problems[file]

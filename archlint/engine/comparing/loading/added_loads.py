@@ -10,7 +10,8 @@ from typing import TYPE_CHECKING
 from archlint.analysis.load.provenance import was_measured
 from archlint.engine.between_systems import senders
 from archlint.engine.drafts import Drafts
-from archlint.engine.linting import Linked, link_files, load_catalogue
+from archlint.engine.linting import load_catalogue
+from archlint.engine.running.trials import Linked, link_files, with_edits
 from archlint.engine.texts import load_sources
 from archlint.manifest.loading import Loaded, load_document
 from archlint.manifest.overrides import parse_overrides
@@ -94,9 +95,7 @@ class JoinedSystems:
 
     def link_with(self, changed: Loaded) -> Linked:
         """Return the systems after the change with one manifest replaced, and with the loads that it then adds."""
-        name = changed.document.name
-        files = [changed if file.document.name == name else file for file in self.after.files]
-        linked = link_files(files, self._request, self._catalogue)
+        linked = with_edits(self.after, [changed])
         return self._with_added_loads(linked)[0] if self.added_loads else linked
 
     def _with_added_loads(self, linked: Linked) -> tuple[Linked, list[AddedLoad]]:
@@ -108,8 +107,7 @@ class JoinedSystems:
             if found == loads:
                 break
             loads = found
-            files = [_raised(file, loads) for file in written.files]
-            linked = link_files(files, self._request, self._catalogue)
+            linked = with_edits(written, (_with_raised_loads(file, loads) for file in written.files))
         return linked, loads
 
     def _additions(self, written: Linked, arriving: Mapping[_Field, float]) -> Iterator[AddedLoad]:
@@ -160,7 +158,7 @@ def _arriving(linked: Linked) -> dict[_Field, float]:
     return rates
 
 
-def _raised(file: Loaded, loads: Sequence[AddedLoad]) -> Loaded:
+def _with_raised_loads(file: Loaded, loads: Sequence[AddedLoad]) -> Loaded:
     """Return the manifest with those of the loads added that belong to its system."""
     name = file.manifest.system.name if file.manifest else None
     overrides = [load.override for load in loads if load.system == name]

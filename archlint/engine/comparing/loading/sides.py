@@ -8,8 +8,9 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.loading.manifest_facts import former_file
 from archlint.engine.comparing.loading.versions import Version
-from archlint.engine.linting import link_files, load_catalogue
+from archlint.engine.linting import load_catalogue
 from archlint.engine.reporting import system_name_in
+from archlint.engine.running.trials import link_files
 from archlint.files.inventory import Contents
 from archlint.manifest.loading import load_document
 from archlint.manifest.text.reader import Document, read

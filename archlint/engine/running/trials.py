@@ -1,0 +1,113 @@
+"""The one way to try a change: link a copy of the systems with edits, run the named checks, and compare the findings.
+
+    copy = with_edits(systems, edited_manifests)
+    outcomes = run_named_checks(copy, checks, settings_of)
+    added = new_or_worse(findings, known, is_worse)  # worse.py; the other way round, it gives what is gone or milder
+
+Where ignores, waivers and the lines of deployment files count, `check_linked` runs the checks instead, with a `Trial`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Container, Iterable, Mapping
+from datetime import date
+from typing import TYPE_CHECKING
+
+from archlint.analysis.analyses import Analyses
+from archlint.analysis.limits.filling import read_settings
+from archlint.engine.drafts import Drafts
+from archlint.engine.judging import SystemChecker, all_checks
+from archlint.engine.reporting import Checked
+from archlint.manifest.loading import Loaded, load_document
+from archlint.records import dataclass, field, replace
+from archlint.system.workspace import Workspace, link
+
+if TYPE_CHECKING:
+    from archlint.engine.configuration.settings import SettingsOf
+    from archlint.engine.registry import Registry
+    from archlint.engine.request import Request
+    from archlint.engine.results import Fault
+    from archlint.engine.running.outcomes import Outcomes
+    from archlint.knowledge.catalogue import Catalogue
+    from archlint.manifest.load_multiplier import LoadMultiplier
+    from archlint.plugin import Check
+    from archlint.system.elements import Element, Path, System
+
+
+@dataclass(frozen=True, slots=True)
+class Linked:
+    """The manifests of a run as linked systems, with their analyses."""
+
+    files: list[Loaded]
+    workspace: Workspace
+    analyses: Analyses
+    assumptions: tuple[str, ...] = ()
+    faults: tuple[Fault, ...] = ()
+    drafts: Drafts = field(default_factory=Drafts)
+
+    @property
+    def size(self) -> int:
+        """Return the number of components, which is what a trial costs."""
+        return sum(len(system.components) for system in self.workspace.systems.values())
+
+    def judged(self, settings_of: SettingsOf, registry: Registry) -> Checked:
+        """Return the record of what this run checks: its files, systems, selected checks and assumptions."""
+        checks = all_checks([settings_of(file.document.name) for file in self.files])
+        today = self.analyses.today
+        return Checked(self.files, self.workspace, checks, today, self.assumptions, registry.rules(checks), settings_of)
+
+
+@dataclass(frozen=True, slots=True)
+class Trial:
+    """A run of a few checks on the elements that a change affects. It reports only warnings and errors."""
+
+    codes: Container[str]
+    is_affected: Callable[[Element], bool]
+
+
+def link_files(files: list[Loaded], request: Request, catalogue: Catalogue) -> Linked:
+    """Link loaded manifests into systems, read their technology settings, and set up their analyses."""
+    return _link(files, catalogue, request.today, all(file.document.layers for file in files))
+
+
+def _link(files: list[Loaded], catalogue: Catalogue, today: date, drafted: bool) -> Linked:
+    workspace = link(files, catalogue)
+    read_settings(workspace, catalogue)
+    return Linked(files, workspace, Analyses(workspace.systems, catalogue, today, drafted))
+
+
+def _link_copy(files: list[Loaded], original: Analyses) -> Linked:
+    return _link(files, original.knowledge, original.today, original.drafted)
+
+
+def with_edits(systems: Linked, edited: Iterable[Loaded]) -> Linked:
+    """Return a copy of the systems in which the edited manifests take the place of those with their names."""
+    by_name = {file.document.name: file for file in (*systems.files, *edited)}
+    return replace(_link_copy(list(by_name.values()), systems.analyses), drafts=systems.drafts)
+
+
+def run_named_checks(copy: Linked, checks: Collection[Check], settings_of: SettingsOf, timeout: float = 0) -> Outcomes:
+    """Run these checks on all systems of a copy. No ignore or waiver applies, and the messages are not for showing."""
+    analyses = copy.analyses
+    return SystemChecker(analyses.systems.values(), settings_of, analyses, timeout, {}, is_trial=True).run(checks)
+
+
+def analyses_with_multiplier(multiplier: LoadMultiplier, analyses: Analyses) -> Analyses:
+    """Return the analyses of a copy of the systems whose loads follow the multiplier."""
+    systems = analyses.systems.values()
+    files = [Loaded(system.document, multiplier.attached(system.document, system.manifest)) for system in systems]
+    return _link_copy(files, analyses).analyses
+
+
+def analyses_without_figures(analyses: Analyses, figures: Mapping[System, list[Path]]) -> Analyses | None:
+    """Return the analyses of a copy of the systems without these figures; None if a copy is not valid then."""
+    from archlint.manifest.origins import without_figures
+
+    files = []
+    for system in analyses.systems.values():
+        if system not in figures:
+            files.append(Loaded(system.document, system.manifest))
+        elif document := without_figures(system.document, figures[system]):
+            files.append(load_document(document))
+    reduced = _link_copy(files, analyses).analyses
+    return reduced if len(reduced.systems) == len(analyses.systems) else None
