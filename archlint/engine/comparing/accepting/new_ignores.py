@@ -24,6 +24,7 @@ from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.new_findings import Comparison
+    from archlint.engine.comparing.loading.versions import Data, Version
     from archlint.engine.request import Request
 
 IGNORE = re.compile(r"(?:^|\s)(?:#|//)\s*archlint: ignore\[\s*([\w/-]+)\s*\][\s:;,-]*(.*?)\s*$")
@@ -152,26 +153,24 @@ class ChangeAcceptances:
         return "\n".join(line for file in files for line in file.old if "archlint:" in line)
 
     def _new_waivers(self, today: datetime.date) -> Iterator[_NewAcceptance]:
-        """Yield the waivers that the change adds, if they have an owner and have not ended."""
         for system, version in self._comparison.after.versions.items():
             if system not in self._comparison.after.report.scope.systems:
                 continue
-            old = self._comparison.matching.pair(system).old
-            old_waivers = old.data.get("waivers", ()) if old else ()
-            for waiver in version.data.get("waivers", ()):
-                if (
-                    waiver not in old_waivers
-                    and waiver.get("owner")
-                    and waiver.get("reason") != PLACEHOLDER
-                    and str(waiver.get("until", "")) >= today.isoformat()
-                ):
-                    reason = str(waiver.get("reason", ""))
-                    suppression = Suppressed("waiver", reason, str(waiver["until"]), is_new=True, at=waiver.get("at"))
-                    text = f"{waiver.get('path', '')} {reason}"
-                    productions = tuple(waiver.get("productions", ()))
-                    yield _NewAcceptance(
-                        str(waiver["check"]), text, suppression, version.document.name, (), productions
-                    )
+            for waiver in added_waivers(self._comparison.matching.pair(system).old, version, today):
+                reason = str(waiver.get("reason", ""))
+                suppression = Suppressed("waiver", reason, str(waiver["until"]), is_new=True, at=waiver.get("at"))
+                text = f"{waiver.get('path', '')} {reason}"
+                productions = tuple(waiver.get("productions", ()))
+                yield _NewAcceptance(str(waiver["check"]), text, suppression, version.document.name, (), productions)
+
+
+def added_waivers(old: Version | None, new: Version, today: datetime.date) -> Iterator[Data]:
+    """Yield the waivers that only the newer version has, if they are filled in and have not ended."""
+    for waiver in new.data.get("waivers", ()):
+        is_new = old is None or waiver not in old.data.get("waivers", ())
+        is_filled_in = waiver.get("owner") and waiver.get("reason") != PLACEHOLDER
+        if is_new and is_filled_in and str(waiver.get("until", "")) >= today.isoformat():
+            yield waiver
 
 
 def _owner_of(file: str, site: Site, sites: Iterable[Site]) -> Site:

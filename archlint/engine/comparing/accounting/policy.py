@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import PLACEHOLDER
 from archlint.engine.acceptance.suppression import recount_findings
+from archlint.engine.comparing.accepting.new_ignores import added_waivers
 from archlint.engine.comparing.accounting.dropped_plugins import dropped_plugins, edited_configurations
 from archlint.engine.comparing.accounting.switched_off import Easing, find_easings
 from archlint.engine.comparing.deciding.acceptances import accepted_name
@@ -137,10 +138,9 @@ def _new_waiver(check: Check, compared: Compared, request: Request) -> Suppresse
         return None
     for name in compared.after.report.scope.own_sites:
         old, new = (side.versions.get(name) for side in (compared.before, compared.after))
-        for waiver in new.data.get("waivers", ()) if new and name in compared.after.report.scope.systems else ():
-            is_new = old is None or waiver not in old.data.get("waivers", ())
-            is_whole = waiver["check"] in (check.code, check.name) and "path" not in waiver
-            is_filled_in = waiver.get("owner") and waiver.get("reason") not in (None, PLACEHOLDER)
-            if is_new and is_whole and is_filled_in and str(waiver.get("until", "")) >= request.today.isoformat():
+        if new is None or name not in compared.after.report.scope.systems:
+            continue
+        for waiver in added_waivers(old, new, request.today):
+            if waiver["check"] in (check.code, check.name) and "path" not in waiver and "reason" in waiver:
                 return Suppressed("waiver", without_credentials(waiver["reason"]), str(waiver["until"]), is_new=True)
     return None

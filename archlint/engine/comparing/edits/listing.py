@@ -76,7 +76,7 @@ class EditList:
         route = format_route(edit.shown_at.path, version.merged)
         file, line = self._line(change)
         return ListedEdit(
-            kind=_kind(change),
+            kind=_kind(change.old, change.new, "changed"),
             system=edit.pair.name,
             path=route,
             noun=owner.noun,
@@ -113,7 +113,7 @@ class EditList:
         version = pair.new or pair.old
         if version is None or not version.is_written or (pair.old and pair.new and pair.old_name == pair.name):
             return
-        kind = _kind_of_system(pair)
+        kind = _kind(pair.old, pair.new, "renamed")
         before, after = (pair.old_name, pair.name) if kind == "renamed" else (None, None)
         file, line = (pair.new and pair.new.line_of(("system", "name"))) or (version.document.name, 1)
         yield ListedEdit(kind, pair.name, "system", "system", pair.name, "", before, after, file, line)
@@ -195,16 +195,10 @@ def _excuses_of(added: JudgedEdit) -> Iterator[JudgedEdit]:
             yield replace(added, change=change, effect=effect)
 
 
-def _kind(change: ChangedField) -> EditKind:
-    if change.old is None:
+def _kind(old: object, new: object, with_both: EditKind) -> EditKind:
+    if old is None:
         return "added"
-    return "gone" if change.new is None else "changed"
-
-
-def _kind_of_system(pair: Pair) -> EditKind:
-    if pair.old is None:
-        return "added"
-    return "gone" if pair.new is None else "renamed"
+    return "gone" if new is None else with_both
 
 
 def _bare(owner: Owner) -> str:
