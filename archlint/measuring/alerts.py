@@ -13,7 +13,7 @@ from archlint.queries.monitoring.series import Requests
 from archlint.system.elements import Component
 
 
-def note_unread_by_alerts(sources: Mapping[Component, Sequence[Requests]], matching: Matching) -> None:
+def warn_of_requests_without_alerts(sources: Mapping[Component, Sequence[Requests]], matching: Matching) -> None:
     """Note each component whose requests the rules do not read, with the line of archlint.toml that changes that."""
     history = matching.history
     unread: dict[Component, str] = {}

@@ -13,7 +13,7 @@ from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.manifest.formatting import format_quantity
 from archlint.manifest.loading import Loaded
 from archlint.manifest.text.credentials import without_credentials
-from archlint.measuring.alerts import note_unread_by_alerts
+from archlint.measuring.alerts import warn_of_requests_without_alerts
 from archlint.measuring.calls import CallFigures
 from archlint.measuring.client import Client
 from archlint.measuring.components import draft_observed
@@ -108,7 +108,7 @@ class Monitoring:
                 unmeasured.append(component)
         figures += filter(None, [requests.growth(system)])
         note_unmatched(components, unmeasured, matching)
-        note_unread_by_alerts(requests.sources, matching)
+        warn_of_requests_without_alerts(requests.sources, matching)
         self._note_limits(requests.served.values())
         stored_query = self._history.spelling.query
         return [

@@ -121,7 +121,7 @@ def _needed_by(finding: Finding, cause: Element) -> Finding:
     return replace(finding, remedy=remedy, related=(*finding.related, Related(cause, "needs these messages")))
 
 
-def _accept_loss(topic: Topic) -> Remedy:
+def _advise_at_most_once(topic: Topic) -> Remedy:
     statement = quoted_edit("delivery: at-most-once", topic)
     return "If they may be lost, state " + statement + f" on {topic.short_label}"
 
@@ -141,7 +141,7 @@ def _dropping_publish_finding(publish: Publish, topic: Topic) -> Finding:
         field=field,
         message=f"{message} of {topic.label}",
         summary=fitting(f"{sender} can lose messages of {topic.label}", "a publisher can lose messages"),
-        remedy=either(repair, _accept_loss(topic)),
+        remedy=either(repair, _advise_at_most_once(topic)),
     )
 
 
@@ -194,7 +194,7 @@ def _short_retention_finding(consume: Consume, topic: Topic, seconds: float) -> 
         exposure=ORDINARY_OUTAGE / seconds if seconds else None,
         evidence=(Evidence("messages kept", seconds, "s"), Evidence("outage", ORDINARY_OUTAGE, "s")),
         formula="messages kept >= 1h",
-        remedy=either(f"Keep them over a weekend: set `{field}` to " + edit(field, "4d"), _accept_loss(topic)),
+        remedy=either(f"Keep them over a weekend: set `{field}` to " + edit(field, "4d"), _advise_at_most_once(topic)),
         key=consume.consumer.name,
     )
 

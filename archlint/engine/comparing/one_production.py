@@ -58,7 +58,7 @@ def compare_production(
     # 2. Show again what the change adds to another system, if only the team of that system has accepted it.
     authors = _authors_of(comparison, request)
     if authors is not None:
-        authors.lift_their_acceptances()
+        authors.undo_acceptances_of_others()
     # 3. In a merge, a finding is new only if no parent has it.
     for parent in revision.other_parents() if comparison.new else ():
         comparison.add_parent(compare_with(parent))
@@ -74,7 +74,7 @@ def compare_production(
         suppressors[:0] = (BaselineMatch(baseline, report, request.tree) for baseline in baselines)
     report = add_acceptance_evidence(suppressed(report, suppressors), suppressors)
     # 6. Say what is worse and what is fixed. Each finding that still counts gets its edits, and how to accept it.
-    report = comparison.add_changes(report)
+    report = comparison.add_edits_and_summary(report)
     report = replace(report, findings=tuple(map(acceptances.with_hint, report.findings)))
     # 7. Name the checks that failed on the older side, the notes that are old, and the systems that were not read.
     report = mark_older_notes(_with_older_faults(report, comparison), comparison)

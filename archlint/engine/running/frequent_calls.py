@@ -19,7 +19,7 @@ _RISE = Rise(6, INFO, WARNING)
 """Older baselines have such a finding as information, whatever its check."""
 
 
-def name_both_rates(raised: Raised, calls: Sequence[Call], least: KnownLoad, most: KnownLoad) -> Raised:
+def explain_with_both_call_rates(raised: Raised, calls: Sequence[Call], least: KnownLoad, most: KnownLoad) -> Raised:
     """Return the finding with both rates of the first call, and with the line that decides as its first Fix."""
     finding = raised.finding
     call = calls[0]

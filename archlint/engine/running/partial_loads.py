@@ -75,14 +75,14 @@ def _add_findings_of_frequent_calls(outcomes: Outcomes, analyses: Analyses, leas
     busier = {part for part in analyses.load.solution.handled if most.at_least(part) > least.at_least(part)}
     if not busier:
         return outcomes
-    from archlint.engine.running.frequent_calls import name_both_rates  # few systems have such a call
+    from archlint.engine.running.frequent_calls import explain_with_both_call_rates  # few systems have such a call
 
     rerun = run(grows_with_load, analyses.under(most), _reads_load_of(busier))
     risks = []
     for raised in only_in_harsher_reading(outcomes, rerun):
         calls = most.frequent_before(_components_with_relevant_load(raised.subject))
         if calls and raised.severity >= WARNING:
-            risks.append(name_both_rates(raised, calls, least, most))
+            risks.append(explain_with_both_call_rates(raised, calls, least, most))
     return with_harsher_reading(outcomes, rerun, risks)
 
 

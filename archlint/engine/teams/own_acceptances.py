@@ -41,7 +41,7 @@ def waivers_of(finding: ReportedFinding, ways: Sequence[Element], today: datetim
             yield waiver
 
 
-def suppression_by(waiver: Waiver) -> Suppressed:
+def waiver_as_suppression(waiver: Waiver) -> Suppressed:
     spec = waiver.spec
     return Suppressed("waiver", spec.reason, str(spec.until), at=spec.at, owner=spec.owner or "")
 
@@ -62,7 +62,7 @@ class OwnAcceptances:
         subject = subject_of(finding, self._linked.workspace)
         ways = ways_between(system, subject)
         for waiver in waivers_of(finding, ways, self._linked.analyses.today):
-            return suppression_by(waiver)
+            return waiver_as_suppression(waiver)
         name = full_name(subject) if subject else finding.system
         for ignore in ignores:
             if ignore.reason.startswith(f"{name}:") or self._is_on_the_way(ignore, ways, finding, system):

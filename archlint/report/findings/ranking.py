@@ -67,13 +67,13 @@ def _with_stores_before_practices(rows: list[Row]) -> list[Row]:
     """Return the rows with the first single stores moved above the missing practices of pods."""
     # No call may show that a flow needs the store, so its priority can be lower than that of a probe.
     for store in [row for row in rows if _is_single_store(row.finding)][:ROWS_OF_LASTING_HARM]:
-        position = next(index for index, row in enumerate(rows) if row is store or _goes_behind(row, store))
+        position = next(index for index, row in enumerate(rows) if row is store or _ranks_below_store(row, store))
         others = [row for row in rows if row is not store]
         rows = [*others[:position], store, *others[position:]]
     return rows
 
 
-def _goes_behind(row: Row, store: Row) -> bool:
+def _ranks_below_store(row: Row, store: Row) -> bool:
     """Return whether a row is about a practice of instances, and is no more severe or certain than the store's."""
     finding = row.finding
     is_as_severe = finding.severity == store.finding.severity and finding.is_doubted >= store.finding.is_doubted

@@ -181,7 +181,7 @@ def _lost_messages_remedy(queue: Broker | Cache, contents: str) -> Remedy:
             + quoted_edit("replication: {mode: sync}")
             + ")"
         )
-        return either(wait, _accept_loss(queue))
+        return either(wait, _advise_stating_rpo(queue))
     # An outbox does not help: it forgets a message as soon as the queue has accepted it.
     return (
         f"Keep {contents} that must not be lost in a database until they are done, and send the missing ones "
@@ -197,7 +197,7 @@ def _tolerable_loss(store: Store) -> str:
     return round_up(2 * lag.value, "s").text if isinstance(lag, Known) and lag.value else "5s"
 
 
-def _accept_loss(store: Store) -> Remedy:
+def _advise_stating_rpo(store: Store) -> Remedy:
     return (
         f"Accept that loss, and state it on {store.label} ("
         + quoted_edit(f"rpo: {_tolerable_loss(store)}", store)
@@ -292,7 +292,7 @@ def _lost_writes_remedy(store: Store, rpo: float | None, *, is_unfenced: bool) -
             + ")"
         )
     if rpo is None:
-        return either(safe_writes, _accept_loss(store))
+        return either(safe_writes, _advise_stating_rpo(store))
     if rpo == 0:
         return either(safe_writes)
     max_lag = round_down(rpo, "s").text

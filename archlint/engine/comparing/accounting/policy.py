@@ -50,7 +50,7 @@ def with_policy_changes(
     required = {easing.check.code: easing for easing in reversed(easings) if _is_required(easing) and easing.check}
     warnings = [_warning(required[code], changed, compared, request) for code in sorted(required)]
     waived = {name for warning in warnings if warning.suppressed for name in (warning.code, warning.name)}
-    kept = (finding for finding in report.findings if not _calls_unused(finding, waived))
+    kept = (finding for finding in report.findings if not _is_about_unused_waiver(finding, waived))
     findings = tuple(sorted((*kept, *warnings), key=lambda finding: finding.order))
     since = replace(report.since, switched_off=tuple(_sentences(easings)))
     if missing := set(dropped).difference(entry.distribution for entry in find_entry_points()):
@@ -68,7 +68,7 @@ def _is_required(easing: Easing) -> bool:
     return Trait.NOT_IGNORABLE in check.traits and check.severity >= WARNING
 
 
-def _calls_unused(finding: ReportedFinding, checks: Container[str]) -> bool:
+def _is_about_unused_waiver(finding: ReportedFinding, checks: Container[str]) -> bool:
     """Return whether the finding says that a waiver of one of these checks matches no finding."""
     is_of_waiver = Trait.UNUSED_ACCEPTANCE in finding.traits and finding.path.startswith("waivers")
     return is_of_waiver and accepted_name(finding) in checks

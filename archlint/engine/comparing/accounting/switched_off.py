@@ -122,9 +122,9 @@ def _of_run(before: Configuration, after: Configuration, manifest: str, settings
     passing = set(_FAILING[old_level]) - set(_FAILING[new_level])
     if passing:
         yield Easing(f"raises `fail-on` from {old_level} to {new_level}")
-    if _is_set(before, "fail-on-not-judged") and not _is_set(after, "fail-on-not-judged"):
+    if _is_switched_on(before, "fail-on-not-judged") and not _is_switched_on(after, "fail-on-not-judged"):
         yield Easing("switches off `fail-on-not-judged`")
-    if _is_set(before, "others") and not _is_set(after, "others"):
+    if _is_switched_on(before, "others") and not _is_switched_on(after, "others"):
         yield Easing("no longer reads the systems of other teams (`others`)")
     old_patterns = {pattern for stated in before.lists("exclude") for pattern in stated.value}
     added = [pattern for stated in after.lists("exclude") for pattern in stated.value if pattern not in old_patterns]
@@ -137,6 +137,6 @@ def _of_run(before: Configuration, after: Configuration, manifest: str, settings
             yield Easing("lets a run pass despite {}", check, check.code, is_listed=False)
 
 
-def _is_set(configuration: Configuration, key: str) -> bool:
+def _is_switched_on(configuration: Configuration, key: str) -> bool:
     stated = configuration.stated(key)
     return stated is not None and bool(stated.value)

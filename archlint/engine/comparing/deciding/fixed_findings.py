@@ -47,9 +47,11 @@ class Repairs:
         """Return whether an old finding is cleared, and not only because its work was deleted or switched off."""
         if not self.is_cleared(old):
             return False
-        return old.code in MANIFEST_ERRORS or not (self._goes_with_retired_work(old) or self._goes_with_guess(old))
+        return old.code in MANIFEST_ERRORS or not (
+            self._is_gone_with_retired_work(old) or self._rests_on_older_guess(old)
+        )
 
-    def _goes_with_guess(self, old: ReportedFinding) -> bool:
+    def _rests_on_older_guess(self, old: ReportedFinding) -> bool:
         """Return whether the older revision has the finding only by its own guess of where flows start."""
         side = self._sides.before_with_new_entries
         return side is not None and all(old.fingerprint != other.fingerprint for other in side.report.findings)
@@ -74,9 +76,9 @@ class Repairs:
     def _was_checked_again(self, old: ReportedFinding, system: str) -> bool:
         """Return whether the finding's check could evaluate as much in the newer revision as in the older."""
         report = self._sides.after.report
-        if system not in report.scope.systems or old.fingerprint in self._hidden_by_manifest:
+        if system not in report.scope.systems or old.fingerprint in self._gone_with_removed_demands:
             return False
-        if old.fingerprint in self.hidden_by_edits:
+        if old.fingerprint in self.gone_with_deleted_or_eased:
             return False
         if any((other.system, other.component) == (old.system, old.component) for other in self.no_longer_judged):
             return False
@@ -95,7 +97,7 @@ class Repairs:
         is_edited = any(route[1:2] == (component,) for route in self._edits(system).fields)
         return not is_edited or not weakened.isdisjoint((component, ""))
 
-    def _goes_with_retired_work(self, old: ReportedFinding) -> bool:
+    def _is_gone_with_retired_work(self, old: ReportedFinding) -> bool:
         """Return whether an old finding is gone only because the change deletes work or switches it off."""
         pair = self._matching.pair_of(old)
         retirement = self._retirement(pair.name)
@@ -109,7 +111,7 @@ class Repairs:
         return not is_repaired
 
     @cached_property
-    def _hidden_by_manifest(self) -> set[str]:
+    def _gone_with_removed_demands(self) -> set[str]:
         """Return the fingerprints of old findings that would remain if the manifest kept the removed facts."""
         if self._sides.after_with_old_demands is None:
             return set()
@@ -117,7 +119,7 @@ class Repairs:
         return {finding.fingerprint for finding in matching.old.values()}
 
     @cached_property
-    def hidden_by_edits(self) -> dict[str, ReportedFinding]:
+    def gone_with_deleted_or_eased(self) -> dict[str, ReportedFinding]:
         """Return the old findings that are gone only with a deleted or eased value, by fingerprint.
 
         Each is given as the newer revision has it with the old values.

@@ -106,7 +106,7 @@ class Comparison(JudgedChange):
             name = self.revision.revision
             yield from Accepted.of(before).rows(finding, f"exposure at {name}", f"severity at {name}")
 
-    def add_changes(self, report: Report) -> Report:
+    def add_edits_and_summary(self, report: Report) -> Report:
         """Return the report with the edits of each new finding, and with `since`: what is worse, fixed or revealed.
 
         The findings that are not new must already be suppressed.
@@ -142,7 +142,7 @@ class Comparison(JudgedChange):
 
     def _unjudged_findings(self) -> Iterator[UnjudgedFinding]:
         """Yield the old warnings and errors that are gone because their check misses a value, or has an eased one."""
-        hidden = self.repairs.hidden_by_edits
+        hidden = self.repairs.gone_with_deleted_or_eased
         missing = {old.fingerprint for old in self.repairs.no_longer_judged}
         gone = (old for old in self.matching.gone if old.fingerprint in missing or old.fingerprint in hidden)
         for old in distinct_findings(old for old in gone if old.severity >= WARNING):

@@ -222,7 +222,7 @@ def _is_unchanged(address: Address | None, revisions: Revisions) -> bool:
     return False
 
 
-def _only_gets_users(finding: ReportedFinding, change: JudgedChange) -> bool:
+def _only_has_new_caller(finding: ReportedFinding, change: JudgedChange) -> bool:
     """Return whether a missing practice got more severe only because a new component uses its unchanged component."""
     # A missing practice is info until a flow needs its component, and a draft finds flows automatically.
     if finding.fingerprint not in change.matching.old or finding.exposure is not None or not is_practice(finding):
@@ -277,7 +277,7 @@ REASONS = (
     Reason("its value was not known before", _was_unknown),
     Reason("this alarm was missing before too", _follows_from_first_alarms),
     # Last, because these risks do grow. Both hold only for missing practices.
-    Reason("it is unchanged, and only has a new user", _only_gets_users),
+    Reason("it is unchanged, and only has a new user", _only_has_new_caller),
     Reason("two or more of its siblings do the same", _is_like_siblings),
 )
 

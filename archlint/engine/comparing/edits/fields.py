@@ -98,7 +98,7 @@ def single_values(pair: Pair, changes: Iterable[ChangedField]) -> dict[Route, Ch
     return {leaf.route: leaf for leaf in sorted(outermost, key=lambda leaf: SETTINGS in leaf.route)}
 
 
-def taken_back(change: ChangedField, pair: Pair) -> Rewrite:
+def rollback_of(change: ChangedField, pair: Pair) -> Rewrite:
     """Return what gives the newer revision its old value again, with the names that it has now."""
     old, new, spot = change.old, change.new, change.new_spot
     assert spot is not None

@@ -81,7 +81,7 @@ class EditList:
             path=route,
             noun=owner.noun,
             owner=label_of(owner, version),
-            field=route.removeprefix(format_route(owner.path, version.merged)).removeprefix(".") or _bare(owner),
+            field=route.removeprefix(format_route(owner.path, version.merged)).removeprefix(".") or _section_key(owner),
             before=_shown(change.old) if change.old else None,
             after=_shown(change.new) if change.new else None,
             file=file,
@@ -201,7 +201,7 @@ def _kind(old: object, new: object, with_both: EditKind) -> EditKind:
     return "gone" if new is None else with_both
 
 
-def _bare(owner: Owner) -> str:
+def _section_key(owner: Owner) -> str:
     """Return the key of a section without names that is edited as a whole, and "" for any other owner."""
     return owner.kind if len(owner.path) == 1 else ""
 

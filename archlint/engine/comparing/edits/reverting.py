@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
-from archlint.engine.comparing.edits.fields import ChangedField, taken_back
+from archlint.engine.comparing.edits.fields import ChangedField, rollback_of
 from archlint.engine.comparing.loading.rewriting import rewritten
 from archlint.engine.comparing.matching.risks import Risk, risk_of
 from archlint.engine.linting import load_catalogue
@@ -86,7 +86,7 @@ class RevertTrials:
         cost = max(_MIN_TRIAL_COST, len(new.kinds))
         if not self._budget.spend(cost) and fields:
             return None
-        rewrites = (taken_back(field, self._pair) for field in fields)
+        rewrites = (rollback_of(field, self._pair) for field in fields)
         edited = load_document(replace(new.document, data=rewritten(new.data, rewrites)))
         if self._link is None:
             linked = link_files([edited], self._request, self._catalogue)

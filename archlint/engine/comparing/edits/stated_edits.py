@@ -7,7 +7,7 @@ from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.edits.effects import Effect
-from archlint.engine.comparing.edits.fields import ChangedField, differences, taken_back
+from archlint.engine.comparing.edits.fields import ChangedField, differences, rollback_of
 from archlint.engine.comparing.edits.judging import ChangeJudge, is_measurement
 from archlint.engine.comparing.edits.owners import Owner, owner_of
 from archlint.engine.comparing.loading.rewriting import Rewrite, Spot
@@ -123,7 +123,7 @@ class StatedEdits:
 
     def old_values(self, worst: Sequence[JudgedEdit] = ()) -> list[Rewrite]:
         """Return the old values of what is deleted or eased. The safeguards of `worst` get their worst value."""
-        rewrites = [taken_back(edit.change, edit.pair) for edit in self.deleted_or_eased]
+        rewrites = [rollback_of(edit.change, edit.pair) for edit in self.deleted_or_eased]
         for edit in worst:
             assert edit.effect is not None
             spot = edit.spot

@@ -12,7 +12,7 @@ from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.comparing.matching.risks import has_less_exposure, is_worse_for_gate
 from archlint.engine.comparing.teams.broken_references import broken_by_change, reference_of, removal_edits
 from archlint.engine.comparing.teams.own_ignores import ignores_at
-from archlint.engine.comparing.teams.own_waivers import advise_waiver, waived
+from archlint.engine.comparing.teams.own_waivers import advise_waiver, find_accepting_waiver
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.places import place_of_field
 from archlint.engine.results import Edit, RelatedPlace, Report, ReportedFinding
@@ -39,7 +39,7 @@ class Authors:
         self._copies = {source.name for source in comparison.after.sources if source.is_other}
         self._joint_edits = cache(lambda system: comparison.find_edits(system, joined.link_with))
 
-    def lift_their_acceptances(self) -> None:
+    def undo_acceptances_of_others(self) -> None:
         """Show again what the change adds to another system, if only that system's past or its team has accepted it."""
         report = self._comparison.after.report
         for finding in report.findings:
@@ -91,7 +91,7 @@ class Authors:
     def report(self) -> Report:
         """Return the newer report with each new finding at its author's line, and without the others' old findings."""
         report = self._comparison.after.report
-        placed = filter(None, map(self._placed, report.findings))
+        placed = filter(None, map(self._place_for_author, report.findings))
         # What has not moved out of a copy is the other team's alone.
         findings = [finding for finding in placed if finding.file not in self._copies]
         findings.sort(key=lambda finding: finding.order)
@@ -117,7 +117,7 @@ class Authors:
     def _own_files(self) -> set[str]:
         return {self._files[name] for name in self._authors}
 
-    def _placed(self, finding: ReportedFinding) -> ReportedFinding | None:
+    def _place_for_author(self, finding: ReportedFinding) -> ReportedFinding | None:
         """Return the finding as the change's author sees it, or None if it is none of the author's doing."""
         if finding.code in MANIFEST_ERRORS:
             return None if self._is_excused(finding) else self._at_removal(finding)
@@ -180,7 +180,7 @@ class Authors:
         subject = subject_of(finding, workspace)
         link = (subject and link_towards(subject, self._authors)) or workspace.systems[self._authors[0]]
         file = link.system.document.name
-        return self._accepted(moved(finding, file, place_of_field(link, ""), workspace, self._own_files))
+        return self._apply_own_acceptances(moved(finding, file, place_of_field(link, ""), workspace, self._own_files))
 
     def _proven_edits(self, finding: ReportedFinding, systems: Sequence[str]) -> tuple[Edit, ...]:
         """Return the edits of these systems without which the finding is gone or milder."""
@@ -201,10 +201,10 @@ class Authors:
         edit = edits[0]
         place = _place_of(edit, self._comparison.file(edit.file).new)
         workspace = self._joined.after.workspace
-        finding = moved(finding, edit.file, place, workspace, self._own_files, own_fix or _way_back(edit))
-        return self._accepted(replace(finding, edits=tuple(edits)))
+        finding = moved(finding, edit.file, place, workspace, self._own_files, own_fix or _advise_rollback(edit))
+        return self._apply_own_acceptances(replace(finding, edits=tuple(edits)))
 
-    def _accepted(self, finding: ReportedFinding) -> ReportedFinding:
+    def _apply_own_acceptances(self, finding: ReportedFinding) -> ReportedFinding:
         """Return the finding suppressed if a waiver holds, or if it is new and its line had an ignore for it.
 
         An ignore has no size, so it covers no risk that has become worse. `ChangeAcceptances` decides on new ignores.
@@ -212,7 +212,7 @@ class Authors:
         comparison = self._comparison
         ways = self._ways_of_authors(finding)
         for own_ways in ways:
-            if suppression := waived(finding, own_ways, comparison):
+            if suppression := find_accepting_waiver(finding, own_ways, comparison):
                 return replace(finding, suppressed=suppression)
         way = next((way for own_ways in ways for way in own_ways), None)
         before = comparison.matching.old.get(finding.fingerprint)
@@ -249,7 +249,7 @@ class Authors:
         return replace(self._at_edits(finding, edits, own_fix), elsewhere=reference.text)
 
 
-def _way_back(edit: Edit) -> str:
+def _advise_rollback(edit: Edit) -> str:
     """Return the sentence that takes an edit back."""
     if not edit.before:
         return f"Leave out the new `{edit.name}`."

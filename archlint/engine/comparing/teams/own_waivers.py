@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.acceptance.accepted import exposure_text
 from archlint.engine.acceptance.admission import PLACEHOLDER
 from archlint.engine.places import route_of
-from archlint.engine.teams.own_acceptances import suppression_by, waivers_of
+from archlint.engine.teams.own_acceptances import waiver_as_suppression, waivers_of
 from archlint.manifest.text.writing import scalar
 from archlint.records import replace
 
@@ -21,7 +21,9 @@ if TYPE_CHECKING:
 _ADVISED_TERM = datetime.timedelta(days=90)
 
 
-def waived(finding: ReportedFinding, ways: Sequence[Element], comparison: Comparison) -> Suppressed | None:
+def find_accepting_waiver(
+    finding: ReportedFinding, ways: Sequence[Element], comparison: Comparison
+) -> Suppressed | None:
     """Return how a waiver on one of the ways accepts the finding, or None.
 
     An older waiver without `at` covers no risk that has become worse.
@@ -33,9 +35,9 @@ def waived(finding: ReportedFinding, ways: Sequence[Element], comparison: Compar
         stated = (waiver.system.document.data or {})["waivers"][waiver.path[-1]]
         if old is None or stated not in old.data.get("waivers", ()):
             if request.allow_new_ignores:
-                return replace(suppression_by(waiver), is_new=True)
+                return replace(waiver_as_suppression(waiver), is_new=True)
         elif waiver.spec.at is not None or not is_worse:
-            return suppression_by(waiver)
+            return waiver_as_suppression(waiver)
     return None
 
 
