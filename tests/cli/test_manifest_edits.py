@@ -384,6 +384,23 @@ def test_a_weakening_that_a_fix_asks_for_passes(gate):
 
 
 @pytest.mark.tier("ci")
+def test_a_fix_excuses_no_weakening_in_another_system(gate):
+    timer = "archlint: 1\nsystem: {name: timer}\nservices:\n  clock: {replicas: 3, singleton: true}\n"
+    watch = "archlint: 1\nsystem: {name: watch}\nservices:\n  clock: {replicas: 3}\n"
+    commit({"timer/archlint.yaml": timer, "watch/archlint.yaml": watch})
+    edit("timer/archlint.yaml", "replicas: 3", "replicas: 1")
+    edit("watch/archlint.yaml", "replicas: 3", "replicas: 1")
+    assert [(finding["code"], finding["file"]) for finding in gate()] == [("CHG007", "watch/archlint.yaml")]
+
+
+@pytest.mark.tier("ci")
+def test_a_fix_is_followed_in_any_form_of_its_value(gate):
+    timer = "  clock: {replicas: {min: 2, max: 3}, singleton: true}\n  mailer:"
+    change(("{min: 2, max: 3}", "{min: 1, max: 1}"), before=SHOP.replace("  mailer:", timer))
+    assert gate() == []
+
+
+@pytest.mark.tier("ci")
 def test_an_ignore_that_was_never_used_is_still_a_warning(gate):
     change(("replicas: 4", "replicas: 4  # archlint: ignore[PRM070] why not"))
     assert codes(gate()) == ["MAN014"]

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import re
-from functools import cache, cached_property
+from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -11,29 +10,31 @@ from archlint.engine.comparing.deciding.fixed_findings import Repairs
 from archlint.engine.comparing.deciding.lost_parts import LostParts
 from archlint.engine.comparing.edits.causes import Edits
 from archlint.engine.comparing.edits.edited_sides import Sides
-from archlint.engine.comparing.edits.fields import overlap
 from archlint.engine.comparing.edits.lines import ChangedFile
 from archlint.engine.comparing.edits.listing import EditList
 from archlint.engine.comparing.edits.reverting import LinkWithOthers, RevertTrials
 from archlint.engine.comparing.edits.stated_edits import JudgedEdit
 from archlint.engine.comparing.loading.sides import Side
-from archlint.engine.comparing.loading.values import as_text
+from archlint.engine.comparing.loading.values import as_text, long_form
 from archlint.engine.comparing.matching.findings import Matching
 from archlint.engine.fingerprint import Route, route_steps
 from archlint.engine.plugins import BUILT_IN
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.files.discovery import display_name
+from archlint.manifest.text.short_forms import long_form_at
 from archlint.manifest.text.tree import value_at
 from archlint.plugin import WARNING, Check
 from archlint.records import dataclass
 
 if TYPE_CHECKING:
+    from archlint.engine.comparing.loading.rewriting import Spot
     from archlint.engine.comparing.matching.systems import Pair
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.other_systems import Unread
     from archlint.engine.request import Request
-    from archlint.engine.results import Report, ReportedFinding
+    from archlint.engine.results import AdvisedValue, Report, ReportedFinding
     from archlint.files.revision import Difference
+    from archlint.manifest.text.problems import Path as FieldPath
 
 _MOST_TRIED = 20
 
@@ -117,24 +118,39 @@ class JudgedChange:
 
     def is_advised(self, edit: JudgedEdit) -> bool:
         """Return whether the edit writes what the Fix of a warning or an error asked for, and that finding is gone."""
+        spot = edit.change.old_spot
         new = edit.change.new
-        advice = (words for route, words in self._followed_advice if overlap(route, edit.change.route))
-        return new is not None and any(as_text(new.data) in words for words in advice)
-
-    @cached_property
-    def _followed_advice(self) -> list[tuple[Route, list[str]]]:
-        """Return the route and the words of each value that a gone warning or error has advised."""
-        return [
-            (self.matching.pair_of(old).moved(route_steps(value.path)), re.split(r"[\s{}:,]+", value.value))
-            for old in self.matching.gone
-            if old.severity >= WARNING
-            for value in old.advised
-        ]
+        # A new partition key needs a new table, also if a Fix asked for it.
+        if spot is None or new is None or new.is_mapping or edit.has_effect("replaced"):
+            return False
+        advised = (value for old in self.matching.gone if old.severity >= WARNING for value in old.advised)
+        return any(_has_same_effect(value, spot, new.data) for value in advised)
 
     def _weakened_in_manifests(self) -> set[tuple[str, str]]:
         """Return the system and name of each component or topic whose stated safeguards the change weakens."""
         edits = (edit for edit in self.sides.edits.stated if edit.has_effect("weakened") and not self.is_advised(edit))
         return {(edit.pair.name, edit.component) for edit in edits}
+
+
+def _has_same_effect(advised: AdvisedValue, spot: Spot, data: object) -> bool:
+    """Return whether an advised value gives a field of the older revision what an edit writes at this spot."""
+    from archlint.engine.fixes.values import UnfitValueError, fields_of
+
+    if advised.file != spot.version.document.name:
+        return False
+    try:
+        ((path, advised_data),) = fields_of([advised], spot.version.merged).items()
+    except UnfitValueError:
+        return False
+    return not _single_values(path, long_form_at(path, advised_data)).isdisjoint(_single_values(spot.path, data))
+
+
+def _single_values(path: FieldPath, data: object) -> set[tuple[FieldPath, str]]:
+    """Return the path and the text of each single value in the data. `replicas: 1` has two, `min` and `max`."""
+    fields = long_form(path[-1], data)
+    if not isinstance(fields, dict):
+        return {(path, as_text(data))}
+    return {value for key, inner in fields.items() for value in _single_values((*path, key), inner)}
 
 
 def _distance(edit: JudgedEdit, route: Route) -> tuple[bool, bool]:
