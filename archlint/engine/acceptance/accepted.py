@@ -30,6 +30,7 @@ class Accepted:
         """Return whether the finding is now worse than when it was accepted, by severity or by exposure."""
         if self.limit is not None and (finding.limit or 0) >= self.limit:
             return finding.severity > self.severity and Trait.DEMAND_IS_MAXIMUM not in finding.traits
+        # A finding may be milder only because less is known now, so by default more exposure counts even then.
         return is_worse(finding, Size(self.severity, self.exposure), even_if_milder=even_if_milder)
 
     def rows(self, finding: ReportedFinding, exposure_label: str, severity_label: str) -> Iterator[EvidenceRow]:

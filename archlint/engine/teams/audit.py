@@ -85,6 +85,7 @@ def _without_own(linked: Linked) -> Iterator[Loaded]:
 
 def _concerns_own(finding: ReportedFinding, alone: ReportedFinding | None, own_files: set[str]) -> bool:
     """Return whether the own systems cause the finding, add to it, or suffer from it. `alone` is it without them."""
+    # No team has accepted the own share of another's risk, so any share counts.
     if alone is None or is_worse(finding, alone, tolerance=_SAME_EXPOSURE, even_if_milder=True, unknown_exposure=0):
         return True
     return any(related.file in own_files for related in finding.related)

@@ -47,9 +47,9 @@ class Repairs:
         """Return whether an old finding is cleared, and not only because its work was deleted or switched off."""
         if not self.is_cleared(old):
             return False
-        return old.code in MANIFEST_ERRORS or not (
-            self._is_gone_with_retired_work(old) or self._rests_on_older_guess(old)
-        )
+        if old.code in MANIFEST_ERRORS:
+            return True
+        return not (self._is_gone_with_retired_work(old) or self._rests_on_older_guess(old))
 
     def _rests_on_older_guess(self, old: ReportedFinding) -> bool:
         """Return whether the older revision has the finding only by its own guess of where flows start."""

@@ -3,7 +3,6 @@
 A report has the sentence of the reason, in JSON as `suppressed.reason`. Its row names the function that decided.
 
 To add a reason, write such a function, give it a row, and add that row to docs/reference/gate-rules.md.
-tests/cli/test_what_is_new.py has examples.
 
 Two rules need more than one comparison, and so have no row: a new production inherits the findings of the first
 (productions/merging.py), and a change that harms another team is new despite any reason (teams/authors.py).

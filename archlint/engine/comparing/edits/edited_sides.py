@@ -64,15 +64,15 @@ def check_sides(old_side: SideInput, new_side: SideInput, check_side: SideChecke
     def check_edited(edited: Sequence[Source] | None, side_request: Request) -> Side | None:
         return check_side(edited, side_request, admit_all) if edited else None
 
-    def after_with(rewrites: Sequence[Rewrite]) -> Side | None:
-        edited = rewritten_sources(new, rewrites)
-        return _check_newer_side((trial_request, edited), joined, check_side, admit_all) if edited else None
-
     before = check_side(old, old_request, admission.learn)
     with_facts = check_edited(manifests.old_with_new_facts(old_request.tree), old_request) or before
     # What a first manifest sends to other systems is not in their stated loads.
     adds_manifest = len(with_facts.sources) > len(old)
     joined = _joined_systems((old_request, old if adds_manifest else with_facts.sources), new_side)
+
+    def after_with(rewrites: Sequence[Rewrite]) -> Side | None:
+        edited = rewritten_sources(new, rewrites)
+        return _check_newer_side((trial_request, edited), joined, check_side, admit_all) if edited else None
 
     after = _check_newer_side(new_side, joined, check_side, admission.judge)
     pairing = Pairing(before, after)

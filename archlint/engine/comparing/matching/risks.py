@@ -85,7 +85,6 @@ def is_worse_for_gate(finding: ReportedFinding, before: ReportedFinding) -> bool
         return finding.severity > before.severity  # each check has its own measure of exposure
     if _may_rest_on_default(before) and has_less_exposure(finding, before):
         return False  # to raise a default is to state it, which turns a warning into an error
-    # A finding that is milder only because it is less certain has not got better.
     is_less_certain = _may_rest_on_default(finding) or finding.is_doubted
     return Accepted.of(before).outgrown_by(finding, even_if_milder=is_less_certain)
 
