@@ -11,12 +11,13 @@ from archlint.engine.acceptance.admission import Admits, admit_all
 from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.exit_codes import exit_code
 from archlint.engine.fixes.stage import with_tried_fixes
-from archlint.engine.linting import Linked, check_linked, check_sources, load_and_link
+from archlint.engine.linting import check_linked, check_sources, load_and_link
 from archlint.engine.other_systems import ACCEPTED, NO_OTHERS
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request, settings_finder
 from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import names_of, read_sources
+from archlint.engine.trials import Linked
 from archlint.files.discovery import Note, ignore_note, is_manifest, repository_paths, searched_paths
 from archlint.files.files import Files
 from archlint.files.live_manifests import is_live
@@ -27,8 +28,8 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.acceptance.baseline import Baseline
+    from archlint.engine.comparing.edits.edited_sides import SideChecker
     from archlint.engine.comparing.loading.sides import Side
-    from archlint.engine.comparing.one_production import SideChecker
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.registry import Registry
     from archlint.engine.results import Report

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+from functools import partial
 
 from archlint.analysis.analyses import Analyses
 from archlint.engine.linting import check_sources
@@ -10,30 +11,33 @@ from archlint.engine.loading import load_workspace
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request, settings_finder
 from archlint.engine.results import ReportedFinding
+from archlint.engine.running.worse import is_worse, new_or_worse
 from archlint.engine.teams.reading import read_with_others
+from archlint.engine.trial_budget import FOR_ADVICE, TrialBudget
 from archlint.files.errors import UsageError
 from archlint.plugin import ERROR, INFO
 from archlint.records import replace
 
 _IGNORED_FAMILIES = ("MAN", "PRF")
 """Checks of the manifest itself and of missing tests. Their findings do not explain an outage."""
-WORK, FEWEST_RUNS = 1000, 2
-"""The most trials times components for one answer. Each trial costs a run of `check`."""
+_FEWEST_TRIALS = 2
+"""An answer gets so many trials, however large the system is."""
 
 
 class OverrideTrials:
     """Each value is a text for `--set`, such as `shop:services.web.replicas=8`."""
 
     def __init__(self, request: Request, analyses: Analyses) -> None:
-        size = sum(len(system.components) for system in analyses.systems.values())
-        self._request, self._runs = request, max(FEWEST_RUNS, WORK // max(1, size))
-        self._before: dict[str, ReportedFinding] | None = None
+        self._request = request
+        self._size = max(1, sum(len(system.components) for system in analyses.systems.values()))
+        self._budget = TrialBudget(max(FOR_ADVICE, _FEWEST_TRIALS * self._size), least_cost=1)
+        self._before: Sequence[ReportedFinding] | None = None
         self._harms: dict[str, list[ReportedFinding] | None] = {}
 
     def harms(self, value: str) -> list[ReportedFinding] | None:
         """Return the findings that a `--set` value adds or worsens, or None if it is invalid or no trial is left."""
         if value not in self._harms:
-            self._harms[value] = self._run_trial(value) if len(self._harms) < self._runs else None
+            self._harms[value] = self._run_trial(value) if self._budget.spend(self._size) else None
         return self._harms[value]
 
     def analyses(self, value: str) -> Analyses:
@@ -43,12 +47,12 @@ class OverrideTrials:
     def _run_trial(self, value: str) -> list[ReportedFinding] | None:
         """Run the checks with a `--set` value, and return the new or worse findings, or None if it is invalid."""
         if self._before is None:
-            self._before = {finding.fingerprint: finding for finding in _run_checks(self._request)}
+            self._before = _run_checks(self._request)
         try:
             after = _run_checks(self._request_with(value))
         except UsageError:
             return None
-        worse = [finding for finding in after if is_worse(finding, self._before.get(finding.fingerprint))]
+        worse = added_by_advice(after, self._before)
         is_invalid = any(finding.code.startswith("MAN") and finding.severity == ERROR for finding in worse)
         return None if is_invalid else _outage_findings(worse)
 
@@ -76,12 +80,14 @@ class CheckRuns:
         return CheckRuns(replace(self._request, select=tuple(sorted(codes)), extend_select=()))
 
 
-def is_worse(after: ReportedFinding, before: ReportedFinding | None) -> bool:
-    """Return whether a finding is new, more severe, or has an exposure that is over 1% higher."""
-    return before is None or after.severity > before.severity or (after.exposure or 0) > 1.01 * (before.exposure or 0)
+def added_by_advice(after: Iterable[ReportedFinding], before: Iterable[ReportedFinding]) -> list[ReportedFinding]:
+    """Return the findings that are new or worse with an advised value."""
+    # Someone follows this advice in an incident, and no review comes between. So any sign of harm counts.
+    is_harmed = partial(is_worse, tolerance=1.01, even_if_milder=True, unknown_exposure=0)
+    return new_or_worse(after, before, is_harmed)
 
 
-def _run_checks(request: Request) -> Iterable[ReportedFinding]:
+def _run_checks(request: Request) -> Sequence[ReportedFinding]:
     registry = load_registry(deferred=True)
     request, sources = read_with_others(request)
     return check_sources(sources, request, settings_finder(request, registry), registry).findings

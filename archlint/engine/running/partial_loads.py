@@ -17,9 +17,9 @@ from archlint.analysis.load.known_load import KnownLoad, assumed_load, calls_wit
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import (
     FindingKey,
+    added_by_reading,
     finding_key,
     merge_findings,
-    new_or_worse,
     only_in_harsher_reading,
     with_assumption,
     with_harsher_reading,
@@ -57,7 +57,7 @@ def with_partial_loads(outcomes: Outcomes, analyses: Analyses, run: Run, *, with
         known_outcomes = run(
             grows_with_load, analyses.under(KnownLoad(load.systems, {})), _reads_load_of(partly_loaded)
         )
-        proven = [_as_lower_bound(raised) for raised in new_or_worse(known_outcomes.raised, outcomes.raised)]
+        proven = [_as_lower_bound(raised) for raised in added_by_reading(known_outcomes.raised, outcomes.raised)]
         outcomes = merge_findings(outcomes, proven, known_outcomes)
     assumed = assumed_load(load)
     if assumed.shares or assumed.forwards or load.open_links:
@@ -75,14 +75,14 @@ def _add_findings_of_frequent_calls(outcomes: Outcomes, analyses: Analyses, leas
     busier = {part for part in analyses.load.solution.handled if most.at_least(part) > least.at_least(part)}
     if not busier:
         return outcomes
-    from archlint.engine.running.frequent_calls import name_both_rates  # few systems have such a call
+    from archlint.engine.running.frequent_calls import explain_with_both_call_rates  # few systems have such a call
 
     rerun = run(grows_with_load, analyses.under(most), _reads_load_of(busier))
     risks = []
     for raised in only_in_harsher_reading(outcomes, rerun):
         calls = most.frequent_before(_components_with_relevant_load(raised.subject))
         if calls and raised.severity >= WARNING:
-            risks.append(name_both_rates(raised, calls, least, most))
+            risks.append(explain_with_both_call_rates(raised, calls, least, most))
     return with_harsher_reading(outcomes, rerun, risks)
 
 

@@ -8,13 +8,15 @@ from archlint.engine.acceptance.admission import admit_all
 from archlint.engine.acceptance.suppression import recount_findings
 from archlint.engine.between_systems import link_towards, subject_of
 from archlint.engine.configuration.settings import SettingsOf
-from archlint.engine.linting import Linked, check_linked, link_files
+from archlint.engine.linting import check_linked
 from archlint.engine.places import place_of_field
 from archlint.engine.registry import Registry
 from archlint.engine.request import Request
 from archlint.engine.results import Report, ReportedFinding
+from archlint.engine.running.worse import is_worse
 from archlint.engine.teams.moving import is_their_own_matter, moved, with_other_teams
 from archlint.engine.teams.own_acceptances import OwnAcceptances, ways_between
+from archlint.engine.trials import Linked, link_files
 from archlint.manifest.loading import Loaded, load
 from archlint.plugin import WARNING
 from archlint.records import replace
@@ -83,10 +85,10 @@ def _without_own(linked: Linked) -> Iterator[Loaded]:
 
 def _concerns_own(finding: ReportedFinding, alone: ReportedFinding | None, own_files: set[str]) -> bool:
     """Return whether the own systems cause the finding, add to it, or suffer from it. `alone` is it without them."""
-    if alone is None or finding.severity > alone.severity:
+    # No team has accepted the own share of another's risk, so any share counts.
+    if alone is None or is_worse(finding, alone, tolerance=_SAME_EXPOSURE, even_if_milder=True, unknown_exposure=0):
         return True
-    has_more_load = (finding.exposure or 0) > _SAME_EXPOSURE * (alone.exposure or 0)
-    return has_more_load or any(related.file in own_files for related in finding.related)
+    return any(related.file in own_files for related in finding.related)
 
 
 def _at_link(

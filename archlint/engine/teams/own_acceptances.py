@@ -7,16 +7,16 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import PLACEHOLDER
-from archlint.engine.acceptance.suppression import has_worsened
 from archlint.engine.between_systems import full_name, needed_by, subject_of, ways_towards
 from archlint.engine.fingerprint import route_steps
 from archlint.engine.places import route_of
 from archlint.engine.results import ReportedFinding, Suppressed
+from archlint.engine.running.worse import has_worsened
 from archlint.system.elements import Component, Element, Flow, System
 from archlint.system.suppressions import Ignore, Waiver
 
 if TYPE_CHECKING:
-    from archlint.engine.linting import Linked
+    from archlint.engine.trials import Linked
 
 _LINKS = ("calls", "publishes", "consumes", "depends_on")
 
@@ -41,7 +41,7 @@ def waivers_of(finding: ReportedFinding, ways: Sequence[Element], today: datetim
             yield waiver
 
 
-def suppression_by(waiver: Waiver) -> Suppressed:
+def waiver_as_suppression(waiver: Waiver) -> Suppressed:
     spec = waiver.spec
     return Suppressed("waiver", spec.reason, str(spec.until), at=spec.at, owner=spec.owner or "")
 
@@ -62,7 +62,7 @@ class OwnAcceptances:
         subject = subject_of(finding, self._linked.workspace)
         ways = ways_between(system, subject)
         for waiver in waivers_of(finding, ways, self._linked.analyses.today):
-            return suppression_by(waiver)
+            return waiver_as_suppression(waiver)
         name = full_name(subject) if subject else finding.system
         for ignore in ignores:
             if ignore.reason.startswith(f"{name}:") or self._is_on_the_way(ignore, ways, finding, system):

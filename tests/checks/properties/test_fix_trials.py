@@ -24,19 +24,20 @@ from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import edited
 from archlint.engine.acceptance.admission import admit_all
 from archlint.engine.causes import distinct_findings
-from archlint.engine.comparing.matching.risks import is_milder_for_one_instance, is_worse
+from archlint.engine.comparing.matching.risks import is_milder_for_one_instance, is_worse_for_gate
 from archlint.engine.comparing.one_production import compare
 from archlint.engine.configuration.settings import uniform_settings
 from archlint.engine.fixes.stage import with_tried_fixes
 from archlint.engine.fixes.trials import with_values
-from archlint.engine.fixes.values import UnfitValueError
-from archlint.engine.linting import Trial, check_linked, link_files, load_and_link
+from archlint.engine.linting import check_linked, load_and_link
 from archlint.engine.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.registration import load_registry
 from archlint.engine.registry import Registry
 from archlint.engine.request import Request
 from archlint.engine.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding
+from archlint.engine.running.advised_values import UnfitValueError
 from archlint.engine.session import check_side
+from archlint.engine.trials import Trial, link_files
 from archlint.files.discovery import Source
 from archlint.manifest.loading import Loaded
 from archlint.manifest.routes import RouteError, parse_route, resolve
@@ -232,7 +233,7 @@ class Fixture:
             return True
         # The gate cannot be asked about deployment files here.
         # tests/engine/fixes/test_fixes_are_followed.py shows that it lets this pass.
-        return is_worse(risk, self.before[risk.fingerprint]) and not is_milder_for_one_instance(risk, fixed)
+        return is_worse_for_gate(risk, self.before[risk.fingerprint]) and not is_milder_for_one_instance(risk, fixed)
 
 
 def is_named_next_step(risk: ReportedFinding, alternative: ReportedAlternative) -> bool:

@@ -23,7 +23,7 @@ CACHE = {"strategy": "read-through", "hit_ratio": "50%", "ttl": "5m"}
 class Chain:
     """A system under construction. Its work is at the service `at`, and came by `topic`, or else as a request.
 
-    `factor` is how often that service works for one request of a flow. `sends` has each call and publish with its topic.
+    `factor` is how often that service works for one request. `sends` has each call and publish with its topic.
     """
 
     def __init__(self, entry, flows):
@@ -158,7 +158,7 @@ def test_an_in_that_names_all_the_work_changes_no_result(flows, seed, ask):
 
 
 def two_ends(draw, chain):
-    """Add a write to `store` for the flow order, and one to `annex` for audit: by their flows, or by a topic for each."""
+    """Add a write to `store` for the flow order, and one to `annex` for audit: by their flows, or by two topics."""
     jobs = {"store": "order", "annex": "audit"}
     if draw.random() < 0.5:
         topics = {store: chain.queue(f"for-{store}") for store in jobs}

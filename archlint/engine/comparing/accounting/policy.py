@@ -8,9 +8,10 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import PLACEHOLDER
 from archlint.engine.acceptance.suppression import recount_findings
+from archlint.engine.comparing.accepting.new_ignores import added_waivers
 from archlint.engine.comparing.accounting.dropped_plugins import dropped_plugins, edited_configurations
 from archlint.engine.comparing.accounting.switched_off import Easing, find_easings
-from archlint.engine.comparing.deciding.older_acceptances import accepted_name
+from archlint.engine.comparing.deciding.acceptances import accepted_name
 from archlint.engine.comparing.edits.lines import ChangedFile
 from archlint.engine.fingerprint import fingerprint
 from archlint.engine.plugins import find_entry_points
@@ -49,7 +50,7 @@ def with_policy_changes(
     required = {easing.check.code: easing for easing in reversed(easings) if _is_required(easing) and easing.check}
     warnings = [_warning(required[code], changed, compared, request) for code in sorted(required)]
     waived = {name for warning in warnings if warning.suppressed for name in (warning.code, warning.name)}
-    kept = (finding for finding in report.findings if not _calls_unused(finding, waived))
+    kept = (finding for finding in report.findings if not _is_about_unused_waiver(finding, waived))
     findings = tuple(sorted((*kept, *warnings), key=lambda finding: finding.order))
     since = replace(report.since, switched_off=tuple(_sentences(easings)))
     if missing := set(dropped).difference(entry.distribution for entry in find_entry_points()):
@@ -67,7 +68,7 @@ def _is_required(easing: Easing) -> bool:
     return Trait.NOT_IGNORABLE in check.traits and check.severity >= WARNING
 
 
-def _calls_unused(finding: ReportedFinding, checks: Container[str]) -> bool:
+def _is_about_unused_waiver(finding: ReportedFinding, checks: Container[str]) -> bool:
     """Return whether the finding says that a waiver of one of these checks matches no finding."""
     is_of_waiver = Trait.UNUSED_ACCEPTANCE in finding.traits and finding.path.startswith("waivers")
     return is_of_waiver and accepted_name(finding) in checks
@@ -137,10 +138,9 @@ def _new_waiver(check: Check, compared: Compared, request: Request) -> Suppresse
         return None
     for name in compared.after.report.scope.own_sites:
         old, new = (side.versions.get(name) for side in (compared.before, compared.after))
-        for waiver in new.data.get("waivers", ()) if new and name in compared.after.report.scope.systems else ():
-            is_new = old is None or waiver not in old.data.get("waivers", ())
-            is_whole = waiver["check"] in (check.code, check.name) and "path" not in waiver
-            is_filled_in = waiver.get("owner") and waiver.get("reason") not in (None, PLACEHOLDER)
-            if is_new and is_whole and is_filled_in and str(waiver.get("until", "")) >= request.today.isoformat():
+        if new is None or name not in compared.after.report.scope.systems:
+            continue
+        for waiver in added_waivers(old, new, request.today):
+            if waiver["check"] in (check.code, check.name) and "path" not in waiver and "reason" in waiver:
                 return Suppressed("waiver", without_credentials(waiver["reason"]), str(waiver["until"]), is_new=True)
     return None

@@ -76,12 +76,12 @@ class EditList:
         route = format_route(edit.shown_at.path, version.merged)
         file, line = self._line(change)
         return ListedEdit(
-            kind=_kind(change),
+            kind=_kind(change.old, change.new, "changed"),
             system=edit.pair.name,
             path=route,
             noun=owner.noun,
             owner=label_of(owner, version),
-            field=route.removeprefix(format_route(owner.path, version.merged)).removeprefix(".") or _bare(owner),
+            field=route.removeprefix(format_route(owner.path, version.merged)).removeprefix(".") or _section_key(owner),
             before=_shown(change.old) if change.old else None,
             after=_shown(change.new) if change.new else None,
             file=file,
@@ -113,7 +113,7 @@ class EditList:
         version = pair.new or pair.old
         if version is None or not version.is_written or (pair.old and pair.new and pair.old_name == pair.name):
             return
-        kind = _kind_of_system(pair)
+        kind = _kind(pair.old, pair.new, "renamed")
         before, after = (pair.old_name, pair.name) if kind == "renamed" else (None, None)
         file, line = (pair.new and pair.new.line_of(("system", "name"))) or (version.document.name, 1)
         yield ListedEdit(kind, pair.name, "system", "system", pair.name, "", before, after, file, line)
@@ -195,19 +195,13 @@ def _excuses_of(added: JudgedEdit) -> Iterator[JudgedEdit]:
             yield replace(added, change=change, effect=effect)
 
 
-def _kind(change: ChangedField) -> EditKind:
-    if change.old is None:
+def _kind(old: object, new: object, with_both: EditKind) -> EditKind:
+    if old is None:
         return "added"
-    return "gone" if change.new is None else "changed"
+    return "gone" if new is None else with_both
 
 
-def _kind_of_system(pair: Pair) -> EditKind:
-    if pair.old is None:
-        return "added"
-    return "gone" if pair.new is None else "renamed"
-
-
-def _bare(owner: Owner) -> str:
+def _section_key(owner: Owner) -> str:
     """Return the key of a section without names that is edited as a whole, and "" for any other owner."""
     return owner.kind if len(owner.path) == 1 else ""
 
