@@ -1,5 +1,7 @@
-"""The version of archlint, alone in its module so that asking for it imports nothing."""
+"""The name and the version of archlint, alone in their module so that asking for them imports nothing."""
 
+BUILT_IN = "archlint"
+"""The distribution of the built-in checks."""
 VERSION = "0.1.0"
 PLUGIN_API = "1.4"
 """The version of `archlint.plugin`. A removal or change raises the major number, an addition the minor."""

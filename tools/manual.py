@@ -7,7 +7,7 @@ import runpy
 from collections.abc import Iterator
 from pathlib import Path
 
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.importers.selection.rules import CONFIGURED, RULES
 from archlint.knowledge.guides.reading import source
 from archlint.report.pages.fields import Field, manifest_fields, parts_of, route_without_names

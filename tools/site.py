@@ -15,9 +15,9 @@ from typing import Any
 import yaml
 
 from archlint.cli.topics import explain_topic
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.known_checks.registry import Registry
 from archlint.engine.registration import load_registry
-from archlint.engine.registry import Registry
 from archlint.knowledge.blocks.block import LAYERS
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.incidents import incidents

@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from archlint.engine.acceptance.absence import Search
     from archlint.engine.acceptance.baseline import Baseline
     from archlint.engine.acceptance.baseline_update import Comparison, Update
-    from archlint.engine.results import Report
+    from archlint.engine.findings.results import Report
     from archlint.engine.session import Request
 
 F = TypeVar("F", bound=Callable[..., Any])

@@ -47,8 +47,8 @@ from archlint.report import FORMATS, TEXT_FORMATS, RenderOptions, render
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
+    from archlint.engine.findings.results import Report
     from archlint.engine.request import Request
-    from archlint.engine.results import Report
     from archlint.queries.changes import ChangedFigures
 
 PROFILES = ("starter", "standard", "strict")
@@ -333,7 +333,7 @@ def _changed_figures(request: Request, report: Report) -> ChangedFigures:
 
 def _fixable_errors(request: Request, report: Report) -> int:
     """Return how many errors `--fix` would correct; 0 if the run has not judged manifests as they are in files."""
-    from archlint.engine.manifest_errors import MANIFEST_ERRORS
+    from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 
     is_as_written = request.stdin is None and request.stand_in is None and not report.assumptions
     if not is_as_written or not any(finding.code in MANIFEST_ERRORS for finding in report.findings):
@@ -393,7 +393,7 @@ def _show_settings_or_files(request: Request, settings: RunSettings, show_settin
 
 def _show_accepted(request: Request, settings: RunSettings, color: str) -> int:
     """Print the register. Where a manifest has errors or a check fails, print these too: the register is not whole."""
-    from archlint.engine.manifest_errors import MANIFEST_ERRORS
+    from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
     from archlint.report.accepted_risks import register_as_json, register_as_text
 
     with progress("checking"):

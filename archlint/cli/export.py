@@ -22,7 +22,7 @@ from archlint.phrases import listed
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.other_systems import AcceptedRisk
+    from archlint.engine.findings.other_systems import AcceptedRisk
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
     from archlint.knowledge.catalogue import Catalogue

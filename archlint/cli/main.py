@@ -88,7 +88,8 @@ def _show_version(context: click.Context, option: click.Parameter, is_requested:
     """Print the versions of archlint and its plug-ins, without importing any plug-in, and exit."""
     if not is_requested or context.resilient_parsing:
         return
-    from archlint.engine.plugins import BUILT_IN, find_entry_points
+    from archlint.engine.known_checks.plugins import find_entry_points
+    from archlint.version import BUILT_IN
 
     plugin_labels = dict.fromkeys(entry.label for entry in find_entry_points() if entry.distribution != BUILT_IN)
     for label in (f"archlint {VERSION}", *plugin_labels):
@@ -139,7 +140,7 @@ def main(arguments: Sequence[str]) -> int:
         if isinstance(error, OSError) and error.errno in _NO_SPACE:
             return _usage_error(f"error: cannot write the output: {error.strerror}")
         from archlint.cli.crash import crash_report
-        from archlint.engine.dependencies import broken_dependency
+        from archlint.cli.dependencies import broken_dependency
 
         if message := broken_dependency(error):
             return _usage_error(visible(f"error: {message}"))

@@ -29,9 +29,9 @@ from archlint.files.boundary import refuse_link_out
 from archlint.files.errors import NoManifestError
 
 if TYPE_CHECKING:
+    from archlint.engine.findings.results import Report
     from archlint.engine.loading import LoadedWorkspace
     from archlint.engine.request import Request
-    from archlint.engine.results import Report
     from archlint.plugin import Severity
 
 STANDARD_INPUT = "-"

@@ -20,7 +20,7 @@ from archlint.files.tree import DISK, Tree
 from archlint.records import dataclass
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Report
+    from archlint.engine.findings.results import Report
     from archlint.files.gitignore import Rules
     from archlint.files.revision import Revision
     from archlint.knowledge.metrics.mapping import MetricMapping

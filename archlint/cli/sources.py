@@ -20,7 +20,7 @@ from archlint.report.style import visible
 
 if TYPE_CHECKING:
     from archlint.editing.questions import Question
-    from archlint.engine.results import Report
+    from archlint.engine.findings.results import Report
     from archlint.engine.session import Request
     from archlint.files.revision import Revision
     from archlint.importers.importing import Asked, Imported

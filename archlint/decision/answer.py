@@ -36,8 +36,8 @@ from archlint.decision.search import ScoredPlan, Search
 from archlint.decision.validation import Verdict, key_verdicts, unproven_requirements, verdicts_of
 from archlint.decision.workload import USUAL_DATA
 from archlint.decision.writing import flow_style, manifest_text
+from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.request import Request
-from archlint.engine.results import Report, ReportedFinding
 from archlint.engine.session import run
 from archlint.manifest.routes import format_route
 from archlint.plugin import ERROR, WARNING

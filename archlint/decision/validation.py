@@ -30,7 +30,7 @@ from archlint.decision.questions import open_assumptions
 from archlint.decision.sizing import count_after_loss
 from archlint.decision.storage import has_disks
 from archlint.decision.workload import KNOWN_DOMAINS
-from archlint.engine.results import Report
+from archlint.engine.findings.results import Report
 from archlint.plugin import ERROR
 from archlint.queries.obligations.guarantees import guarantees
 from archlint.records import dataclass

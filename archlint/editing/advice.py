@@ -13,7 +13,7 @@ from itertools import pairwise
 from archlint.editing.edits import Edit
 from archlint.editing.insertion import Insertions
 from archlint.editing.removal import removals
-from archlint.engine.results import ReportedAlternative, ReportedFinding
+from archlint.engine.findings.results import ReportedAlternative, ReportedFinding
 from archlint.engine.running.advised_values import UnfitValueError, fields_of, with_fields
 from archlint.importers.drafting.data import Finished
 from archlint.manifest.overrides import REMOVE

@@ -9,10 +9,10 @@ from archlint.editing.copies import without_copies
 from archlint.editing.edits import Edit, span_of, with_edits
 from archlint.editing.typos import proofread, without_typos
 from archlint.engine.acceptance.ignores import manifest_line
-from archlint.engine.drafts import Drafts
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import Report, ReportedFinding
+from archlint.engine.live.drafts import Drafts
 from archlint.engine.request import Request
-from archlint.engine.results import Report, ReportedFinding
 from archlint.engine.texts import load_sources
 from archlint.files.discovery import Source
 from archlint.files.live_manifests import is_live

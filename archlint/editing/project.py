@@ -15,9 +15,9 @@ from archlint.editing.figures import figures_of
 from archlint.editing.fixes import Fix, fixes_of_copies, fixes_of_ignores, fixes_of_typos
 from archlint.editing.merging import MergeError
 from archlint.editing.names import Occurrence, Symbol, definitions, occurrences, system_of
+from archlint.engine.findings.results import RelatedPlace, Report, ReportedFinding
 from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
-from archlint.engine.results import RelatedPlace, Report, ReportedFinding
 from archlint.engine.session import run
 from archlint.engine.texts import read_sources
 from archlint.files.discovery import Source, read_source

@@ -17,8 +17,8 @@ from archlint.editing.edits import Edit
 from archlint.editing.names import Occurrence
 from archlint.editing.positions import Positions
 from archlint.editing.project import Project
+from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.request import Imports, Request
-from archlint.engine.results import ReportedFinding
 from archlint.files.discovery import Source, display_name, is_manifest
 from archlint.files.errors import UsageError
 from archlint.manifest.text.problems import Place

@@ -8,8 +8,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from archlint.editing.corrections import edit_for
 from archlint.editing.edits import Edit, with_edits
 from archlint.editing.reading_back import loses_nothing
-from archlint.engine.drafts import Drafts
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.live.drafts import Drafts
 from archlint.engine.request import Request
 from archlint.engine.texts import load_sources
 from archlint.files.discovery import Source

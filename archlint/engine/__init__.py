@@ -1,12 +1,12 @@
 """Runs the checks on manifests and deployment files, and builds the report.
 
-docs/contributing/architecture.md lists the stages.
+docs/contributing/architecture.md lists the stages and the folders.
 The engine meets checks only through the registry, and knows none by its code: it asks a check or a finding for its
 traits (`archlint/traits.py`). `tests/engine/test_no_codes.py` holds that.
 
 - The runner wraps each `Finding` as `Raised`, with its check. Pydantic would lose positions, so a finding names a
-  route, which `places.py` turns into a line and a column. If the field is not stated, that is the place of its nearest
-  stated ancestor. Columns count code points from 1.
+  route, which `findings/places.py` turns into a line and a column. If the field is not stated, that is the place of its
+  nearest stated ancestor. Columns count code points from 1.
 - Objects and resources of deployment files get the form of elements (`running/file_checks.py`). They are checked once
   for each revision, and raise no questions.
 - Drafted findings get their fingerprints by address (`live/identity.py`), because a drafted name depends on its
@@ -16,7 +16,7 @@ traits (`archlint/traits.py`). `tests/engine/test_no_codes.py` holds that.
 - MAN001 to MAN006 are never accepted.
 
 Findings are sorted by severity. Then mistakes (two facts that contradict each other) come before choices. Then follow
-`priority.py`, the harm, and the number of components that depend on the place. On one path that gives this order:
+`findings/priority.py`, the harm, and the number of components that depend on the place. On one path that gives:
 
 - most requests fail today or within a month;
 - each timeout or crash can damage data, then each peak overloads;

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Report, ReportedFinding
+    from archlint.engine.findings.results import Report, ReportedFinding
 
 CLEAN = 0
 FINDINGS = 1

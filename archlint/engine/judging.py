@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.memo import remembering
 from archlint.analysis.requests.paths import with_callers
-from archlint.engine.priority import count_dependants, reach
-from archlint.engine.results import Fault
+from archlint.engine.findings.priority import count_dependants, reach
+from archlint.engine.findings.results import Fault
 from archlint.engine.running.outcomes import Outcomes, Raised, in_fixed_order
 from archlint.engine.running.partial_loads import grows_with_load, with_partial_loads
 from archlint.engine.running.profiles import apply_profile, cap_assumed_findings, profile_for

@@ -11,20 +11,20 @@ from archlint.analysis.analyses import Analyses
 from archlint.engine.acceptance.admission import Admits, admit_all
 from archlint.engine.asking.questions import Questions
 from archlint.engine.configuration.settings import SettingsOf
-from archlint.engine.drafts import Drafts
+from archlint.engine.findings.results import Report
+from archlint.engine.findings.scope import group_by_system
 from archlint.engine.judging import SystemChecker
-from archlint.engine.offers import with_offers_as_info
-from archlint.engine.possible_fixes import with_possible_fixes
-from archlint.engine.registry import Registry
-from archlint.engine.reporting import build_report
+from archlint.engine.known_checks.registry import Registry
+from archlint.engine.live.drafts import Drafts
+from archlint.engine.reporting.building import build_report
+from archlint.engine.reporting.offers import with_offers_as_info
+from archlint.engine.reporting.possible_fixes import with_possible_fixes
+from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, without_limits
 from archlint.engine.request import Request
-from archlint.engine.results import Report
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS, may_accept_findings
-from archlint.engine.scope import group_by_system
 from archlint.engine.texts import load_sources, validate_extension_blocks
 from archlint.engine.trials import Linked, Trial, analyses_without_figures, link_files
-from archlint.engine.uncompared_ceilings import uncompared_ceilings, without_limits
 from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
 from archlint.files.log import stage
@@ -134,7 +134,7 @@ def _reach_of_change(analyses: Analyses, request: Request) -> Callable[[Element]
     """Return which elements the gate checks among other teams' systems, or None if a run checks all."""
     if request.revision is None or not request.others.copies:
         return None
-    from archlint.engine.reach_of_change import find_reached
+    from archlint.engine.running.reach_of_change import find_reached
 
     return find_reached(analyses.systems, request.others.used)
 

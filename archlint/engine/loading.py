@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
+from archlint.engine.findings.results import Report
 from archlint.engine.linting import load_and_link
 from archlint.engine.registration import load_registry
-from archlint.engine.reporting import build_report
+from archlint.engine.reporting.building import build_report
 from archlint.engine.request import Request, settings_finder
-from archlint.engine.results import Report
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.teams.accounting import with_others_named, without_findings_in_copies
 from archlint.engine.teams.reading import read_with_others

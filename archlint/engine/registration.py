@@ -6,15 +6,22 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from types import ModuleType
 
-from archlint.engine.plugins import BUILT_IN, EntryPoint, PluginError, configuration_of, find_entry_points, load_modules
-from archlint.engine.registry import Registry, reserved
-from archlint.engine.results import Fault
+from archlint.engine.findings.results import Fault
+from archlint.engine.known_checks.plugins import (
+    EntryPoint,
+    PluginError,
+    configuration_of,
+    find_entry_points,
+    load_modules,
+)
+from archlint.engine.known_checks.registry import Registry, reserved
 from archlint.engine.running.deferral import deferred_checks
 from archlint.extension import Extension
 from archlint.files.files import Files
 from archlint.files.tree import DISK
 from archlint.plugin import Check
 from archlint.records import dataclass, field
+from archlint.version import BUILT_IN
 
 
 def load_registry(

@@ -8,16 +8,16 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.configuration.settings import CommandLine, SettingsFinder, verify_required_plugins
-from archlint.engine.other_systems import NO_OTHERS, Others
+from archlint.engine.findings.other_systems import NO_OTHERS, Others
+from archlint.engine.known_checks.selection import Layer, split_selectors
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
-from archlint.engine.selection import Layer, split_selectors
 from archlint.files.discovery import STANDARD_INPUT, Source
 from archlint.files.tree import DISK, Tree
 from archlint.records import dataclass, field, replace
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.search import Configurations
-    from archlint.engine.registry import Registry
+    from archlint.engine.known_checks.registry import Registry
     from archlint.files.gitignore import Rules
     from archlint.files.inventory import ProductionPair
     from archlint.files.revision import Revision

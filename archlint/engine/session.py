@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING
 from archlint.engine.acceptance.admission import Admits, admit_all
 from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.exit_codes import exit_code
+from archlint.engine.findings.other_systems import ACCEPTED, NO_OTHERS
 from archlint.engine.fixes.stage import with_tried_fixes
 from archlint.engine.linting import check_linked, check_sources, load_and_link
-from archlint.engine.other_systems import ACCEPTED, NO_OTHERS
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request, settings_finder
 from archlint.engine.teams.links import all_stand_alone
@@ -31,8 +31,8 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.edits.edited_sides import SideChecker
     from archlint.engine.comparing.loading.sides import Side
     from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.registry import Registry
-    from archlint.engine.results import Report
+    from archlint.engine.findings.results import Report
+    from archlint.engine.known_checks.registry import Registry
     from archlint.files.discovery import Source
 
 __all__ = ["Request", "check_sources", "exit_code", "names_of", "run", "settings_finder"]
@@ -259,7 +259,7 @@ def _apply_baselines(baselines: Sequence[Baseline], report: Report, request: Req
     from archlint.engine.acceptance.accepted import add_acceptance_evidence
     from archlint.engine.acceptance.baseline_match import BaselineMatch
     from archlint.engine.acceptance.suppression import suppressed
-    from archlint.engine.scope import includes_folder
+    from archlint.engine.findings.scope import includes_folder
 
     paths = searched_paths(request.paths, request.stdin_filename)
     matching = [

@@ -7,11 +7,11 @@ from functools import lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from archlint.engine.drafts import Drafts
-from archlint.engine.other_systems import DRAFTED
-from archlint.engine.registry import Registry
+from archlint.engine.findings.other_systems import DRAFTED
+from archlint.engine.findings.results import Fault
+from archlint.engine.known_checks.registry import Registry
+from archlint.engine.live.drafts import Drafts
 from archlint.engine.request import Request
-from archlint.engine.results import Fault
 from archlint.files.discovery import (
     STANDARD_INPUT,
     UNNAMED_INPUT,
@@ -170,6 +170,6 @@ def validate_extension_blocks(files: list[Loaded], registry: Registry) -> tuple[
     """Return the files with the schema problems of their `x-` blocks, and a fault for each unusable schema."""
     if not registry.extensions or not any(loaded.document.extensions for loaded in files):
         return files, ()
-    from archlint.engine.extensions import validate_blocks
+    from archlint.engine.known_checks.extensions import validate_blocks
 
     return validate_blocks(files, registry)

@@ -15,18 +15,18 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.filling import read_settings
-from archlint.engine.drafts import Drafts
 from archlint.engine.judging import SystemChecker, all_checks
-from archlint.engine.reporting import Checked
+from archlint.engine.live.drafts import Drafts
+from archlint.engine.reporting.building import Checked
 from archlint.manifest.loading import Loaded, load_document
 from archlint.records import dataclass, field, replace
 from archlint.system.workspace import Workspace, link
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.registry import Registry
+    from archlint.engine.findings.results import Fault
+    from archlint.engine.known_checks.registry import Registry
     from archlint.engine.request import Request
-    from archlint.engine.results import Fault
     from archlint.engine.running.outcomes import Outcomes
     from archlint.knowledge.catalogue import Catalogue
     from archlint.manifest.load_multiplier import LoadMultiplier

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Mapping, Sequence
 
 from archlint.analysis.costs.system_costs import FlowCost
+from archlint.engine.findings.listed_edits import ListedEdit
+from archlint.engine.findings.results import Since
 from archlint.engine.linting import load_and_link
-from archlint.engine.listed_edits import ListedEdit
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request
-from archlint.engine.results import Since
 from archlint.engine.session import both_sides
 from archlint.engine.trials import Linked
 from archlint.files.discovery import Source

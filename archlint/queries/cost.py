@@ -9,7 +9,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.costs.charges import Charge, ComponentCost
 from archlint.analysis.costs.system_costs import FlowCost, SystemCost
 from archlint.analysis.geography.transfer import Transfer
-from archlint.engine.places import route_of
+from archlint.engine.findings.places import route_of
 from archlint.knowledge.planning.regions import LIST_REGIONS, factor_of
 from archlint.queries.headroom import Headroom
 from archlint.queries.walls import CapacityLimit

@@ -5,9 +5,9 @@ from __future__ import annotations
 import datetime
 from collections.abc import Sequence
 
+from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.live.ignoring import comments_in
 from archlint.engine.request import STAND_IN_MANIFEST, FromFiles, Imports, with_files
-from archlint.engine.results import Report, ReportedFinding
 from archlint.engine.session import Request, run
 from archlint.files.discovery import Source
 from archlint.importers.importing import Asked, Imported

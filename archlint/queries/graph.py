@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Literal, TypeAlias
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.supplies import share_used
 from archlint.analysis.values import Known
-from archlint.engine.causes import distinct_findings
-from archlint.engine.results import Report, ReportedFinding
+from archlint.engine.findings.results import Report, ReportedFinding
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import ERROR, WARNING
 from archlint.records import dataclass, replace
 from archlint.system.elements import Call, Caller, Client, Component, Dependency, DependsOn, Outside, Topic

@@ -11,7 +11,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.limits.disks import disk_use, is_enlarged
 from archlint.analysis.limits.growth import after, figures_date, month_name
 from archlint.analysis.values import Known
-from archlint.engine.places import route_of
+from archlint.engine.findings.places import route_of
 from archlint.engine.request import Request
 from archlint.plugin import ERROR
 from archlint.queries.trials import OverrideTrials

@@ -30,7 +30,7 @@ from archlint.analysis.technology import is_proxy
 from archlint.analysis.timing.balancers import as_balancer, balancers_before
 from archlint.analysis.unhandled_messages import Unhandled
 from archlint.analysis.values import Known, Unknown
-from archlint.engine.places import route_of
+from archlint.engine.findings.places import route_of
 from archlint.plugin import show
 from archlint.records import dataclass
 from archlint.system.elements import (

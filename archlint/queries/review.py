@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.cascades.cascade import Loss
+from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.request import Request
-from archlint.engine.results import Report, ReportedFinding
 from archlint.queries.cost import Cost, cost, with_full_resources
 from archlint.queries.graph import Graph, graph, part_of, with_finding_counts, with_usage_of_limits
 from archlint.queries.headroom import MAX_MULTIPLE, Headroom, headroom, with_tried_values

@@ -17,7 +17,7 @@ from archlint.analysis.load.breakers import FEW
 from archlint.analysis.load.waiting import requests_making
 from archlint.analysis.timing.slow_targets import rounds, tries_of_slow
 from archlint.analysis.values import Known
-from archlint.engine.places import route_of
+from archlint.engine.findings.places import route_of
 from archlint.manifest.formatting import rounded_down
 from archlint.plugin import show
 from archlint.queries.trials import OverrideTrials

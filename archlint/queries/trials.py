@@ -6,14 +6,14 @@ from collections.abc import Iterable, Sequence
 from functools import partial
 
 from archlint.analysis.analyses import Analyses
+from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.linting import check_sources
 from archlint.engine.loading import load_workspace
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request, settings_finder
-from archlint.engine.results import ReportedFinding
+from archlint.engine.running.trial_budget import FOR_ADVICE, TrialBudget
 from archlint.engine.running.worse import is_worse, new_or_worse
 from archlint.engine.teams.reading import read_with_others
-from archlint.engine.trial_budget import FOR_ADVICE, TrialBudget
 from archlint.files.errors import UsageError
 from archlint.plugin import ERROR, INFO
 from archlint.records import replace

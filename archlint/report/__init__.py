@@ -11,7 +11,7 @@ from archlint.report.style import without_line_commands
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from archlint.engine.results import Report
+    from archlint.engine.findings.results import Report
     from archlint.queries.changes import ChangedFigures
 
 FORMATS: dict[str, str] = {

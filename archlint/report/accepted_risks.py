@@ -13,8 +13,8 @@ from archlint.report.closing import counted, unread_system_lines
 from archlint.report.style import visible, wrapped
 
 if TYPE_CHECKING:
-    from archlint.engine.other_systems import AcceptedRisk
-    from archlint.engine.results import Report
+    from archlint.engine.findings.other_systems import AcceptedRisk
+    from archlint.engine.findings.results import Report
 
 _JSON_KEYS = ("check", "system", "path", "risk", "team", "accepted_in", "owner", "by", "reason", "until", "at")
 

@@ -13,7 +13,7 @@ from archlint.report.findings.not_checked import HEADING, missing_field_lines, n
 from archlint.report.style import paint, visible, wrapped
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Fault, Report, Summary
+    from archlint.engine.findings.results import Fault, Report, Summary
     from archlint.plugin import Severity
     from archlint.report import RenderOptions
 

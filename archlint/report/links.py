@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.engine.results import Report
+from archlint.engine.findings.results import Report
 from archlint.records import replace
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from archlint.engine.results import ReportedFinding
+from archlint.engine.findings.results import ReportedFinding
 from archlint.testing import lint
 
 HEAD = "archlint: 1\nsystem: {name: shop}\n"

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from archlint.engine import exit_codes, session
-from archlint.engine.results import Fault, Report
+from archlint.engine.findings.results import Fault, Report
 from archlint.records import replace
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ import pytest
 
 from archlint.cli.check import FAIL_LEVELS, PROFILES
 from archlint.engine import exit_codes, session
-from archlint.engine.results import Fault, Report
+from archlint.engine.findings.results import Fault, Report
 from archlint.engine.running import profiles
 from archlint.plugin import Severity
 from archlint.report.findings.schema import report_schema

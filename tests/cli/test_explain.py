@@ -10,8 +10,8 @@ import pytest
 
 from archlint.cli import checks
 from archlint.engine import exit_codes
-from archlint.engine.registry import Registry
-from archlint.engine.results import Fault
+from archlint.engine.findings.results import Fault
+from archlint.engine.known_checks.registry import Registry
 from archlint.plugin import WARNING, Check, Finding, Iterator, Options, Service, check
 
 if TYPE_CHECKING:

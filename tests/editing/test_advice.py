@@ -6,7 +6,7 @@ import pytest
 
 from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import edited
-from archlint.engine.results import AdvisedValue, ReportedAlternative, ReportedFinding
+from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding
 from archlint.manifest.text.problems import Place
 from archlint.manifest.text.reader import read
 from archlint.plugin import WARNING

@@ -9,11 +9,12 @@ from pathlib import Path
 import pytest
 
 from archlint import engine
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.registration import load_registry
 from archlint.knowledge import parsing
 
 ENGINE = Path(engine.__file__).parent
+ERRORS = "findings/manifest_errors.py"
 CODE = re.compile(r"\b[A-Z]{3}[0-9]{3}\b")
 ADVICE = ("configuration/keys.py", "LIM005 alone looks ahead: state its `months` under `checks`")
 """A message that tells users where an option is. Nothing is decided by it."""
@@ -46,12 +47,12 @@ def strings():
 
 @pytest.mark.tier("ci")
 def test_the_engine_names_no_check(strings, names_a_check):
-    named = [(file, text) for file, text in strings if file != "manifest_errors.py" and names_a_check(text)]
+    named = [(file, text) for file, text in strings if file != ERRORS and names_a_check(text)]
     assert named == [ADVICE]
 
 
 def test_only_the_errors_of_the_engine_have_their_codes_in_it(strings):
-    codes = [text for file, text in strings if file == "manifest_errors.py" and CODE.fullmatch(text)]
+    codes = [text for file, text in strings if file == ERRORS and CODE.fullmatch(text)]
     assert sorted(codes) == sorted(MANIFEST_ERRORS)
 
 

@@ -13,13 +13,13 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from archlint.engine import exit_codes, session
-from archlint.engine.results import Report
+from archlint.engine.findings.results import Report
 from archlint.engine.session import Request, exit_code
 from archlint.files.errors import UsageError
 from archlint.plugin import Severity
 
 if TYPE_CHECKING:
-    from archlint.engine.registry import Registry
+    from archlint.engine.known_checks.registry import Registry
     from tests.engine.conftest import MakeRegistry
 
 pytestmark = pytest.mark.tier("ci")

@@ -6,7 +6,7 @@ import datetime
 
 import pytest
 
-from archlint.engine.causes import merge_repeats
+from archlint.engine.reporting.causes import merge_repeats
 from archlint.engine.session import Request
 from archlint.importers.importing import Asked
 from archlint.queries.drafted import check_from

@@ -6,7 +6,7 @@ import datetime
 
 import pytest
 
-from archlint.engine.priority import by_urgency
+from archlint.engine.findings.priority import by_urgency
 from archlint.engine.session import Request
 from archlint.importers.importing import Asked
 from archlint.plugin import INFO

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.causes import distinct_findings
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.session import Request, run
 from archlint.plugin import INFO, WARNING
 

@@ -7,7 +7,7 @@ import datetime
 import pytest
 
 from archlint.analysis.operations.support import runtime_in
-from archlint.engine.causes import distinct_findings
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.session import Request
 from archlint.importers.importing import Asked, import_sources
 from archlint.queries.drafted import check_from

@@ -8,7 +8,7 @@ from typing import Any
 
 import yaml
 
-from archlint.engine.results import Report
+from archlint.engine.findings.results import Report
 from archlint.engine.session import Request, run
 from archlint.testing import TODAY, Mismatch
 

@@ -17,8 +17,8 @@ from typing import Any
 import pytest
 
 from archlint.analysis.analyses import Analyses
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.results import ReportedFinding
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import ReportedFinding
 from archlint.knowledge.catalogue import Catalogue
 from archlint.manifest.loading import load
 from archlint.system.workspace import link

@@ -14,9 +14,9 @@ import pytest
 
 from archlint.engine.acceptance.baseline_file import read_baseline, render_baseline
 from archlint.engine.acceptance.baseline_update import compare, written
-from archlint.engine.plugins import EntryPoint
+from archlint.engine.known_checks.plugins import EntryPoint
+from archlint.engine.known_checks.registry import Registry
 from archlint.engine.registration import load_registry
-from archlint.engine.registry import Registry
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.plugin import (

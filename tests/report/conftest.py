@@ -9,9 +9,7 @@ from typing import Any
 
 import pytest
 
-from archlint.engine.loading import load_workspace
-from archlint.engine.request import Request
-from archlint.engine.results import (
+from archlint.engine.findings.results import (
     ClearRow,
     EvidenceRow,
     Fault,
@@ -24,6 +22,8 @@ from archlint.engine.results import (
     Summary,
     Suppressed,
 )
+from archlint.engine.loading import load_workspace
+from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.manifest.text.problems import Place
 from archlint.plugin import ERROR, INFO, WARNING, Check, Finding, Service, Severity, check

@@ -4,7 +4,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from archlint.engine.results import ReportedFinding, Suppressed
+from archlint.engine.findings.results import ReportedFinding, Suppressed
 from archlint.plugin import Severity
 from archlint.report import RenderOptions, render
 from archlint.report.findings.folding import fold_findings, general_fix, named_place

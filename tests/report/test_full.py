@@ -3,7 +3,15 @@ from __future__ import annotations
 from textwrap import dedent
 from typing import TYPE_CHECKING
 
-from archlint.engine.results import ClearRow, Fault, MissingFields, NotEvaluated, Report, ReportedFinding, Suppressed
+from archlint.engine.findings.results import (
+    ClearRow,
+    Fault,
+    MissingFields,
+    NotEvaluated,
+    Report,
+    ReportedFinding,
+    Suppressed,
+)
 from archlint.plugin import Severity
 from archlint.report import RenderOptions, render
 

@@ -3,7 +3,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from archlint.engine.results import Fault, Report, Suppressed
+from archlint.engine.findings.results import Fault, Report, Suppressed
 from archlint.manifest.text.problems import Place
 from archlint.plugin import Severity
 from archlint.report import RenderOptions, render

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 import jsonschema
 import pytest
 
-from archlint.engine.results import Report, Suppressed
+from archlint.engine.findings.results import Report, Suppressed
 from archlint.plugin import Severity
 from archlint.report import RenderOptions, render
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from archlint.engine.results import Report
+from archlint.engine.findings.results import Report
 from archlint.engine.session import Request, run
 from archlint.report import FORMATS, RenderOptions, render
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import jsonschema
 import pytest
 
-from archlint.engine.results import EvidenceRow, NotEvaluated, Report, ReportedFinding, Suppressed
+from archlint.engine.findings.results import EvidenceRow, NotEvaluated, Report, ReportedFinding, Suppressed
 from archlint.report import RenderOptions, render
 from archlint.report.findings.json_report import json_number
 from archlint.report.findings.schema import FILES, as_text, report_schema

@@ -6,7 +6,7 @@ from xml.etree import ElementTree
 import pytest
 from junitparser import Error, Failure, JUnitXml, TestCase, TestSuite
 
-from archlint.engine.results import Fault, Report, ReportedFinding, Suppressed
+from archlint.engine.findings.results import Fault, Report, ReportedFinding, Suppressed
 from archlint.plugin import Severity
 from archlint.report import RenderOptions, render
 

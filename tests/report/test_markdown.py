@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 from markdown_it import MarkdownIt
 
-from archlint.engine.results import Fault, NotEvaluated, Report, ReportedFinding, Suppressed
+from archlint.engine.findings.results import Fault, NotEvaluated, Report, ReportedFinding, Suppressed
 from archlint.plugin import Severity
 from archlint.report import RenderOptions, render
 from archlint.report.findings.markdown import LARGEST_DETAILS, LARGEST_TABLE, text_of

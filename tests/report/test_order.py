@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.causes import distinct_findings
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.session import Request, run
 from archlint.report import RenderOptions, render
 from archlint.report.findings.ranking import rank_findings

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.causes import distinct_findings
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.queries.review import Review
 from archlint.report.html.markup import EMPTY
 from archlint.report.html.page import page

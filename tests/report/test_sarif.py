@@ -10,9 +10,17 @@ from typing import TYPE_CHECKING, Any
 import jsonschema
 import pytest
 
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import (
+    Fault,
+    NotEvaluated,
+    RelatedPlace,
+    Report,
+    ReportedFinding,
+    Rule,
+    Suppressed,
+)
 from archlint.engine.registration import load_registry
-from archlint.engine.results import Fault, NotEvaluated, RelatedPlace, Report, ReportedFinding, Rule, Suppressed
 from archlint.manifest.text.problems import Place
 from archlint.plugin import Severity
 from archlint.report import RenderOptions, render

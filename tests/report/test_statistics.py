@@ -4,7 +4,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from archlint.engine.results import Suppressed
+from archlint.engine.findings.results import Suppressed
 from archlint.plugin import Severity
 from archlint.report import FORMATS, TEXT_FORMATS, RenderOptions, render
 

@@ -9,8 +9,8 @@ import pytest
 
 from archlint.cli.guard.old_reports import is_report
 from archlint.cli.main import main
-from archlint.engine.causes import distinct_findings
-from archlint.engine.results import Fault, Question, Since
+from archlint.engine.findings.results import Fault, Question, Since
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.session import Request, run
 from archlint.plugin import ERROR, INFO, WARNING
 from archlint.report import TEXT_FORMATS, RenderOptions, render

@@ -13,11 +13,11 @@ from archlint.editing.fixes import fixed
 from archlint.editing.typos import count_fixable_errors
 from archlint.engine import exit_codes
 from archlint.engine.comparing.accepting.spent_ignores import without_spent_ignores
+from archlint.engine.findings.results import Report
+from archlint.engine.known_checks.registry import Registry
 from archlint.engine.linting import check_sources, load_and_link
 from archlint.engine.registration import load_registry
-from archlint.engine.registry import Registry
 from archlint.engine.request import Request, settings_finder
-from archlint.engine.results import Report
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.engine.teams.accounting import without_findings_in_copies
 from archlint.engine.teams.reading import read_with_others

@@ -12,11 +12,11 @@ from archlint.engine.acceptance.baseline import Baseline, Entry
 from archlint.engine.acceptance.baseline_match import BaselineMatch
 from archlint.engine.acceptance.reach import is_inside
 from archlint.engine.acceptance.undecided import UnevaluatedPlaces
-from archlint.engine.fingerprint import COMPONENT, route_steps
-from archlint.engine.reporting import system_name_in
-from archlint.engine.results import Report
-from archlint.engine.scope import includes_folder
-from archlint.engine.sites import Site
+from archlint.engine.findings.fingerprint import COMPONENT, route_steps
+from archlint.engine.findings.results import Report
+from archlint.engine.findings.scope import includes_folder
+from archlint.engine.findings.sites import Site
+from archlint.engine.reporting.building import system_name_in
 from archlint.files.discovery import discover, read_source
 from archlint.files.tree import DISK, Tree
 from archlint.manifest.text.reader import read

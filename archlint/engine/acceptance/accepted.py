@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Protocol
 
-from archlint.engine.results import EvidenceRow, Report, ReportedFinding
+from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding
 from archlint.engine.running.worse import Size, has_worsened, is_worse
 from archlint.plugin import Severity, Trait
 from archlint.records import dataclass, replace

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Literal
 
-from archlint.engine.fingerprint import Route, route_steps
-from archlint.engine.results import EvidenceRow
+from archlint.engine.findings.fingerprint import Route, route_steps
+from archlint.engine.findings.results import EvidenceRow
 
 Standing = Literal["old", "new", "not-allowed", "not-exact"]
 COUNTING_STANDINGS = ("old", "new")

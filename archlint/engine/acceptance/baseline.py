@@ -7,7 +7,7 @@ from pathlib import Path
 
 from archlint.engine.acceptance.accepted import Accepted
 from archlint.engine.acceptance.raised import SEVERITIES, is_raised_by_release
-from archlint.engine.results import ReportedFinding
+from archlint.engine.findings.results import ReportedFinding
 from archlint.files.discovery import display_name
 from archlint.plugin import Severity
 from archlint.records import dataclass, field, replace

@@ -10,8 +10,8 @@ from typing import Any, NoReturn
 
 from archlint.engine.acceptance.baseline import Baseline, Entry, Identity, baseline_of
 from archlint.engine.acceptance.raised import FIRST_WITH_ADDRESSES, FIRST_WITH_PROJECTS, SEVERITIES, may_have_risen
-from archlint.engine.fingerprint import ADDRESS_VERSION
-from archlint.engine.registry import Registry
+from archlint.engine.findings.fingerprint import ADDRESS_VERSION
+from archlint.engine.known_checks.registry import Registry
 from archlint.files.boundary import refuse_link_out
 from archlint.files.discovery import display_name
 from archlint.files.errors import UsageError

@@ -8,8 +8,8 @@ from itertools import chain
 
 from archlint.engine.acceptance.baseline import Baseline, Entry, Identity
 from archlint.engine.acceptance.projects import Projects
-from archlint.engine.fingerprint import ADDRESS_VERSION, fingerprint, replace_names, without_indexes
-from archlint.engine.results import EvidenceRow, Report, ReportedFinding, Suppressed
+from archlint.engine.findings.fingerprint import ADDRESS_VERSION, fingerprint, replace_names, without_indexes
+from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.files.tree import DISK, Tree
 from archlint.manifest.text.credentials import without_credentials
 from archlint.records import replace

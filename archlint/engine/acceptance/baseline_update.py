@@ -9,8 +9,8 @@ from archlint.engine.acceptance.accepted import Accepted
 from archlint.engine.acceptance.baseline import Baseline, Entry, baseline_of, round_exposure
 from archlint.engine.acceptance.baseline_match import BaselineMatch, key_to_store, renewed
 from archlint.engine.acceptance.raised import may_have_risen
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.results import Report, ReportedFinding
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.records import dataclass, replace
 
 

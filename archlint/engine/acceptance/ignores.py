@@ -22,11 +22,11 @@ from archlint.engine.acceptance.admission import (
 from archlint.engine.acceptance.reach import is_shared
 from archlint.engine.acceptance.suppression import deciding_suppression
 from archlint.engine.acceptance.targets import Target, Targets, shortened
-from archlint.engine.manifest_errors import MANIFEST_ERRORS, UNKNOWN_REFERENCE
-from archlint.engine.places import route_of
-from archlint.engine.reporting import system_name_in
-from archlint.engine.results import EvidenceRow, Report, ReportedFinding, Suppressed
-from archlint.engine.sites import Site
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, UNKNOWN_REFERENCE
+from archlint.engine.findings.places import route_of
+from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
+from archlint.engine.findings.sites import Site
+from archlint.engine.reporting.building import system_name_in
 from archlint.manifest.routes import RouteError, parse_route, resolve
 from archlint.manifest.text.comments import MARK, Comment, directives
 from archlint.manifest.text.credentials import without_credentials

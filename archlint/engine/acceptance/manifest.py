@@ -10,8 +10,8 @@ from archlint.engine.acceptance.ignores import CommentedText, Ignores, commented
 from archlint.engine.acceptance.suppression import recount_findings, suppressed
 from archlint.engine.acceptance.targets import Targets
 from archlint.engine.acceptance.waivers import Waivers
-from archlint.engine.reporting import Checked, add_outcomes, build_report
-from archlint.engine.results import Report
+from archlint.engine.findings.results import Report
+from archlint.engine.reporting.building import Checked, add_outcomes, build_report
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS
 from archlint.plugin import Check

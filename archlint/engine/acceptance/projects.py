@@ -10,8 +10,8 @@ from pathlib import Path
 
 from archlint.engine.acceptance.baseline import Entry
 from archlint.engine.acceptance.reach import Reach, is_inside
-from archlint.engine.fingerprint import ADDRESS_VERSION
-from archlint.engine.sites import Site
+from archlint.engine.findings.fingerprint import ADDRESS_VERSION
+from archlint.engine.findings.sites import Site
 from archlint.files.boundary import GIT
 from archlint.files.discovery import READ_AT_MOST, UNNAMED_INPUT, folders_below, is_manifest, repository_root
 from archlint.files.paths import decode_paths, relative_path, with_slashes

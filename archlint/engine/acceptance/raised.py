@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from archlint.engine.results import ReportedFinding
+from archlint.engine.findings.results import ReportedFinding
 from archlint.plugin import INFO, WARNING, Rise, Severity
 
 SEVERITIES = 6

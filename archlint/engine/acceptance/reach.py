@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Iterable
 
-from archlint.engine.sites import Site
+from archlint.engine.findings.sites import Site
 from archlint.files.paths import relative_path
 from archlint.records import dataclass
 

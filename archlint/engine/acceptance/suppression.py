@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Protocol
 
-from archlint.engine.causes import count_by_severity
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.results import Cause, Report, ReportedFinding, Summary, Suppressed
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import Cause, Report, ReportedFinding, Summary, Suppressed
+from archlint.engine.reporting.causes import count_by_severity
 from archlint.plugin import Severity
 from archlint.records import replace
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 
 from archlint.engine.acceptance.undecided import UnevaluatedPlaces
-from archlint.engine.between_systems import may_affect_other_systems
 from archlint.engine.configuration.settings import SettingsOf
-from archlint.engine.registry import MANIFEST_ERRORS, Registry
-from archlint.engine.results import Report, ReportedFinding
+from archlint.engine.findings.between_systems import may_affect_other_systems
+from archlint.engine.findings.results import Report, ReportedFinding
+from archlint.engine.known_checks.registry import MANIFEST_ERRORS, Registry
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS, CHANGE_SUBJECTS
 from archlint.knowledge.catalogue import Catalogue
 from archlint.plugin import Check, Trait

@@ -16,9 +16,9 @@ from archlint.engine.acceptance.admission import COUNTING_STANDINGS, EXACT, Admi
 from archlint.engine.acceptance.reach import Reach, is_unknown_production
 from archlint.engine.acceptance.suppression import deciding_suppression
 from archlint.engine.acceptance.targets import Target, Targets
-from archlint.engine.results import EvidenceRow, Report, ReportedFinding, Suppressed
+from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
+from archlint.engine.findings.sites import Site
 from archlint.engine.running.worse import has_worsened
-from archlint.engine.sites import Site
 from archlint.files.paths import with_slashes
 from archlint.manifest.routes import RouteError, RouteStep, parse_route
 from archlint.records import dataclass

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.asking.specific import flows_behind, is_webhook
-from archlint.engine.places import concrete_path
+from archlint.engine.findings.places import concrete_path
 from archlint.system.elements import Call, Element, Path, Topic
 
 if TYPE_CHECKING:

@@ -18,7 +18,7 @@ from archlint.system.elements import Consume, System, stated
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
-    from archlint.engine.results import Question
+    from archlint.engine.findings.results import Question
 
 _MAX_FLOWS = 100
 """The work of each flow is followed apart, so only so many are asked about."""

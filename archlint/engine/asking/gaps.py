@@ -19,12 +19,12 @@ from archlint.engine.asking.plans import questions_on_plans
 from archlint.engine.asking.specific import elements_pointing_to_risk
 from archlint.engine.asking.unlikely import needs_no_objective
 from archlint.engine.asking.wording import question_at, route_pattern, stated_at
-from archlint.engine.lazy_rows import LazyRows
-from archlint.engine.places import concrete_path
-from archlint.engine.priority import reach
-from archlint.engine.results import Question
+from archlint.engine.findings.lazy_rows import LazyRows
+from archlint.engine.findings.places import concrete_path
+from archlint.engine.findings.priority import reach
+from archlint.engine.findings.results import Question
+from archlint.engine.findings.scope import Unevaluated
 from archlint.engine.running.subjects import subjects_of
-from archlint.engine.scope import Unevaluated
 from archlint.knowledge.questions import FieldQuestion, OrdinaryAnswer, field_questions, ordinary_answers
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.routes import RouteError, parse_route, resolve

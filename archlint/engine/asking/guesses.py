@@ -13,7 +13,7 @@ from archlint.records import replace
 from archlint.system.elements import Path, System
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Question
+    from archlint.engine.findings.results import Question
     from archlint.engine.running.outcomes import Raised
 
 _NEED = FieldQuestion("does {name} really need {target}?", "code or traces", "", "", 3, 3, "code")

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
-from archlint.engine.places import place_of_field, route_of
-from archlint.engine.priority import priority
-from archlint.engine.results import Question
+from archlint.engine.findings.places import place_of_field, route_of
+from archlint.engine.findings.priority import priority
+from archlint.engine.findings.results import Question
 from archlint.manifest.text.credentials import without_credentials
 
 if TYPE_CHECKING:

@@ -14,7 +14,7 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
     from archlint.analysis.limits.comparison import Breach
-    from archlint.engine.results import Question
+    from archlint.engine.findings.results import Question
     from archlint.system.elements import Component, System
 
 _KIND_OF_LEVEL = {"hard": "hard", "quota": "quota", "beyond": "recommended"}

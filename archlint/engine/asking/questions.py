@@ -9,8 +9,8 @@ from functools import cache, cached_property
 from itertools import chain, zip_longest
 from typing import TYPE_CHECKING, overload
 
-from archlint.engine.results import Question
-from archlint.engine.trial_budget import TrialBudget
+from archlint.engine.findings.results import Question
+from archlint.engine.running.trial_budget import TrialBudget
 from archlint.knowledge.questions import RISKS, joint_questions, ordinary_answers
 from archlint.phrases import listed
 from archlint.plugin import INFO

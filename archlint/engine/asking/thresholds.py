@@ -8,7 +8,7 @@ from archlint.analysis.growing.open_ceilings import OpenCeiling, OpenCeilings
 from archlint.analysis.load.consumers import rate_in_group, slots_of_consumer
 from archlint.analysis.values import Known
 from archlint.engine.asking.examples import Stake
-from archlint.engine.places import concrete_path
+from archlint.engine.findings.places import concrete_path
 from archlint.plugin import show
 from archlint.system.elements import Component, Consume, Path, Topic
 

@@ -19,9 +19,9 @@ from archlint.engine.asking.examples import Stake, answer_line
 from archlint.engine.asking.stakes import ONE_KEY, ONE_PERIOD, stake_of, threshold_of
 from archlint.engine.asking.unlikely import is_unlikely
 from archlint.engine.asking.wording import key_name_at, label_at, question_at, route_pattern, stated_at
+from archlint.engine.findings.places import route_of
+from archlint.engine.findings.results import Question, ReportedFinding
 from archlint.engine.judging import SystemChecker
-from archlint.engine.places import route_of
-from archlint.engine.results import Question, ReportedFinding
 from archlint.knowledge.questions import RISKS, OrdinaryAnswer, field_questions, ordinary_answers
 from archlint.manifest.routes import format_route
 from archlint.manifest.text.reader import read

@@ -9,8 +9,8 @@ from archlint.analysis.load.row_locks import locks_rows
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.technology import runs, technology_of
 from archlint.engine.asking.examples import answer_line, example_at
-from archlint.engine.priority import priority
-from archlint.engine.results import Question
+from archlint.engine.findings.priority import priority
+from archlint.engine.findings.results import Question
 from archlint.knowledge.questions import FieldQuestion
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.routes import format_route, item_name

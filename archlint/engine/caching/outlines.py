@@ -13,9 +13,9 @@ from archlint.analysis.availability.planes import is_control
 from archlint.analysis.limits.filling import read_settings
 from archlint.analysis.requests.slo_scope import SloScope, is_critical
 from archlint.analysis.technology import running
-from archlint.engine.plain_calls import is_plain_call
-from archlint.engine.redaction import may_quote_credentials
-from archlint.engine.reporting import system_name_in
+from archlint.engine.reporting.building import system_name_in
+from archlint.engine.reporting.redaction import may_quote_credentials
+from archlint.engine.running.plain_calls import is_plain_call
 from archlint.files.store import digest
 from archlint.manifest.loading import Loaded, load_document
 from archlint.records import dataclass

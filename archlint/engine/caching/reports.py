@@ -10,15 +10,23 @@ from archlint.engine.acceptance.admission import Admits, Standing
 from archlint.engine.caching.encoding import from_json_data, to_json_data
 from archlint.engine.caching.keys import options_key, settings_key
 from archlint.engine.comparing.loading.sides import Side
-from archlint.engine.drafts import Drafts
+from archlint.engine.findings.results import (
+    MissingFields,
+    NotEvaluated,
+    Question,
+    Report,
+    ReportedFinding,
+    Summary,
+    TriedFix,
+)
+from archlint.engine.findings.scope import Scope
+from archlint.engine.findings.sites import Site
 from archlint.engine.judging import all_checks
 from archlint.engine.live.drafting import draft_key
+from archlint.engine.live.drafts import Drafts
 from archlint.engine.live.errors import JoinError
 from archlint.engine.memory import memory_for
-from archlint.engine.results import MissingFields, NotEvaluated, Question, Report, ReportedFinding, Summary, TriedFix
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
-from archlint.engine.scope import Scope
-from archlint.engine.sites import Site
 from archlint.engine.texts import load_sources
 from archlint.files.inventory import Contents
 from archlint.files.keys import exclusion_key
@@ -34,8 +42,8 @@ from archlint.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import Settings, SettingsOf
+    from archlint.engine.known_checks.registry import Registry
     from archlint.engine.live.joining import Joined
-    from archlint.engine.registry import Registry
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
 

@@ -27,9 +27,9 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.acceptance.admission import Admits, Standing
     from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.registry import Registry
+    from archlint.engine.findings.results import Report
+    from archlint.engine.known_checks.registry import Registry
     from archlint.engine.request import Request
-    from archlint.engine.results import Report
     from archlint.files.discovery import Source
     from archlint.knowledge.catalogue import Catalogue
     from archlint.manifest.text.reader import Document

@@ -19,8 +19,8 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.acceptance.baseline import Baseline
     from archlint.engine.configuration.settings import SettingsOf
+    from archlint.engine.findings.results import Report
     from archlint.engine.request import Request
-    from archlint.engine.results import Report
     from archlint.files.discovery import Source
     from archlint.files.inventory import ProductionPair
 

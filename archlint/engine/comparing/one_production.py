@@ -29,9 +29,9 @@ if TYPE_CHECKING:
     from archlint.engine.acceptance.baseline import Baseline
     from archlint.engine.comparing.teams.authors import Authors
     from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.other_systems import Others, Unread
+    from archlint.engine.findings.other_systems import Others, Unread
+    from archlint.engine.findings.results import Report
     from archlint.engine.request import Request
-    from archlint.engine.results import Report
     from archlint.files.revision import Difference, Revision
 
 _COMPARING = "comparing %s (%s) with the working tree: %d files differ"

@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.configuration.settings import verify
-from archlint.engine.plugins import BUILT_IN, find_entry_points
+from archlint.engine.findings.results import Report, Since, Summary
+from archlint.engine.known_checks.plugins import find_entry_points
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request, settings_finder
-from archlint.engine.results import Report, Since, Summary
 from archlint.engine.teams.paths import other_paths
 from archlint.files.discovery import is_manifest, searched_paths
 from archlint.files.live_manifests import is_live
@@ -22,6 +22,7 @@ from archlint.files.log import debug
 from archlint.files.old_manifests import old_manifests
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.reader import read
+from archlint.version import BUILT_IN
 
 if TYPE_CHECKING:
     from pathlib import Path

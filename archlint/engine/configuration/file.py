@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal
 
-from archlint.engine.manifest_errors import NOT_YAML
+from archlint.engine.findings.manifest_errors import NOT_YAML
 from archlint.files.boundary import why_outside
 from archlint.files.discovery import display_name
 from archlint.files.errors import UsageError

@@ -7,9 +7,16 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from archlint.engine.configuration.file import Mistake
 from archlint.engine.configuration.search import NO_CONFIGURATION, Configuration, Configurations, Stated
-from archlint.engine.registry import MANIFEST_ERRORS, Registry
+from archlint.engine.known_checks.registry import MANIFEST_ERRORS, Registry
+from archlint.engine.known_checks.selection import (
+    ALL,
+    Layer,
+    best_selector_weight,
+    rules_left_out,
+    selected,
+    selector_problem,
+)
 from archlint.engine.running.profiles import PROFILES
-from archlint.engine.selection import ALL, Layer, best_selector_weight, rules_left_out, selected, selector_problem
 from archlint.files.errors import UsageError
 from archlint.plugin import Check, Options, Severity
 from archlint.records import dataclass, field

@@ -13,7 +13,7 @@ from archlint.engine.configuration.settings import (
     SettingsFinder,
     matching_ignores,
 )
-from archlint.engine.selection import Layer
+from archlint.engine.known_checks.selection import Layer
 
 Row = tuple[str, Any, str]
 """A key, its value, and where the value came from."""

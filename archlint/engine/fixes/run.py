@@ -7,23 +7,23 @@ from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING
 
+from archlint.engine.findings.priority import by_urgency
+from archlint.engine.findings.results import TriedFix
 from archlint.engine.fixes.second_changes import TryValues, complete_fix
 from archlint.engine.fixes.trials import FixTrials
 from archlint.engine.linting import load_and_link
-from archlint.engine.priority import by_urgency
 from archlint.engine.request import settings_finder
-from archlint.engine.results import TriedFix
 from archlint.engine.running.advised_values import UnfitValueError
-from archlint.engine.trial_budget import MIN_TRIAL_COST, TrialBudget
+from archlint.engine.running.trial_budget import MIN_TRIAL_COST, TrialBudget
 from archlint.engine.trials import Linked
 from archlint.files.live_manifests import is_live
 from archlint.plugin import quantity
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.registry import Registry
+    from archlint.engine.findings.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding
+    from archlint.engine.known_checks.registry import Registry
     from archlint.engine.request import Request
-    from archlint.engine.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding
     from archlint.files.discovery import Source
     from archlint.system.elements import System
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from archlint.engine.results import AdvisedValue, ReportedAlternative, ReportedFinding, with_sentence
+from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding, with_sentence
 from archlint.records import replace
 
 MAX_NAMED_CHANGES = 3

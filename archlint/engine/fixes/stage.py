@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.results import Report, ReportedAlternative, ReportedFinding, TriedFix
-from archlint.engine.trial_budget import FOR_FIXES, FOR_FIXES_IN_GATE, TrialBudget
+from archlint.engine.findings.results import Report, ReportedAlternative, ReportedFinding, TriedFix
+from archlint.engine.running.trial_budget import FOR_FIXES, FOR_FIXES_IN_GATE, TrialBudget
 from archlint.files.log import debug, stage
 from archlint.plugin import WARNING, Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.registry import Registry
+    from archlint.engine.known_checks.registry import Registry
     from archlint.engine.request import Request
     from archlint.engine.trials import Linked
     from archlint.files.discovery import Source

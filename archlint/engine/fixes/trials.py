@@ -11,11 +11,11 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from archlint.engine.acceptance.admission import admit_all
-from archlint.engine.causes import distinct_findings
+from archlint.engine.findings.priority import by_urgency
+from archlint.engine.findings.results import AdvisedValue, Report, ReportedFinding
 from archlint.engine.fixes.reach import find_affected
 from archlint.engine.linting import check_linked
-from archlint.engine.priority import by_urgency
-from archlint.engine.results import AdvisedValue, Report, ReportedFinding
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.running.advised_values import ReadValues, UnfitValueError, fields_of, with_fields
 from archlint.engine.running.worse import new_or_worse
 from archlint.engine.trials import Linked, Trial, with_edits
@@ -30,9 +30,9 @@ from archlint.system.elements import Element, Path, System
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.registry import Registry
+    from archlint.engine.known_checks.registry import Registry
     from archlint.engine.request import Request
-    from archlint.engine.trial_budget import TrialBudget
+    from archlint.engine.running.trial_budget import TrialBudget
 
 
 class FixTrials:

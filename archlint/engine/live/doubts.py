@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 
-from archlint.engine.results import ReportedFinding
+from archlint.engine.findings.results import ReportedFinding
 from archlint.importers.selection.environments import is_standby, stage_in, words_of
 from archlint.importers.selection.repository import Repository
 from archlint.plugin import INFO, WARNING

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from archlint.engine.findings.manifest_errors import UNKNOWN_REFERENCE
 from archlint.engine.live.comparable import import_comparable, import_key
 from archlint.engine.live.errors import JoinError
 from archlint.engine.live.from_field import empty_folder_problems, read_from_field
 from archlint.engine.live.joining import Joined
-from archlint.engine.manifest_errors import UNKNOWN_REFERENCE
 from archlint.engine.request import FromFiles, Request
 from archlint.files.errors import UsageError
 from archlint.files.inventory import ProductionPair

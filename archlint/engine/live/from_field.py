@@ -7,9 +7,9 @@ from collections.abc import Iterator, Sequence
 from itertools import chain
 from typing import Any
 
+from archlint.engine.findings.manifest_errors import UNKNOWN_REFERENCE
 from archlint.engine.live.choice import configured_choice
 from archlint.engine.live.errors import JoinError
-from archlint.engine.manifest_errors import UNKNOWN_REFERENCE
 from archlint.engine.request import Request
 from archlint.files.boundary import root_of, why_outside
 from archlint.files.discovery import STANDARD_INPUT

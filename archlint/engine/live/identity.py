@@ -6,8 +6,8 @@ import re
 from collections.abc import Container, Iterable, Iterator, Mapping
 from itertools import islice, product
 
-from archlint.engine.fingerprint import ADDRESS_VERSION, ALARMS, COMPONENT, fingerprints, route_steps
-from archlint.engine.results import Report, ReportedFinding
+from archlint.engine.findings.fingerprint import ADDRESS_VERSION, ALARMS, COMPONENT, fingerprints, route_steps
+from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.importers.sources.cloud.topics import TOPICS
 from archlint.manifest.names import drafted_flow
 from archlint.production.charts import FORMER_NAMES

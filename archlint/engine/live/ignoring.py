@@ -10,13 +10,13 @@ from archlint.engine.acceptance.ignores import CommentedText
 from archlint.engine.acceptance.manifest import apply_ignores
 from archlint.engine.acceptance.targets import Targets
 from archlint.engine.configuration.settings import SettingsOf
+from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.judging import SystemChecker, all_checks, empty_system
+from archlint.engine.known_checks.registry import Registry
 from archlint.engine.live.joining import Joined
 from archlint.engine.live.module_calls import places_of_calls
-from archlint.engine.registry import Registry
-from archlint.engine.reporting import Checked
+from archlint.engine.reporting.building import Checked
 from archlint.engine.request import Request
-from archlint.engine.results import Report, ReportedFinding
 from archlint.importers.drafting.data import Finished
 from archlint.importers.expanders.hcl import comments as of_hcl
 from archlint.importers.reading.comments import comments_of

@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
-from archlint.engine.results import Cause, RelatedPlace, ReportedFinding, with_sentence
+from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding, with_sentence
 from archlint.importers.reading.excerpts import excerpt_of
 from archlint.production.parts import Origin
 from archlint.records import replace

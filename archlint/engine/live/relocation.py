@@ -9,15 +9,10 @@ from typing import Any
 
 from archlint.engine.acceptance.suppression import recount_findings
 from archlint.engine.asking.questions import LazyQuestions
-from archlint.engine.causes import source_line_cause
 from archlint.engine.configuration.settings import SettingsOf
-from archlint.engine.fingerprint import route_steps
-from archlint.engine.live.doubts import Doubts, doubt_notes, lower_if_guessed
-from archlint.engine.live.module_calls import ignorable_at_calls, moved_to_call
-from archlint.engine.live.remedies import Remedies, Subject, describe_key
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.registry import Registry
-from archlint.engine.results import (
+from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import (
     AdvisedValue,
     Question,
     RelatedPlace,
@@ -26,6 +21,11 @@ from archlint.engine.results import (
     ReportedFinding,
     with_sentence,
 )
+from archlint.engine.known_checks.registry import Registry
+from archlint.engine.live.doubts import Doubts, doubt_notes, lower_if_guessed
+from archlint.engine.live.module_calls import ignorable_at_calls, moved_to_call
+from archlint.engine.live.remedies import Remedies, Subject, describe_key
+from archlint.engine.reporting.causes import source_line_cause
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.importers.drafting.data import Finished
 from archlint.importers.importing import Imported

@@ -10,10 +10,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from itertools import product
 
+from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding, with_sentence
 from archlint.engine.live.format_keys import ANY, FormatKeys, has_format_keys
 from archlint.engine.live.installers import module_called_at, release_at, value_that_counts_pods
 from archlint.engine.live.quoted_fields import Quote, rewrite_quotes
-from archlint.engine.results import AdvisedValue, ReportedAlternative, ReportedFinding, with_sentence
 from archlint.importers import DEPLOYED
 from archlint.importers.importing import importer_of
 from archlint.importers.reading.excerpts import excerpt_of, key_path

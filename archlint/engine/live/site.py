@@ -6,8 +6,8 @@ import os
 import posixpath
 from collections.abc import Iterator, Sequence
 
+from archlint.engine.findings.sites import Site
 from archlint.engine.live.joining import Joined
-from archlint.engine.sites import Site
 from archlint.files.discovery import STANDARD_INPUT
 from archlint.files.inventory import Contents
 from archlint.importers.importing import Asked

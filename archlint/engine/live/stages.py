@@ -6,7 +6,9 @@ from collections.abc import Iterable, Mapping
 
 from archlint.engine.acceptance.admission import Admits
 from archlint.engine.configuration.settings import SettingsOf
+from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.judging import empty_system, run_file_checks
+from archlint.engine.known_checks.registry import Registry
 from archlint.engine.live.deployed import Deployed
 from archlint.engine.live.drafting import draft_for
 from archlint.engine.live.errors import JoinError
@@ -15,10 +17,8 @@ from archlint.engine.live.ignoring import FileIgnores
 from archlint.engine.live.joining import Joined
 from archlint.engine.live.relocation import Relocation
 from archlint.engine.live.subjects import SubjectFinder
-from archlint.engine.registry import Registry
-from archlint.engine.reporting import add_outcomes, report_file_finding
+from archlint.engine.reporting.building import add_outcomes, report_file_finding
 from archlint.engine.request import Request
-from archlint.engine.results import Report, ReportedFinding
 from archlint.engine.running.file_checks import FileSubject
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.files.errors import UsageError

@@ -6,13 +6,13 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from archlint.engine.plugins import EntryPoint
-from archlint.engine.registry import Registry, reserved
+from archlint.engine.known_checks.plugins import EntryPoint
+from archlint.engine.known_checks.registry import Registry, reserved
+from archlint.engine.known_checks.schema_problems import JsonSchemaValidator
 from archlint.engine.rule_files.check import Template, check_of
 from archlint.engine.rule_files.expressions import Expression, ExpressionError, compile_expression
 from archlint.engine.rule_files.fields import ITEM, Plans, names, step, variables
 from archlint.engine.rule_files.schema import rules_schema
-from archlint.engine.schema_problems import JsonSchemaValidator
 from archlint.files.boundary import refuse_link_out
 from archlint.files.discovery import READ_AT_MOST, display_name
 from archlint.files.errors import UsageError

@@ -9,7 +9,7 @@ import json
 from pathlib import Path
 from typing import Any
 
-from archlint.engine.documentation import EXAMPLES, SECTIONS
+from archlint.engine.known_checks.documentation import EXAMPLES, SECTIONS
 from archlint.engine.rule_files.fields import SELECTABLE
 
 FILES = {"2020-12": "rules.schema.json", "7": "rules.draft-07.schema.json"}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from archlint.engine.results import AdvisedValue
+from archlint.engine.findings.results import AdvisedValue
 from archlint.manifest.overrides import REMOVE, OverrideError, parse_value
 from archlint.manifest.routes import RouteError, parse_route, resolve
 from archlint.manifest.text.problems import Path

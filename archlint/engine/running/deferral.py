@@ -8,8 +8,9 @@ from __future__ import annotations
 from importlib import import_module
 from typing import Any
 
-from archlint.engine.plugins import BUILT_IN, EntryPoint
+from archlint.engine.known_checks.plugins import EntryPoint
 from archlint.plugin import Check, Rise, Severity, Trait
+from archlint.version import BUILT_IN
 
 INDEX = "archlint.checks.index"
 

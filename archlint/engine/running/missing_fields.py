@@ -12,10 +12,10 @@ from collections.abc import Iterable, Iterator
 from functools import cache
 
 from archlint.analysis.machines import has_nodes
-from archlint.engine.places import route_of
-from archlint.engine.results import MissingFields
+from archlint.engine.findings.places import route_of
+from archlint.engine.findings.results import MissingFields
+from archlint.engine.findings.scope import Unevaluated
 from archlint.engine.running.subjects import IN_FILES
-from archlint.engine.scope import Unevaluated
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.routes import RouteError, parse_route, resolve
 from archlint.manifest.text.tree import ABSENT, value_at

@@ -13,7 +13,7 @@ from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.graph import postorder
-from archlint.engine.places import concrete_path, route_of
+from archlint.engine.findings.places import concrete_path, route_of
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import lowered_for_guess
 from archlint.manifest.origins import FigureOrigin, imported_origin, origins_of

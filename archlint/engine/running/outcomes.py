@@ -9,7 +9,7 @@ from itertools import chain
 from operator import attrgetter
 from typing import TYPE_CHECKING
 
-from archlint.engine.results import Fault
+from archlint.engine.findings.results import Fault
 from archlint.plugin import Check, Element, Finding, Severity
 from archlint.records import dataclass, field, replace
 

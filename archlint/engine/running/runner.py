@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.load.known_load import KnownLoad
 from archlint.analysis.memo import not_remembering, remembering
-from archlint.engine.results import Fault
+from archlint.engine.findings.results import Fault
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.running.subjects import is_file_subject, is_subject, mentioned_near, subjects_of
 from archlint.engine.running.time_limit import CHECK_TIMEOUT, TimedOut, Timers

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, TypeVar
 from archlint.records import NamedTuple
 
 if TYPE_CHECKING:
-    from archlint.engine.results import ReportedFinding
+    from archlint.engine.findings.results import ReportedFinding
     from archlint.plugin import Severity
 
 _Finding = TypeVar("_Finding")

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.between_systems import owner_of, subject_of
-from archlint.engine.other_systems import ACCEPTED, AcceptedRisk
-from archlint.engine.reporting import system_name_in
+from archlint.engine.findings.between_systems import owner_of, subject_of
+from archlint.engine.findings.other_systems import ACCEPTED, AcceptedRisk
+from archlint.engine.reporting.building import system_name_in
 from archlint.engine.teams.moving import is_their_own_matter
 from archlint.engine.teams.own_acceptances import OwnAcceptances
 from archlint.engine.texts import load_copy
@@ -17,7 +17,7 @@ from archlint.plugin import WARNING
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Report, ReportedFinding, Suppressed
+    from archlint.engine.findings.results import Report, ReportedFinding, Suppressed
     from archlint.engine.trials import Linked
     from archlint.files.discovery import Source
     from archlint.system.elements import System

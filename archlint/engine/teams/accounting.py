@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.engine.other_systems import Others, Unread
-from archlint.engine.results import FileVerdict, Report
+from archlint.engine.findings.other_systems import Others, Unread
+from archlint.engine.findings.results import FileVerdict, Report
 from archlint.records import replace
 
 

@@ -6,7 +6,7 @@ import datetime
 from collections.abc import Iterator
 from contextlib import suppress
 
-from archlint.engine.other_systems import EXPORTED, OtherSystem, Unread
+from archlint.engine.findings.other_systems import EXPORTED, OtherSystem, Unread
 from archlint.engine.request import Request
 from archlint.engine.teams.links import Described
 from archlint.engine.texts import join_with_files

@@ -9,8 +9,8 @@ from operator import attrgetter
 from typing import Any
 
 from archlint.engine.acceptance.reach import Reach
-from archlint.engine.other_systems import ACCEPTED, DRAFTED, EXPORTED, AcceptedRisk
-from archlint.engine.sites import Site
+from archlint.engine.findings.other_systems import ACCEPTED, DRAFTED, EXPORTED, AcceptedRisk
+from archlint.engine.findings.sites import Site
 from archlint.engine.teams.accepted_risks import as_stated
 from archlint.engine.teams.exported_settings import settings_that_are_read
 from archlint.knowledge.catalogue import Catalogue

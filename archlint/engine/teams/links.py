@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
 
-from archlint.engine.reporting import system_name_in
+from archlint.engine.reporting.building import system_name_in
 from archlint.engine.texts import load_copy
 from archlint.files.discovery import SUFFIXES, Source
 from archlint.manifest.loading import Loaded, load

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Sequence
 
-from archlint.engine.between_systems import (
+from archlint.engine.findings.between_systems import (
     flows_through,
     full_name,
     owner_of,
@@ -12,7 +12,7 @@ from archlint.engine.between_systems import (
     target_in_other_system,
     users_of,
 )
-from archlint.engine.results import RelatedPlace, ReportedAlternative, ReportedFinding
+from archlint.engine.findings.results import RelatedPlace, ReportedAlternative, ReportedFinding
 from archlint.fix import join_alternatives
 from archlint.manifest.text.problems import Place
 from archlint.phrases import listed

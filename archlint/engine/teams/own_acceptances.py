@@ -7,10 +7,10 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import PLACEHOLDER
-from archlint.engine.between_systems import full_name, needed_by, subject_of, ways_towards
-from archlint.engine.fingerprint import route_steps
-from archlint.engine.places import route_of
-from archlint.engine.results import ReportedFinding, Suppressed
+from archlint.engine.findings.between_systems import full_name, needed_by, subject_of, ways_towards
+from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.findings.places import route_of
+from archlint.engine.findings.results import ReportedFinding, Suppressed
 from archlint.engine.running.worse import has_worsened
 from archlint.system.elements import Component, Element, Flow, System
 from archlint.system.suppressions import Ignore, Waiver

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
 from archlint.engine.configuration.search import Configurations
-from archlint.engine.other_systems import Unread
+from archlint.engine.findings.other_systems import Unread
 from archlint.engine.request import Request
 from archlint.files.boundary import why_outside
 from archlint.files.discovery import Source, discover, is_manifest, read_source, searched_paths

@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from itertools import accumulate
 
+from archlint.engine.findings.other_systems import NO_OTHERS, Others, OtherSystem, Unread
 from archlint.engine.linting import load_catalogue
-from archlint.engine.other_systems import NO_OTHERS, Others, OtherSystem, Unread
 from archlint.engine.request import Imports, Request
 from archlint.engine.teams.copies import describe_copy, plain_copy, why_invalid
 from archlint.engine.teams.links import Described, first_of_each_name, joined_with, one_of_each_system, renamed_systems

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from functools import cached_property
 from pathlib import Path
 
-from archlint.engine.other_systems import RemovedSystem
+from archlint.engine.findings.other_systems import RemovedSystem
 from archlint.engine.request import Request
 from archlint.engine.teams.links import Described
 from archlint.files.discovery import Source, is_discovered, read_source, searched_paths

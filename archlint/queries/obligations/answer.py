@@ -6,7 +6,7 @@ import datetime
 from collections import Counter
 from collections.abc import Iterable, Sequence
 
-from archlint.engine.places import locate
+from archlint.engine.findings.places import locate
 from archlint.queries.obligations.model import Obligation, State
 from archlint.records import dataclass
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.capabilities.requirements import Requirement, stated_labels
-from archlint.engine.priority import reach
+from archlint.engine.findings.priority import reach
 from archlint.plugin import show
 from archlint.queries.obligations.criteria import flow_condition, user_condition
 from archlint.queries.obligations.model import TRIALS, Obligation, with_experiment_dates

@@ -21,7 +21,7 @@ from archlint.analysis.operations.platforms import offers
 from archlint.analysis.replication.failover import provider_fails_over
 from archlint.analysis.requests.slo_scope import flows_of_load_test
 from archlint.analysis.technology import is_home_made
-from archlint.engine.priority import reach
+from archlint.engine.findings.priority import reach
 from archlint.phrases import listed
 from archlint.plugin import show
 from archlint.queries.commands import fails_over_elsewhere

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import Evidence, latest, of_control, of_protection, of_rehearsals
-from archlint.engine.priority import reach
+from archlint.engine.findings.priority import reach
 from archlint.plugin import show
 from archlint.queries.obligations.criteria import caller_condition
 from archlint.queries.obligations.limits import Limits, latency_text

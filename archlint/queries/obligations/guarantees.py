@@ -6,7 +6,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.values import Unknown
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept
 from archlint.checks.capabilities.verdicts import State, Verdict, verdicts
-from archlint.engine.places import locate
+from archlint.engine.findings.places import locate
 from archlint.records import NamedTuple
 from archlint.system.elements import Call, Component, Consume, Element, Publish, given
 

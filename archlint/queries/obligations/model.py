@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from enum import Enum
 
 from archlint.analysis.evidence import Evidence, experiment_name, latest, of_experiment
-from archlint.engine.priority import priority
+from archlint.engine.findings.priority import priority
 from archlint.queries.obligations.limits import Limits
 from archlint.records import dataclass, replace
 from archlint.system.elements import Element

@@ -10,7 +10,7 @@ from archlint.analysis.cascades.zone_capacity import growth_time
 from archlint.analysis.evidence import latest, of_control, of_rehearsals
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.values import Known
-from archlint.engine.priority import reach
+from archlint.engine.findings.priority import reach
 from archlint.plugin import show
 from archlint.queries.obligations.criteria import user_condition
 from archlint.queries.obligations.methods import interrupt

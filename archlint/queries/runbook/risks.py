@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from archlint.engine.results import ReportedFinding
+from archlint.engine.findings.results import ReportedFinding
 from archlint.plugin import ERROR
 from archlint.queries.graph import part_of
 from archlint.queries.runbook.model import Line, RunbookPage

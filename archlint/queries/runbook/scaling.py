@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from archlint.analysis.load.instances import fewest
 from archlint.analysis.operations.platforms import platform_of
 from archlint.analysis.values import Known
-from archlint.engine.results import ReportedFinding
+from archlint.engine.findings.results import ReportedFinding
 from archlint.manifest.routes import format_route
 from archlint.queries.runbook.advice import most_instances
 from archlint.queries.trials import CheckRuns, added_by_advice

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from archlint.analysis.load.demand import RATE_LIMIT, HiddenLoad
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.values import Known
-from archlint.engine.places import route_of
+from archlint.engine.findings.places import route_of
 from archlint.engine.running.subsumption import Place, elements_concerned, place_of
 from archlint.plugin import Finding, show
 from archlint.queries.walls.probes import ABOVE, Key

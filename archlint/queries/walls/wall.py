@@ -9,7 +9,7 @@ from typing import TypeAlias
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.flow_sets import FlowSets
 from archlint.analysis.limits.growth import Growth, after, figures_date, month_name
-from archlint.engine.places import route_of
+from archlint.engine.findings.places import route_of
 from archlint.engine.running.subsumption import Place
 from archlint.manifest.routes import parse_route
 from archlint.queries.walls.probes import Multiple

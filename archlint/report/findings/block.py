@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.causes import ALSO_IN
+from archlint.engine.reporting.causes import ALSO_IN
 from archlint.manifest.text.problems import Place
 from archlint.plugin import INFO
 from archlint.report.closing import counted
@@ -15,7 +15,7 @@ from archlint.report.findings.notes import grounds
 from archlint.report.style import paint, visible, wrapped
 
 if TYPE_CHECKING:
-    from archlint.engine.results import ReportedFinding
+    from archlint.engine.findings.results import ReportedFinding
     from archlint.report import RenderOptions
     from archlint.report.findings.ranking import Row
 

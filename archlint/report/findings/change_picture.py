@@ -9,7 +9,7 @@ from archlint.records import NamedTuple
 from archlint.report.picture.texts import mermaid_box
 
 if TYPE_CHECKING:
-    from archlint.engine.listed_edits import ListedEdit
+    from archlint.engine.findings.listed_edits import ListedEdit
 
 MOST_BOXES = 12
 _MOST_NAME_LENGTH = 60

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from archlint.engine.results import FileVerdict, Report
+    from archlint.engine.findings.results import FileVerdict, Report
 
 _FILES_NAMED = 5
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from archlint.engine.causes import distinct_findings
-from archlint.engine.priority import by_urgency
+from archlint.engine.findings.priority import by_urgency
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
 from archlint.records import replace
 from archlint.report.findings.folding import place_of
 
 if TYPE_CHECKING:
-    from archlint.engine.results import DatedWaiver, Report, ReportedFinding, Since, Suppressed
+    from archlint.engine.findings.results import DatedWaiver, Report, ReportedFinding, Since, Suppressed
 
 _DELETIONS_NAMED = 3
 

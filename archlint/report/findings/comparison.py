@@ -10,7 +10,7 @@ from archlint.engine.acceptance.absence import Unjudged
 from archlint.engine.acceptance.baseline import Baseline, Entry
 from archlint.engine.acceptance.baseline_file import row_of
 from archlint.engine.acceptance.baseline_update import Comparison, Update
-from archlint.engine.results import ReportedFinding
+from archlint.engine.findings.results import ReportedFinding
 from archlint.files.shell import shell_words
 from archlint.report.closing import counted
 from archlint.report.findings.folding import place_of

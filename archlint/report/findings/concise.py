@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.report.closing import closing
 from archlint.report.findings.folding import Fold, fold_findings, place_of
 from archlint.report.style import paint, visible
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Report
+    from archlint.engine.findings.results import Report
     from archlint.report import RenderOptions
 
 

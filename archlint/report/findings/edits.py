@@ -6,12 +6,12 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING, get_args
 
-from archlint.engine.listed_edits import EffectKind
+from archlint.engine.findings.listed_edits import EffectKind
 from archlint.phrases import listed
 
 if TYPE_CHECKING:
-    from archlint.engine.listed_edits import ListedEdit
-    from archlint.engine.results import Report, Since
+    from archlint.engine.findings.listed_edits import ListedEdit
+    from archlint.engine.findings.results import Report, Since
 
 _MOST_ON_SCREEN = 10
 _EFFECTS = get_args(EffectKind)

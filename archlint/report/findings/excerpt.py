@@ -8,12 +8,12 @@ from collections.abc import Iterator, Mapping
 from itertools import accumulate
 from typing import TYPE_CHECKING
 
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.manifest.text.problems import Place
 from archlint.report.style import COMMAND, UNSAFE
 
 if TYPE_CHECKING:
-    from archlint.engine.results import ReportedFinding
+    from archlint.engine.findings.results import ReportedFinding
 
 _TAB = 4
 _CREDENTIAL_SEARCH_WIDTH = 5_000

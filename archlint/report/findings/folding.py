@@ -7,12 +7,12 @@ from collections import defaultdict
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-from archlint.engine.causes import distinct_findings
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.records import dataclass
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
-    from archlint.engine.results import ReportedFinding
+    from archlint.engine.findings.results import ReportedFinding
 
 LARGEST_UNFOLDED = 10
 PLACES_SHOWN = 5

@@ -13,7 +13,7 @@ from archlint.report.inventory import rule_lines
 from archlint.report.style import paint, visible
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Report, ReportedFinding
+    from archlint.engine.findings.results import Report, ReportedFinding
     from archlint.report import RenderOptions
 
 

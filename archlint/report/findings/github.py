@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from archlint.engine.causes import distinct_findings
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
 from archlint.report.closing import all_notes, fault_line
 from archlint.report.findings.changed_files import not_judged_line
@@ -16,7 +16,7 @@ from archlint.report.findings.changes import noted_waivers
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
-    from archlint.engine.results import FileVerdict, Report, ReportedFinding
+    from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
     from archlint.report import RenderOptions
 
 _LEVELS = {Severity.ERROR: "error", Severity.WARNING: "warning", Severity.INFO: "notice"}

@@ -6,14 +6,14 @@ import json
 from collections import Counter
 from typing import TYPE_CHECKING, Any
 
-from archlint.engine.causes import distinct_findings
-from archlint.engine.fingerprint import fingerprint
+from archlint.engine.findings.fingerprint import fingerprint
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
 from archlint.report.findings.changed_files import not_judged_line
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
-    from archlint.engine.results import FileVerdict, Report, ReportedFinding
+    from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding
     from archlint.report import RenderOptions
 
 _SEVERITIES = {Severity.ERROR: "major", Severity.WARNING: "minor", Severity.INFO: "info"}

@@ -10,7 +10,7 @@ from archlint.report.findings.folding import Fold, fold_findings
 from archlint.report.style import paint, visible
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Report
+    from archlint.engine.findings.results import Report
     from archlint.report import RenderOptions
 
 _WIDEST_SEVERITY = len("warning")

@@ -7,12 +7,12 @@ import math
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, Any
 
-from archlint.engine.causes import merge_repeats
+from archlint.engine.reporting.causes import merge_repeats
 from archlint.version import VERSION
 
 if TYPE_CHECKING:
-    from archlint.engine.listed_edits import ListedEdit
-    from archlint.engine.results import (
+    from archlint.engine.findings.listed_edits import ListedEdit
+    from archlint.engine.findings.results import (
         DatedWaiver,
         Edit,
         FileVerdict,

@@ -10,8 +10,8 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from archlint.engine.causes import distinct_findings
 from archlint.engine.exit_codes import fails_as_not_judged
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.records import dataclass
 from archlint.report.closing import fault_line
 from archlint.report.findings.changed_files import not_judged_line
@@ -19,7 +19,7 @@ from archlint.report.findings.notes import notes
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Fault, Report, ReportedFinding
+    from archlint.engine.findings.results import Fault, Report, ReportedFinding
     from archlint.report import RenderOptions
 
 _MARKUP = str.maketrans({"&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;"})

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from html import escape
 from typing import TYPE_CHECKING
 
-from archlint.engine.priority import by_urgency
+from archlint.engine.findings.priority import by_urgency
 from archlint.report.closing import all_notes, counted, counts_line, fault_line, outcome, scope_line
 from archlint.report.findings.folding import Fold, fold_findings
 from archlint.report.findings.not_checked import HEADING, missing_field_lines, not_checked_line
@@ -15,8 +15,8 @@ from archlint.report.findings.notes import grounds, reasons
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
-    from archlint.engine.listed_edits import ListedEdit
-    from archlint.engine.results import Report, ReportedFinding, Since
+    from archlint.engine.findings.listed_edits import ListedEdit
+    from archlint.engine.findings.results import Report, ReportedFinding, Since
     from archlint.report import RenderOptions
 
 LARGEST_COMMENT = 64_000

@@ -14,7 +14,7 @@ from archlint.phrases import listed
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.results import MissingFields, Report
+    from archlint.engine.findings.results import MissingFields, Report
 
 HEADING = "Not checked, because these fields are not known"
 _SUBJECTS_NAMED = 3

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from archlint.engine.results import ClearRow, RelatedPlace, ReportedFinding
+    from archlint.engine.findings.results import ClearRow, RelatedPlace, ReportedFinding
 
 Note = tuple[str, str]
 

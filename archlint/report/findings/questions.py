@@ -11,7 +11,7 @@ from archlint.plugin import WARNING
 from archlint.report.style import paint, wrapped
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Question, Report, ReportedFinding
+    from archlint.engine.findings.results import Question, Report, ReportedFinding
     from archlint.report import RenderOptions
 
 QUESTIONS = 3

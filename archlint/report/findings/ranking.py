@@ -6,14 +6,14 @@ from collections import defaultdict
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.priority import by_urgency, is_practice
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.priority import by_urgency, is_practice
 from archlint.plugin import INFO, Trait
 from archlint.records import dataclass, replace
 from archlint.report.findings.folding import general_text
 
 if TYPE_CHECKING:
-    from archlint.engine.results import ReportedFinding
+    from archlint.engine.findings.results import ReportedFinding
 
 LASTING = 5
 """The harm of lost data, and of work that is done twice."""

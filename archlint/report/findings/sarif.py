@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
-from archlint.engine.causes import merge_repeats
+from archlint.engine.reporting.causes import merge_repeats
 from archlint.manifest.text.reader import Document, read
 from archlint.report.closing import all_notes, fault_line
 from archlint.report.findings.changed_files import not_judged_lines
@@ -19,7 +19,7 @@ from archlint.report.findings.notes import advice, reasons
 from archlint.report.findings.sarif_rules import LEVELS, Components, components_of
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Fault, RelatedPlace, Report, ReportedFinding, Suppressed
+    from archlint.engine.findings.results import Fault, RelatedPlace, Report, ReportedFinding, Suppressed
     from archlint.manifest.text.problems import Place
     from archlint.report import RenderOptions
 

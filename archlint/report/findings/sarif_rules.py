@@ -5,16 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any
 
-from archlint.engine.documentation import page_of
-from archlint.engine.plugins import BUILT_IN
+from archlint.engine.known_checks.documentation import page_of
 from archlint.plugin import Check, Severity
 from archlint.records import dataclass
 from archlint.report.pages.explanation import explanation_of, explanation_of_error, render_explanation
-from archlint.version import VERSION
+from archlint.version import BUILT_IN, VERSION
 
 if TYPE_CHECKING:
-    from archlint.engine.manifest_errors import ManifestError
-    from archlint.engine.results import Report, ReportedFinding, Rule
+    from archlint.engine.findings.manifest_errors import ManifestError
+    from archlint.engine.findings.results import Report, ReportedFinding, Rule
 
 Object = dict[str, Any]
 

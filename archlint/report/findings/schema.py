@@ -9,7 +9,7 @@ import json
 from pathlib import Path
 from typing import Any, get_args
 
-from archlint.engine.listed_edits import EditKind, EffectKind
+from archlint.engine.findings.listed_edits import EditKind, EffectKind
 from archlint.files.inventory import Role
 from archlint.knowledge.questions import KNOWERS
 

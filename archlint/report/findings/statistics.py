@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING
 
-from archlint.engine.causes import distinct_findings
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
 from archlint.report.closing import closing
 from archlint.report.style import paint
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Report
+    from archlint.engine.findings.results import Report
     from archlint.report import RenderOptions
 
 

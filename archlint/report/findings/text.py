@@ -10,9 +10,9 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.causes import distinct_findings
 from archlint.engine.exit_codes import fails_run
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import INFO, Severity
 from archlint.records import dataclass
 from archlint.report.closing import closing, severity_count
@@ -24,7 +24,7 @@ from archlint.report.findings.verdict import first_lines, last_lines
 from archlint.report.style import wrapped
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Report, ReportedFinding
+    from archlint.engine.findings.results import Report, ReportedFinding
     from archlint.report import RenderOptions
 
 LINES = 80

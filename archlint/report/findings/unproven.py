@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.suppression import recount_findings
-from archlint.engine.results import MissingFields
+from archlint.engine.findings.results import MissingFields
 from archlint.records import replace
 from archlint.report.findings.not_checked import outermost
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Report, ReportedFinding
+    from archlint.engine.findings.results import Report, ReportedFinding
 
 NAME = "not-shown-safe"
 

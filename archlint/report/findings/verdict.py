@@ -24,7 +24,7 @@ from archlint.report.findings.questions import first_questions
 from archlint.report.style import paint, visible, wrapped
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Report, Summary
+    from archlint.engine.findings.results import Report, Summary
     from archlint.report import RenderOptions
 
 _REVEALED = 3

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.engine.causes import distinct_findings
-from archlint.engine.priority import by_urgency
-from archlint.engine.results import ReportedFinding
+from archlint.engine.findings.priority import by_urgency
+from archlint.engine.findings.results import ReportedFinding
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import ERROR, INFO, WARNING
 from archlint.queries.review import Review
 from archlint.report.closing import severity_count

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.engine import exit_codes
-from archlint.engine.causes import distinct_findings
-from archlint.engine.priority import by_urgency
-from archlint.engine.results import ReportedFinding
+from archlint.engine.findings.priority import by_urgency
+from archlint.engine.findings.results import ReportedFinding
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.phrases import listed
 from archlint.plugin import ERROR, INFO, show
 from archlint.queries.ranking import RankedSet

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 
-from archlint.engine.causes import distinct_findings
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.phrases import listed
 from archlint.plugin import ERROR, WARNING, Severity
 from archlint.queries.review import Review

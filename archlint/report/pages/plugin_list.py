@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
-from archlint.engine.plugins import BUILT_IN, configuration_of
+from archlint.engine.known_checks.plugins import configuration_of
 from archlint.report.closing import counted, fault_line
 from archlint.report.pages.listing import as_json
+from archlint.version import BUILT_IN
 
 if TYPE_CHECKING:
-    from archlint.engine.registry import Registry
+    from archlint.engine.known_checks.registry import Registry
 
 Item = dict[str, Any]
 

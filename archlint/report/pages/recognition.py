@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from archlint.analysis.primitives.recognition import recognised
-from archlint.engine.places import locate
+from archlint.engine.findings.places import locate
 
 if TYPE_CHECKING:
     from archlint.report.pages.listing import Item

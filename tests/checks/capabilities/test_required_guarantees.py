@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.engine.results import ReportedFinding
+from archlint.engine.findings.results import ReportedFinding
 from archlint.testing import lint
 
 pytestmark = pytest.mark.tier("ci")

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from archlint.engine.findings.results import Report
 from archlint.engine.registration import load_registry
-from archlint.engine.results import Report
 from archlint.testing import lint
 
 HEAD = "archlint: 1\nsystem: {name: shop, budget: 1000 USD/month}\n"

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.results import Report, ReportedFinding
+from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.testing import lint
 
 HEAD = "archlint: 1\nsystem: {name: shop}\n"

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.results import Report, ReportedFinding
+from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.plugin import WARNING
 from archlint.testing import lint
 from tests.knowledge.expected_findings import expected_of, report_of

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.engine.results import Report, ReportedFinding
+from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.testing import lint
 
 HEAD = "archlint: 1\nsystem: {name: shop}\n"

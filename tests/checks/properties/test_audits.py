@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 import yaml
 
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.registration import load_registry
 from archlint.plugin import INFO
 from archlint.testing import lint, whole

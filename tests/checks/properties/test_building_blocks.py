@@ -12,8 +12,8 @@ from typing import Any
 import pytest
 import yaml
 
+from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.registration import load_registry
-from archlint.engine.results import ReportedFinding
 from archlint.knowledge.catalogue import Catalogue
 from archlint.plugin import WARNING
 from archlint.testing import lint

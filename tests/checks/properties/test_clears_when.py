@@ -8,8 +8,8 @@ from decimal import Decimal
 import pytest
 
 from archlint.engine.configuration.settings import uniform_settings
+from archlint.engine.findings.results import ClearRow, Report, ReportedFinding
 from archlint.engine.registration import load_registry
-from archlint.engine.results import ClearRow, Report, ReportedFinding
 from archlint.engine.session import Request, check_sources
 from archlint.files.discovery import Source
 from archlint.plugin import Severity

@@ -23,18 +23,18 @@ import yaml
 from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import edited
 from archlint.engine.acceptance.admission import admit_all
-from archlint.engine.causes import distinct_findings
 from archlint.engine.comparing.matching.risks import is_milder_for_one_instance, is_worse_for_gate
 from archlint.engine.comparing.one_production import compare
 from archlint.engine.configuration.settings import uniform_settings
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding
 from archlint.engine.fixes.stage import with_tried_fixes
 from archlint.engine.fixes.trials import with_values
+from archlint.engine.known_checks.registry import Registry
 from archlint.engine.linting import check_linked, load_and_link
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.registration import load_registry
-from archlint.engine.registry import Registry
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.request import Request
-from archlint.engine.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding
 from archlint.engine.running.advised_values import UnfitValueError
 from archlint.engine.session import check_side
 from archlint.engine.trials import Trial, link_files

@@ -8,8 +8,8 @@ import re
 import pytest
 import yaml
 
+from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.registration import load_registry
-from archlint.engine.results import ReportedFinding
 from archlint.plugin import Severity
 from archlint.testing import lint
 

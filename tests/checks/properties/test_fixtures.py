@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.engine.manifest_errors import MANIFEST_ERRORS, ManifestError
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, ManifestError
 from archlint.engine.registration import load_registry
 from archlint.plugin import Check
 from archlint.testing import Case, examples_fail, undocumented, verify

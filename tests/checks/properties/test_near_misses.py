@@ -20,7 +20,7 @@ import pytest
 import yaml
 
 from archlint.engine.configuration.settings import uniform_settings
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.registration import load_registry
 from archlint.engine.session import Request, check_sources
 from archlint.files.discovery import Source

@@ -30,11 +30,11 @@ import yaml
 
 from archlint.editing.advice import quick_fixes
 from archlint.editing.edits import edited
-from archlint.engine.causes import distinct_findings
 from archlint.engine.configuration.settings import uniform_settings
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.registration import load_registry
-from archlint.engine.results import Report, ReportedFinding
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.session import Request, check_sources, run
 from archlint.files.discovery import Source
 from archlint.manifest.text.reader import read

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.plugin import WARNING
 from archlint.testing import lint, whole
 

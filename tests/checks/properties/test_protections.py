@@ -22,7 +22,7 @@ import yaml
 
 from archlint.analysis.protections.listing import BY_RISK
 from archlint.analysis.protections.model import Gap, Protection
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.registration import load_registry
 from archlint.plugin import WARNING
 from archlint.report.pages.explanation import explanation_of

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.results import ReportedFinding
+from archlint.engine.findings.results import ReportedFinding
 from archlint.plugin import WARNING
 from archlint.testing import lint
 

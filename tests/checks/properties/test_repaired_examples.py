@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.engine.documentation import page_of
+from archlint.engine.known_checks.documentation import page_of
 from archlint.engine.registration import load_registry
 from archlint.plugin import ERROR, WARNING, Check
 from archlint.testing import lint

@@ -7,7 +7,7 @@ from random import Random
 import pytest
 
 from archlint.engine.configuration.settings import uniform_settings
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Imports, Request
 from archlint.engine.running.subjects import is_subject

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.engine.causes import distinct_findings
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.testing import lint, whole
 
 

@@ -17,10 +17,10 @@ import pytest
 
 from archlint.cli.main import main
 from archlint.engine.configuration.settings import uniform_settings
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import Report
 from archlint.engine.loading import load_workspace
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.registration import load_registry
-from archlint.engine.results import Report
 from archlint.engine.session import Request, check_sources
 from archlint.files.discovery import Source
 from archlint.knowledge.metrics.mapping import built_in_mapping

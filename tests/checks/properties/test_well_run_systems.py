@@ -2,7 +2,7 @@
 
 import pytest
 
-from archlint.engine.causes import distinct_findings
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.testing import lint
 
 FLOW = "flows: {buy: {entry: web, peak: 100/s, slo: 99.9%}}\n"

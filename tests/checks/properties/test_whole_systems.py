@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from archlint.engine.results import Report
+from archlint.engine.findings.results import Report
 from archlint.engine.session import Request, run
 from archlint.plugin import INFO, WARNING
 from archlint.report import RenderOptions, render

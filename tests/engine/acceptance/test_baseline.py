@@ -19,9 +19,9 @@ from archlint.engine.acceptance.baseline import Baseline, Entry, baseline_of, ro
 from archlint.engine.acceptance.baseline_file import read_baseline, render_baseline
 from archlint.engine.acceptance.baseline_match import BaselineMatch
 from archlint.engine.acceptance.baseline_update import compare, pruned, written
+from archlint.engine.findings.results import EvidenceRow, Report, Suppressed
+from archlint.engine.findings.scope import includes_folder
 from archlint.engine.registration import load_registry
-from archlint.engine.results import EvidenceRow, Report, Suppressed
-from archlint.engine.scope import includes_folder
 from archlint.engine.session import Request
 from archlint.files.errors import UsageError
 from archlint.manifest.text.reader import read
@@ -30,7 +30,7 @@ from archlint.records import replace
 from archlint.testing import lint
 
 if TYPE_CHECKING:
-    from archlint.engine.registry import Registry
+    from archlint.engine.known_checks.registry import Registry
     from tests.engine.conftest import MakeRegistry
 
 SYSTEMS = Path(__file__).parents[3] / "fixtures" / "systems"

@@ -12,16 +12,16 @@ from hypothesis import strategies as st
 
 from archlint.checks.manifest.suppressions import MalformedIgnore
 from archlint.engine.configuration.settings import Settings, uniform_settings
+from archlint.engine.findings.results import Fault, Suppressed
+from archlint.engine.known_checks.selection import Layer, selected
 from archlint.engine.registration import load_registry
-from archlint.engine.results import Fault, Suppressed
-from archlint.engine.selection import Layer, selected
 from archlint.engine.session import Request, check_sources, run
 from archlint.files.discovery import Source
 from archlint.records import replace
 from archlint.testing import TODAY, lint
 
 if TYPE_CHECKING:
-    from archlint.engine.results import Report, ReportedFinding
+    from archlint.engine.findings.results import Report, ReportedFinding
     from tests.engine.conftest import MakeRegistry
 
 PLAIN = """\

@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from archlint.engine import exit_codes, session
-from archlint.engine.results import EvidenceRow, Report, Suppressed
+from archlint.engine.findings.results import EvidenceRow, Report, Suppressed
 from archlint.engine.session import Request, exit_code
 from archlint.files.errors import UsageError
 from archlint.files.git import Repository
 from archlint.files.gitignore import Rules, parse
 
 if TYPE_CHECKING:
-    from archlint.engine.registry import Registry
+    from archlint.engine.known_checks.registry import Registry
     from tests.engine.conftest import MakeRegistry
 
 TODAY = datetime.date(2026, 11, 15)

@@ -5,7 +5,7 @@ import datetime
 import pytest
 
 from archlint.engine.acceptance.suppression import suppressed
-from archlint.engine.results import Report, ReportedFinding, Summary, Suppressed
+from archlint.engine.findings.results import Report, ReportedFinding, Summary, Suppressed
 from archlint.engine.running.worse import has_worsened
 from archlint.manifest.text.problems import Place
 from archlint.plugin import ERROR, INFO, WARNING, Severity

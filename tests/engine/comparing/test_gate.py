@@ -619,7 +619,7 @@ def test_a_baseline_holds_in_a_checkout_of_another_name_and_beside_a_twin(archli
 
 
 def test_a_baseline_by_names_holds_in_a_checkout_of_another_name(archlint):
-    from archlint.engine.fingerprint import fingerprint
+    from archlint.engine.findings.fingerprint import fingerprint
 
     write({"main.tf": DATABASE})
     route = "datastores.orders.backup"

@@ -13,9 +13,9 @@ from archlint.engine.configuration.options import options_of
 from archlint.engine.configuration.search import Configurations
 from archlint.engine.configuration.settings import CommandLine, Settings, SettingsFinder
 from archlint.engine.configuration.shown import settings_rows
-from archlint.engine.registry import Registry
-from archlint.engine.results import Report
-from archlint.engine.selection import Layer, split_selectors
+from archlint.engine.findings.results import Report
+from archlint.engine.known_checks.registry import Registry
+from archlint.engine.known_checks.selection import Layer, split_selectors
 from archlint.engine.session import Request
 from archlint.files.errors import UsageError
 from archlint.plugin import WARNING, Check, Options, Severity

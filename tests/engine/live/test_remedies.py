@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.live.format_keys import FormatKeys
-from archlint.engine.results import ReportedFinding
 from archlint.knowledge.parsing import rows_of
 from archlint.plugin import WARNING
 from archlint.testing import lint

@@ -14,7 +14,7 @@ from jsonschema import Draft7Validator, Draft202012Validator
 
 from archlint.engine import exit_codes
 from archlint.engine.configuration.settings import uniform_settings
-from archlint.engine.documentation import page_of
+from archlint.engine.known_checks.documentation import page_of
 from archlint.engine.registration import load_registry
 from archlint.engine.rule_files.fields import SELECTABLE, variables
 from archlint.engine.rule_files.schema import rules_schema
@@ -25,8 +25,8 @@ from archlint.files.errors import UsageError
 from archlint.testing import TODAY, cases, lint, verify
 
 if TYPE_CHECKING:
-    from archlint.engine.registry import Registry
-    from archlint.engine.results import Report
+    from archlint.engine.findings.results import Report
+    from archlint.engine.known_checks.registry import Registry
 
 pytestmark = pytest.mark.tier("ci")
 

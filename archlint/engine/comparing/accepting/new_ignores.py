@@ -15,9 +15,9 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import PLACEHOLDER, not_counted_row
 from archlint.engine.acceptance.reach import Reach, is_inside, reach_of_file
-from archlint.engine.results import EvidenceRow, ReportedFinding, Suppressed
+from archlint.engine.findings.results import EvidenceRow, ReportedFinding, Suppressed
+from archlint.engine.findings.sites import Site
 from archlint.engine.running.worse import has_worsened
-from archlint.engine.sites import Site
 from archlint.manifest.text.credentials import without_credentials
 from archlint.plugin import Severity, Trait
 from archlint.records import dataclass, replace

@@ -22,9 +22,9 @@ from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.comparing.edits.comments import changes_only_comments
 from archlint.engine.comparing.edits.lines import ChangedFile
 from archlint.engine.comparing.loading.sides import Side
+from archlint.engine.findings.results import FileVerdict
 from archlint.engine.live.choice import configured_choice
 from archlint.engine.request import Request
-from archlint.engine.results import FileVerdict
 from archlint.files.discovery import is_discovered
 from archlint.files.inventory import Contents, UnreadInput, merge_searches
 from archlint.files.revision import Revision

@@ -10,7 +10,7 @@ from archlint.engine.comparing.edits.lines import HEADING, ChangedFile, safe_to_
 from archlint.engine.comparing.edits.secrets import open_values
 from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.comparing.matching.systems import Pair
-from archlint.engine.results import Edit, Report
+from archlint.engine.findings.results import Edit, Report
 from archlint.files.revision import Revision
 from archlint.knowledge.words import word_set
 from archlint.plugin import WARNING

@@ -9,7 +9,7 @@ from pathlib import Path
 from archlint.engine.comparing.accounting.uncompared import AUDIT_ADVICE, moved_submodule_verdict
 from archlint.engine.comparing.accounting.unused_files import holds_secrets
 from archlint.engine.comparing.loading.sides import Side
-from archlint.engine.results import FileVerdict, Report, ReportedFinding, Suppressed
+from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Suppressed
 from archlint.files.discovery import display_name
 from archlint.files.revision import Revision
 from archlint.importers.selection.purposes import purpose_of

@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.configuration.search import Configuration
+from archlint.engine.findings.results import Report
 from archlint.engine.request import Request
-from archlint.engine.results import Report
 from archlint.files.discovery import Source, display_name, searched_paths
 from archlint.files.files import Files
 from archlint.files.old_manifests import old_manifests

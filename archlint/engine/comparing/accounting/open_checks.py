@@ -6,7 +6,7 @@ import os
 from collections.abc import Iterable, Iterator, Mapping
 
 from archlint.engine.comparing.deciding.change import Compared
-from archlint.engine.results import FileVerdict, Report
+from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.plugin import INFO, Check, Trait
 from archlint.production.findings import key_and_file

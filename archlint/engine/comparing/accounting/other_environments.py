@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable
 
 from archlint.engine.comparing.edits.lines import ChangedFile, without_comment
-from archlint.engine.results import FileVerdict
+from archlint.engine.findings.results import FileVerdict
 from archlint.files.inventory import Contents
 from archlint.files.revision import Revision
 from archlint.importers.selection.environments import PRODUCTION, Label, read_path

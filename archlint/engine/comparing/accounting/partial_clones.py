@@ -5,11 +5,11 @@ from __future__ import annotations
 import os
 from collections.abc import Collection
 
-from archlint.engine.causes import distinct_findings
 from archlint.engine.comparing.accounting.unused_files import shown_path
 from archlint.engine.comparing.deciding.change import Compared
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.results import FileVerdict, Report
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import FileVerdict, Report
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.files.discovery import is_manifest
 from archlint.files.live_manifests import is_live
 from archlint.files.revision import Revision

@@ -13,10 +13,10 @@ from archlint.engine.comparing.accounting.dropped_plugins import dropped_plugins
 from archlint.engine.comparing.accounting.switched_off import Easing, find_easings
 from archlint.engine.comparing.deciding.acceptances import accepted_name
 from archlint.engine.comparing.edits.lines import ChangedFile
-from archlint.engine.fingerprint import fingerprint
-from archlint.engine.plugins import find_entry_points
-from archlint.engine.priority import priority
-from archlint.engine.results import FileVerdict, Report, ReportedFinding, Suppressed
+from archlint.engine.findings.fingerprint import fingerprint
+from archlint.engine.findings.priority import priority
+from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Suppressed
+from archlint.engine.known_checks.plugins import find_entry_points
 from archlint.files.discovery import display_name
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Place

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
+from archlint.engine.findings.results import FileVerdict, Report
+from archlint.engine.findings.scope import includes_folder
 from archlint.engine.request import Request
-from archlint.engine.results import FileVerdict, Report
-from archlint.engine.scope import includes_folder
 from archlint.files.discovery import display_name, searched_paths
 from archlint.files.gitignore import TrackedExclusion
 from archlint.files.revision import Revision

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from functools import cache, cached_property
 from pathlib import Path
 
-from archlint.engine.results import FileVerdict
+from archlint.engine.findings.results import FileVerdict
 from archlint.files.discovery import display_name
 from archlint.files.inventory import Contents, Entry
 from archlint.files.revision import Revision

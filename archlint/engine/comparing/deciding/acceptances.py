@@ -7,15 +7,15 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import PLACEHOLDER
 from archlint.engine.comparing.matching.risks import is_worse_for_gate
-from archlint.engine.fingerprint import route_steps
-from archlint.engine.results import EvidenceRow
+from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.findings.results import EvidenceRow
 from archlint.plugin import INFO, Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.new_findings import Comparison
     from archlint.engine.comparing.matching.findings import Matching
-    from archlint.engine.results import Report, ReportedFinding
+    from archlint.engine.findings.results import Report, ReportedFinding
 
 
 def narrow_shared_acceptances(comparison: Comparison) -> None:

@@ -15,14 +15,14 @@ from archlint.engine.comparing.edits.stated_edits import JudgedEdit
 from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.comparing.loading.values import as_text, long_form
 from archlint.engine.comparing.matching.findings import Matching
-from archlint.engine.fingerprint import Route, route_steps
-from archlint.engine.plugins import BUILT_IN
+from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.files.discovery import display_name
 from archlint.manifest.text.short_forms import long_form_at
 from archlint.manifest.text.tree import value_at
 from archlint.plugin import WARNING, Check
 from archlint.records import dataclass
+from archlint.version import BUILT_IN
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.edits.causes import Edits
@@ -30,9 +30,9 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.loading.rewriting import Spot
     from archlint.engine.comparing.matching.systems import Pair
     from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.other_systems import Unread
+    from archlint.engine.findings.other_systems import Unread
+    from archlint.engine.findings.results import AdvisedValue, Report, ReportedFinding
     from archlint.engine.request import Request
-    from archlint.engine.results import AdvisedValue, Report, ReportedFinding
     from archlint.files.revision import Difference
     from archlint.manifest.text.problems import Path as FieldPath
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from archlint.engine.comparing.edits.lines import ChangedFile
     from archlint.engine.comparing.matching.systems import Pair
-    from archlint.engine.results import ReportedFinding
+    from archlint.engine.findings.results import ReportedFinding
     from archlint.files.inventory import Entry
     from archlint.production.changes import Revisions
     from archlint.production.identity import Address

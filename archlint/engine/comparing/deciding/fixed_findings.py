@@ -11,8 +11,8 @@ from archlint.engine.comparing.deciding.retired_work import Retirement
 from archlint.engine.comparing.edits.fields import ChangedField, overlap
 from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.comparing.matching.findings import Matching
-from archlint.engine.fingerprint import Route, route_steps
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.fingerprint import Route, route_steps
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.running.runner import EVALUATION
 from archlint.plugin import Check, Trait
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.lost_parts import LostParts
     from archlint.engine.comparing.edits.causes import Edits
     from archlint.engine.comparing.edits.edited_sides import Sides
-    from archlint.engine.results import Report, ReportedFinding
+    from archlint.engine.findings.results import Report, ReportedFinding
 
 
 class Repairs:

@@ -6,13 +6,13 @@ import os
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.causes import distinct_findings
 from archlint.engine.comparing.loading.sides import Side, system_of
 from archlint.engine.comparing.matching.findings import Matching
+from archlint.engine.findings.priority import by_urgency
+from archlint.engine.findings.results import ReportedFinding
 from archlint.engine.judging import empty_system, run_file_checks
-from archlint.engine.priority import by_urgency
-from archlint.engine.reporting import add_outcomes, report_file_finding
-from archlint.engine.results import ReportedFinding
+from archlint.engine.reporting.building import add_outcomes, report_file_finding
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
 from archlint.production.blind_spots import LessStated, LostPart
 from archlint.production.parts import Origin, Part, SourceFile

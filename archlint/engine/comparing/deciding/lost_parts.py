@@ -16,7 +16,7 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.comparing.edits.lines import ChangedFile
     from archlint.engine.comparing.matching.systems import Pair
-    from archlint.engine.results import Edit
+    from archlint.engine.findings.results import Edit
     from archlint.production.identity import Address
 
 _HARMLESS_ROLES = ("deploys", "describes", "unread", "unused")

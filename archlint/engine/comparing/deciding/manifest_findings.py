@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Container, Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.causes import distinct_findings
 from archlint.engine.comparing.deciding.hidden_findings import findings_on, line_origin
 from archlint.engine.comparing.edits.effects import MEASURABLE
 from archlint.engine.comparing.loading.values import as_text
 from archlint.engine.comparing.matching.findings import Matching
-from archlint.engine.fingerprint import Route, fingerprint, route_steps
-from archlint.engine.priority import by_urgency
-from archlint.engine.results import Edit
+from archlint.engine.findings.fingerprint import Route, fingerprint, route_steps
+from archlint.engine.findings.priority import by_urgency
+from archlint.engine.findings.results import Edit
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import WARNING
 from archlint.production.blind_spots import LessStated
 from archlint.production.changes import Revisions
@@ -24,8 +24,8 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.new_findings import Comparison
     from archlint.engine.comparing.edits.stated_edits import JudgedEdit
     from archlint.engine.comparing.loading.sides import Side
-    from archlint.engine.listed_edits import ListedEdit
-    from archlint.engine.results import ReportedFinding
+    from archlint.engine.findings.listed_edits import ListedEdit
+    from archlint.engine.findings.results import ReportedFinding
 
 _Group = tuple["ListedEdit", list["JudgedEdit"]]
 

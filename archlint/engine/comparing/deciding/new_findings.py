@@ -6,16 +6,16 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.accepted import Accepted
-from archlint.engine.causes import distinct_findings
 from archlint.engine.comparing.deciding.change import JudgedChange
 from archlint.engine.comparing.deciding.reasons import Reason, why_not_new
 from archlint.engine.comparing.deciding.waiver_dates import WaiverDates
 from archlint.engine.comparing.edits.edited_sides import Sides
 from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.comparing.matching.risks import is_worse_for_gate
-from archlint.engine.lazy_rows import LazyRows
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.results import EvidenceRow, Report, ReportedFinding, Since, Suppressed, UnjudgedFinding
+from archlint.engine.findings.lazy_rows import LazyRows
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Since, Suppressed, UnjudgedFinding
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import ERROR, WARNING
 from archlint.records import replace
 

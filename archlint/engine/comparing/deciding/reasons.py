@@ -13,7 +13,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from archlint.engine.between_systems import subject_of, target_in_other_system
 from archlint.engine.comparing.matching.risks import (
     has_less_exposure,
     has_more_room,
@@ -21,8 +20,9 @@ from archlint.engine.comparing.matching.risks import (
     is_milder_for_one_instance,
     is_same_limit,
 )
-from archlint.engine.fingerprint import COMPONENT, route_steps
-from archlint.engine.priority import LOSS_OF_DATA, is_practice
+from archlint.engine.findings.between_systems import subject_of, target_in_other_system
+from archlint.engine.findings.fingerprint import COMPONENT, route_steps
+from archlint.engine.findings.priority import LOSS_OF_DATA, is_practice
 from archlint.engine.running.worse import has_worsened
 from archlint.plugin import Trait
 from archlint.records import dataclass
@@ -30,7 +30,7 @@ from archlint.system.elements import Component
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.change import JudgedChange
-    from archlint.engine.results import ReportedFinding
+    from archlint.engine.findings.results import ReportedFinding
     from archlint.production.changes import Revisions
     from archlint.production.identity import Address
     from archlint.production.model import Production

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.priority import LOSS_OF_DATA
+from archlint.engine.findings.priority import LOSS_OF_DATA
 from archlint.plugin import WARNING, Trait
 from archlint.records import replace
 
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.new_findings import Comparison
     from archlint.engine.comparing.matching.findings import Matching
     from archlint.engine.comparing.matching.systems import Pair
-    from archlint.engine.results import Edit, ReportedFinding
+    from archlint.engine.findings.results import Edit, ReportedFinding
     from archlint.production.identity import Address
 
 _CLAIM = "PersistentVolumeClaim"

@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING
 from archlint.engine.comparing.edits.fields import ChangedField
 from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.comparing.matching.risks import risk_of
-from archlint.engine.fingerprint import ALARMS, COMPONENT, Route
+from archlint.engine.findings.fingerprint import ALARMS, COMPONENT, Route
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.matching.systems import Pair
-    from archlint.engine.results import ReportedFinding
+    from archlint.engine.findings.results import ReportedFinding
     from archlint.production.identity import Address
 
 _COUNT_FIELDS = (("replicas",), ("nodes",), ("replicas", "max"), ("nodes", "max"))

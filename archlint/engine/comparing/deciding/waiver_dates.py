@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
-from archlint.engine.reporting import system_name_in
-from archlint.engine.results import DatedWaiver, Report, ReportedFinding
+from archlint.engine.findings.results import DatedWaiver, Report, ReportedFinding
+from archlint.engine.reporting.building import system_name_in
 from archlint.files.discovery import Source
 from archlint.manifest.routes import format_route
 from archlint.manifest.text.credentials import without_credentials

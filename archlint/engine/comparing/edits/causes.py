@@ -19,8 +19,8 @@ from archlint.engine.comparing.edits.fields import (
 from archlint.engine.comparing.edits.lines import HEADING, ChangedFile, ChangedValue, safe_to_show, stated_on
 from archlint.engine.comparing.edits.secrets import open_values
 from archlint.engine.comparing.loading.values import THERE
-from archlint.engine.fingerprint import COMPONENT, Route, route_steps
-from archlint.engine.results import Edit, ReportedFinding
+from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
+from archlint.engine.findings.results import Edit, ReportedFinding
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.records import replace
 

@@ -17,7 +17,7 @@ from archlint.records import NamedTuple, dataclass
 from archlint.system.elements import Component
 
 if TYPE_CHECKING:
-    from archlint.engine.listed_edits import EffectKind
+    from archlint.engine.findings.listed_edits import EffectKind
 
 MEASURABLE = ("load", "capacity", "time", "availability")
 """What is eased, and can be measured. A promise cannot."""

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.comparing.loading.rewriting import NEW_ITEM, Rewrite, Spot
 from archlint.engine.comparing.loading.values import Field, as_text, element_at, field_at
 from archlint.engine.comparing.matching.parts import NAMESPACES, TOPICS, Part
-from archlint.engine.fingerprint import Route
+from archlint.engine.findings.fingerprint import Route
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.routes import item_name
 from archlint.manifest.text.tree import ABSENT, value_at

@@ -11,7 +11,7 @@ from archlint.engine.comparing.edits.fields import ChangedField
 from archlint.engine.comparing.edits.owners import owner_of
 from archlint.engine.comparing.loading.values import element_at
 from archlint.engine.comparing.matching.parts import references_in
-from archlint.engine.fingerprint import COMPONENT, Route
+from archlint.engine.findings.fingerprint import COMPONENT, Route
 from archlint.manifest.text.tree import value_at
 from archlint.system.elements import Component, stated
 

@@ -16,7 +16,7 @@ from archlint.engine.comparing.edits.stated_edits import JudgedEdit, StatedEdits
 from archlint.engine.comparing.loading.rewriting import Spot
 from archlint.engine.comparing.loading.values import Field, as_text, field_at
 from archlint.engine.comparing.matching.parts import TOPICS
-from archlint.engine.listed_edits import EditKind, ListedEdit
+from archlint.engine.findings.listed_edits import EditKind, ListedEdit
 from archlint.files.discovery import repository_root
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.routes import format_route

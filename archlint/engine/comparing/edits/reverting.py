@@ -10,9 +10,9 @@ from archlint.engine.comparing.edits.fields import ChangedField, rollback_of
 from archlint.engine.comparing.loading.rewriting import rewritten
 from archlint.engine.comparing.matching.risks import Risk, risk_of
 from archlint.engine.linting import load_catalogue
-from archlint.engine.reporting import Checked, build_report
+from archlint.engine.reporting.building import Checked, build_report
+from archlint.engine.running.trial_budget import FOR_JOINT_ROLLBACKS, FOR_ROLLBACKS, TrialBudget
 from archlint.engine.running.worse import is_worse
-from archlint.engine.trial_budget import FOR_JOINT_ROLLBACKS, FOR_ROLLBACKS, TrialBudget
 from archlint.engine.trials import Linked, link_files, run_named_checks
 from archlint.manifest.loading import Loaded, load_document
 from archlint.records import replace
@@ -20,8 +20,8 @@ from archlint.records import replace
 if TYPE_CHECKING:
     from archlint.engine.comparing.matching.systems import Pair
     from archlint.engine.configuration.settings import SettingsOf
+    from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.request import Request
-    from archlint.engine.results import ReportedFinding
     from archlint.knowledge.catalogue import Catalogue
 
 _MIN_TRIAL_COST = 30

@@ -14,7 +14,7 @@ from archlint.engine.comparing.loading.rewriting import Rewrite, Spot
 from archlint.engine.comparing.loading.values import Field
 from archlint.engine.comparing.matching.parts import Part, part_at, references_in
 from archlint.engine.comparing.matching.systems import Pair, changed_pairs
-from archlint.engine.fingerprint import COMPONENT
+from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.records import dataclass
 
 if TYPE_CHECKING:

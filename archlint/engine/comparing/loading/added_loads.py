@@ -8,9 +8,9 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from archlint.analysis.load.provenance import was_measured
-from archlint.engine.between_systems import senders
-from archlint.engine.drafts import Drafts
+from archlint.engine.findings.between_systems import senders
 from archlint.engine.linting import load_catalogue
+from archlint.engine.live.drafts import Drafts
 from archlint.engine.texts import load_sources
 from archlint.engine.trials import Linked, link_files, with_edits
 from archlint.manifest.loading import Loaded, load_document

@@ -9,8 +9,8 @@ from contextlib import suppress
 from archlint.engine.configuration.file import ConfigurationFile
 from archlint.engine.configuration.search import Configuration, Configurations
 from archlint.engine.configuration.settings import verify, verify_required_plugins
+from archlint.engine.known_checks.registry import Registry
 from archlint.engine.registration import load_registry
-from archlint.engine.registry import Registry
 from archlint.files.discovery import READ_AT_MOST
 from archlint.files.errors import UsageError
 from archlint.files.files import Files

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from archlint.engine.comparing.loading.rewriting import data_of, with_data
 from archlint.engine.comparing.loading.versions import Data, mappings_in, targets_of_link
-from archlint.engine.reporting import system_name_in
+from archlint.engine.reporting.building import system_name_in
 from archlint.engine.teams.links import Described
 from archlint.files.discovery import Source
 from archlint.files.live_manifests import is_live

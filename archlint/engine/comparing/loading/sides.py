@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.comparing.loading.manifest_facts import former_file
 from archlint.engine.comparing.loading.versions import Version
 from archlint.engine.linting import load_catalogue
-from archlint.engine.reporting import system_name_in
+from archlint.engine.reporting.building import system_name_in
 from archlint.engine.trials import link_files
 from archlint.files.inventory import Contents
 from archlint.manifest.loading import load_document
@@ -17,9 +17,9 @@ from archlint.manifest.text.reader import Document, read
 from archlint.records import replace
 
 if TYPE_CHECKING:
+    from archlint.engine.findings.results import Report
     from archlint.engine.live.joining import Joined
     from archlint.engine.request import Request
-    from archlint.engine.results import Report
     from archlint.files.discovery import Source
     from archlint.system.elements import System
 

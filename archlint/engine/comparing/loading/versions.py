@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Mapping
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from archlint.engine.reporting import system_name_in
+from archlint.engine.reporting.building import system_name_in
 from archlint.manifest.defaults import merge_defaults, supplied_by
 from archlint.manifest.routes import item_name
 from archlint.system.build import COMPONENT_SECTIONS

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.loading.manifest_facts import renamed_flows
 from archlint.engine.comparing.matching.renames import pair_by_address, pair_by_words, pair_topics
-from archlint.engine.fingerprint import COMPONENT
+from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.manifest.names import drafted_flow
 from archlint.production.changes import Revisions
 

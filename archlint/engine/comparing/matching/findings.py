@@ -17,8 +17,8 @@ from archlint.engine.comparing.matching.risks import (
     without_name_of_domain,
 )
 from archlint.engine.comparing.matching.systems import Pair
-from archlint.engine.fingerprint import route_steps
-from archlint.engine.results import ReportedFinding
+from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.findings.results import ReportedFinding
 from archlint.records import replace
 
 _IDENTITIES: tuple[Callable[[Risk], Hashable], ...] = (

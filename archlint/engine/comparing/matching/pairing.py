@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from archlint.engine.comparing.loading.values import Field, field_at
 from archlint.engine.comparing.matching.items import PairedItem, pair_items
 from archlint.engine.comparing.matching.parts import NAMESPACES, Part, part_at, parts_of, target_of
-from archlint.engine.fingerprint import COMPONENT, Route, replace_names
+from archlint.engine.findings.fingerprint import COMPONENT, Route, replace_names
 from archlint.manifest.text.tree import value_at
 
 if TYPE_CHECKING:

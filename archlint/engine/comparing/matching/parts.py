@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.loading.versions import mappings_in
-from archlint.engine.fingerprint import COMPONENT, Route
+from archlint.engine.findings.fingerprint import COMPONENT, Route
 from archlint.manifest.models import SECTIONS
 from archlint.records import NamedTuple
 from archlint.system.build import COMPONENT_SECTIONS

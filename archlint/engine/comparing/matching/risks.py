@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.accepted import Accepted
-from archlint.engine.fingerprint import COMPONENT, Route, route_steps
+from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
 from archlint.manifest.text.tree import value_at
 from archlint.plugin import Trait
 from archlint.records import dataclass
@@ -17,7 +17,7 @@ from archlint.records import dataclass
 if TYPE_CHECKING:
     from archlint.engine.comparing.loading.versions import Version
     from archlint.engine.comparing.matching.systems import Pair
-    from archlint.engine.results import ReportedFinding
+    from archlint.engine.findings.results import ReportedFinding
     from archlint.traits import LimitKind
 
 _LIMIT_STAGES: Mapping[LimitKind | None, int] = {"future": 0, "near": 1, "quota": 2, "hard": 2, "connections": 2}

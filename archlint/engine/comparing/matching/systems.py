@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.matching.parts import Part
 from archlint.engine.comparing.matching.renames import pair_alarms
-from archlint.engine.fingerprint import ALARMS, COMPONENT, Route, replace_names
+from archlint.engine.findings.fingerprint import ALARMS, COMPONENT, Route, replace_names
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.loading.versions import Kind, Version
     from archlint.engine.comparing.matching.pairing import Pairing
-    from archlint.engine.results import ReportedFinding
+    from archlint.engine.findings.results import ReportedFinding
     from archlint.production.changes import Revisions
     from archlint.production.identity import Address
 

@@ -17,7 +17,6 @@ from archlint.engine.comparing.edits.comments import is_edited
 from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.comparing.productions.merging import results_of_further
 from archlint.engine.configuration.settings import SettingsOf
-from archlint.engine.plugins import BUILT_IN
 from archlint.files.errors import UsageError
 from archlint.files.inventory import Contents, ProductionPair
 from archlint.files.log import debug
@@ -28,6 +27,7 @@ from archlint.importers.spelling import may_act_on_name, name_pattern, without_n
 from archlint.importers.survey import Survey, reads_only_objects
 from archlint.knowledge.words import word_list
 from archlint.records import replace
+from archlint.version import BUILT_IN
 
 
 class EqualProductions:

@@ -20,10 +20,10 @@ from archlint.engine.comparing.productions.merging import FurtherComparison, mer
 from archlint.engine.comparing.productions.pairing import is_touched, pair_productions
 from archlint.engine.comparing.productions.unaffected import UnaffectedProductions
 from archlint.engine.configuration.settings import SettingsOf
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import Report
 from archlint.engine.live.other_production import states_load
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.request import Request
-from archlint.engine.results import Report
 from archlint.files.activity import Activity
 from archlint.files.discovery import Source
 from archlint.files.inventory import ProductionPair

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 from archlint.engine.acceptance.suppression import recount_findings
 from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.comparing.deciding.new_findings import SUPPRESSOR_NAME
-from archlint.engine.lazy_rows import LazyRows
-from archlint.engine.results import Report, ReportedFinding, Since, Suppressed
+from archlint.engine.findings.lazy_rows import LazyRows
+from archlint.engine.findings.results import Report, ReportedFinding, Since, Suppressed
 from archlint.files.inventory import ProductionPair
 from archlint.importers.selection.environments import production_of
 from archlint.plugin import ERROR, INFO, Trait

@@ -9,7 +9,7 @@ from posixpath import basename
 from archlint.engine.comparing.accounting.unused_files import with_folders
 from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.comparing.edits.lines import ChangedFile
-from archlint.engine.results import FileVerdict
+from archlint.engine.findings.results import FileVerdict
 from archlint.files.inventory import Contents, ProductionPair, Productions, Variant
 from archlint.files.revision import Revision
 from archlint.importers.selection.environments import PRODUCTION, production_of, read_path

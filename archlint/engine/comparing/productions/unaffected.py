@@ -15,7 +15,7 @@ from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.comparing.edits.comments import changes_only_comments, is_edited, may_accept_findings
 from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.comparing.productions.pairing import charts_around
-from archlint.engine.results import FileVerdict
+from archlint.engine.findings.results import FileVerdict
 from archlint.files.inventory import Contents, ProductionPair, Role
 from archlint.files.revision import Revision
 from archlint.importers.selection.environments import read_path

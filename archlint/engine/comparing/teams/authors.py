@@ -7,15 +7,15 @@ from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.suppression import recount_findings
-from archlint.engine.between_systems import link_towards, routes_around, subject_of
 from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.comparing.matching.risks import has_less_exposure, is_worse_for_gate
 from archlint.engine.comparing.teams.broken_references import broken_by_change, reference_of, removal_edits
 from archlint.engine.comparing.teams.own_ignores import ignores_at
 from archlint.engine.comparing.teams.own_waivers import advise_waiver, find_accepting_waiver
-from archlint.engine.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.places import place_of_field
-from archlint.engine.results import Edit, RelatedPlace, Report, ReportedFinding
+from archlint.engine.findings.between_systems import link_towards, routes_around, subject_of
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.places import place_of_field
+from archlint.engine.findings.results import Edit, RelatedPlace, Report, ReportedFinding
 from archlint.engine.teams.moving import is_their_own_matter, moved, remark_on_other_teams, with_other_teams
 from archlint.engine.teams.own_acceptances import waivers_of, ways_between
 from archlint.manifest.text.problems import Place

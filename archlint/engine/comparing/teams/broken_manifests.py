@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.other_systems import Unread
+from archlint.engine.findings.other_systems import Unread
 from archlint.engine.teams.copies import why_invalid
 from archlint.engine.teams.links import Described
 from archlint.files.shell import shell_words

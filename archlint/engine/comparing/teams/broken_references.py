@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.loading.values import THERE
-from archlint.engine.fingerprint import COMPONENT
-from archlint.engine.results import Edit, ReportedAlternative, ReportedFinding
+from archlint.engine.findings.fingerprint import COMPONENT
+from archlint.engine.findings.results import Edit, ReportedAlternative, ReportedFinding
 from archlint.manifest.routes import RouteError, parse_route, resolve
 from archlint.manifest.text.tree import value_at
 from archlint.records import dataclass, replace
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.change import JudgedChange
     from archlint.engine.comparing.loading.sides import Side
     from archlint.engine.comparing.matching.systems import Pair
-    from archlint.engine.other_systems import Others, RemovedSystem
+    from archlint.engine.findings.other_systems import Others, RemovedSystem
 
 
 @dataclass(frozen=True, slots=True)

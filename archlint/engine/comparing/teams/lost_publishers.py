@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.between_systems import full_name, owner_of
 from archlint.engine.comparing.deciding.hidden_findings import findings_on, line_origin
 from archlint.engine.comparing.matching.parts import Part
-from archlint.engine.fingerprint import COMPONENT, Route, fingerprint, route_steps
-from archlint.engine.places import route_of
+from archlint.engine.findings.between_systems import full_name, owner_of
+from archlint.engine.findings.fingerprint import COMPONENT, Route, fingerprint, route_steps
+from archlint.engine.findings.places import route_of
 from archlint.phrases import listed
 from archlint.production.edited_fields import UNPUBLISHED, EditedField
 from archlint.records import replace
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.new_findings import Comparison
     from archlint.engine.comparing.loading.added_loads import JoinedSystems
     from archlint.engine.comparing.matching.systems import Pair
-    from archlint.engine.results import ReportedFinding
+    from archlint.engine.findings.results import ReportedFinding
 
 _MAX_NAMED = 4
 

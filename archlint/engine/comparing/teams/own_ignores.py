@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from archlint.engine.results import ReportedFinding, Suppressed
+from archlint.engine.findings.results import ReportedFinding, Suppressed
 from archlint.manifest.text.credentials import without_credentials
 
 _IGNORE = re.compile(r"(?:^|\s)(?:#|//)\s*archlint: ignore\[([^\[\]]*)\][\s:;,-]*(.*)")

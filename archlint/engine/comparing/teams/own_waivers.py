@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.accepted import exposure_text
 from archlint.engine.acceptance.admission import PLACEHOLDER
-from archlint.engine.places import route_of
+from archlint.engine.findings.places import route_of
 from archlint.engine.teams.own_acceptances import waiver_as_suppression, waivers_of
 from archlint.manifest.text.writing import scalar
 from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.new_findings import Comparison
-    from archlint.engine.results import ReportedFinding, Suppressed
+    from archlint.engine.findings.results import ReportedFinding, Suppressed
     from archlint.system.elements import Element
 
 _ADVISED_TERM = datetime.timedelta(days=90)

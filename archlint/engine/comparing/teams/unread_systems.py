@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Container, Iterator
 from typing import TYPE_CHECKING
 
-from archlint.engine.between_systems import needed_by, senders
 from archlint.engine.comparing.edits.fields import ChangedField, overlap
 from archlint.engine.comparing.matching.parts import part_at
-from archlint.engine.fingerprint import COMPONENT, Route, route_steps
-from archlint.engine.places import route_of
+from archlint.engine.findings.between_systems import needed_by, senders
+from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
+from archlint.engine.findings.places import route_of
 from archlint.system.elements import Component, Dependency, Element, Outside, Service, System, stated
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.edits.stated_edits import JudgedEdit, StatedEdits
     from archlint.engine.comparing.matching.systems import Pair
-    from archlint.engine.other_systems import Unread
+    from archlint.engine.findings.other_systems import Unread
 
 _LABELS = frozenset({"description", "owner", "tags", "documented", "origins"})
 _SENDING_FIELDS = ("load", "operations", "rate_limit", "reconnect", "requests_per_start", "retries", "settings")

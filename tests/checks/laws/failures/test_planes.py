@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from archlint.engine.results import Report
+from archlint.engine.findings.results import Report
 from archlint.testing import lint
 
 OPERATIONS = {"monitoring": {"detection": "5m"}, "response": {"acknowledge": "5m", "mitigate": "20m"}}

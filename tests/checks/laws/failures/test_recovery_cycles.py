@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from archlint.engine.results import Report
+from archlint.engine.findings.results import Report
 from archlint.testing import lint
 
 STARTS_WITH = {"on": "a", "phase": "startup"}

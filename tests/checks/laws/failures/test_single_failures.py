@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 import yaml
 
-from archlint.engine.causes import distinct_findings
-from archlint.engine.results import Report, ReportedFinding
+from archlint.engine.findings.results import Report, ReportedFinding
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.testing import lint
 
 SYSTEMS = Path(__file__).parents[4] / "fixtures" / "systems"

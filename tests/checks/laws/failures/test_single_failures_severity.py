@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from archlint.engine.causes import distinct_findings
-from archlint.engine.results import Report
+from archlint.engine.findings.results import Report
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import INFO, WARNING
 from archlint.testing import lint
 from tests.checks.laws.failures.test_single_failures import ONE_NODE, SYSTEMS, found, report_of, severities

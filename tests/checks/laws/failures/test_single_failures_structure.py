@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.engine.priority import by_urgency
+from archlint.engine.findings.priority import by_urgency
 from archlint.testing import lint, whole
 from tests.checks.properties.test_three_risks import severities
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from archlint.engine.results import Report
+from archlint.engine.findings.results import Report
 from archlint.knowledge.catalogue import Catalogue
 from archlint.testing import lint
 

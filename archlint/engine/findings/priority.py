@@ -1,0 +1,74 @@
+"""Decides which finding or question comes first: priority = harm + when + 2 x reach."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.results import ReportedFinding
+from archlint.plugin import ERROR, Broker, Trait
+
+if TYPE_CHECKING:
+    from archlint.analysis.requests.graph import RequestGraph
+    from archlint.analysis.requests.objectives import Objectives
+    from archlint.system.elements import Element
+
+LOSS_OF_DATA = 5
+"""The harm of lost data."""
+MANIFEST_ERROR_PRIORITY = 13
+"""An error that keeps a manifest from being checked comes first: no other finding has a higher priority."""
+
+
+def reach(element: Element, objectives: Objectives) -> int:
+    """Return how much an element matters, from 0 to 2.
+
+    It is 2 on the path of a flow with an objective and for a critical component, 0 for a best-effort component, else 1.
+    The path includes messages, their brokers and their consumers if the flow promises to handle them in time.
+    """
+    if objectives.promises.concern(element):
+        return 2
+    component = element.component
+    if component is None:
+        return 1
+    if getattr(component.spec, "tier", None) == "best-effort":
+        return 0
+    topics = component.topics.values() if isinstance(component, Broker) else ()
+    return 2 if any(objectives.completion(part) is not None for part in (component, *topics)) else 1
+
+
+def count_dependants(element: Element, requests: RequestGraph) -> int:
+    """Return how many other components of the same system fail if the element's component fails."""
+    component = element.component
+    if component is None or not component.incoming:
+        return 0
+    return requests.failing.count(component, component.system) - 1
+
+
+def priority(harm: int, when: int, reach: int) -> int:
+    """Return the priority of a finding, from 0 to 13. The highest comes first."""
+    return harm + when + 2 * reach
+
+
+def is_practice(finding: ReportedFinding) -> bool:
+    """Return whether the finding is about a practice that a team may skip: no mistake, data loss or error."""
+    if finding.severity >= ERROR or finding.harm >= LOSS_OF_DATA:
+        return False
+    # A named rule finds one thing. A whole check may find a mistake too.
+    return Trait.PRACTICE in finding.traits and (bool(finding.rule) or not finding.mistake)
+
+
+def by_urgency(finding: ReportedFinding) -> tuple[object, ...]:
+    """Return the sort key that puts the worst finding first. Exposure only orders findings of the same code."""
+    # A finding that is only about the manifest comes last, unless it is an error.
+    is_about_manifest = finding.harm == 0 and finding.severity < ERROR
+    # A team knows its choices, such as one replica. It does not know its mistakes. Errors all break something today.
+    is_choice = not finding.mistake and finding.severity < ERROR
+    badness = (
+        is_choice,
+        not (is_choice and finding.loses_store),
+        -finding.priority,
+        -finding.harm,
+        not finding.loses_store,
+        finding.is_secondary,
+    )
+    tie_breakers = -finding.dependants, finding.code, -(finding.exposure or 0), finding.order
+    return is_about_manifest, -finding.severity, finding.is_doubted, *badness, *tie_breakers

@@ -1,0 +1,566 @@
+"""The Report: what a run found, as data. Every output format is made from this object alone."""
+
+from __future__ import annotations
+
+import datetime
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Literal
+
+from archlint.engine.findings.manifest_errors import ManifestError
+from archlint.engine.findings.other_systems import AcceptedRisk, OtherSystem, Unread
+from archlint.engine.findings.scope import Scope
+from archlint.fix import join_alternatives
+from archlint.manifest.text.problems import Path, Place
+from archlint.plugin import Check, Citation, Rise, Severity, Trait
+from archlint.production.identity import Address
+from archlint.records import dataclass, field, replace
+from archlint.traits import LimitKind
+from archlint.version import BUILT_IN
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.listed_edits import ListedEdit
+    from archlint.files.inventory import Contents, ProductionPair
+
+Cause = tuple[str | int, ...]
+"""A key that is equal for findings which one change removes together. For a field it is the system and the route."""
+
+
+@dataclass(frozen=True, slots=True)
+class EvidenceRow:
+    """A named figure: its canonical value and unit, and the text that a person reads.
+
+    `is_refusal` marks the row that says why an ignore or a waiver does not count.
+    """
+
+    name: str
+    value: float | str
+    unit: str
+    text: str
+    is_refusal: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class ClearRow:
+    """A field and a `value` for it that, with no other change, takes the finding below `severity`."""
+
+    path: str
+    value: str
+    severity: str
+
+
+@dataclass(frozen=True, slots=True)
+class AdvisedValue:
+    """A value that a Fix gives to the field at `path` of the manifest `file`: YAML, or "" to remove the field.
+
+    `place` is the file and line that state the field today, in a system that is read from deployment files.
+    `is_named` is that of its `FieldEdit`.
+    """
+
+    path: str
+    value: str
+    file: str
+    place: str = ""
+    is_named: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class ReportedAlternative:
+    """One alternative of a Fix: its part of the remedy, and the values that are set together.
+
+    `is_guessed` means that the values were read from the plain text of a plug-in or a rule.
+    `is_manual` is that of its `Alternative`.
+    """
+
+    text: str
+    values: tuple[AdvisedValue, ...] = ()
+    is_guessed: bool = False
+    is_manual: bool = False
+
+    @property
+    def sentence(self) -> str:
+        """Return the text as it is read without the other alternatives."""
+        period = "" if self.text.endswith((".", "?")) else "."
+        return self.text[:1].upper() + self.text[1:] + period
+
+    @property
+    def edits(self) -> tuple[AdvisedValue, ...]:
+        """Return the values that a tool may offer to write. A guess is only tried."""
+        return () if self.is_guessed else self.values
+
+
+def with_sentence(
+    alternatives: Sequence[ReportedAlternative], number: int, sentence: str
+) -> tuple[ReportedAlternative, ...]:
+    """Return the alternatives with a sentence added to the one of this number, counted from 0."""
+    # An alternative without a period shares its sentence with the next one.
+    while number < len(alternatives) - 1 and not alternatives[number].text.endswith("."):
+        number += 1
+    longer = replace(alternatives[number], text=f"{alternatives[number].text} {sentence}".strip())
+    return (*alternatives[:number], longer, *alternatives[number + 1 :])
+
+
+@dataclass(frozen=True, slots=True)
+class TriedFix:
+    """The alternatives of a finding after their trial. `refusal` says why the values fit no manifest.
+
+    `is_skipped` means that the budget of the run was spent before this trial.
+    """
+
+    fingerprint: str
+    alternatives: tuple[ReportedAlternative, ...]
+    refusal: str = ""
+    is_skipped: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class RelatedPlace:
+    file: str
+    place: Place
+    message: str
+    path: Path = ()
+    """In a joined document, the path of the field. A deployment file may state that field."""
+
+
+@dataclass(frozen=True, slots=True)
+class Suppressed:
+    """What suppresses a finding: `by` is "inline", "waiver", "baseline" or "new-since".
+
+    `is_new`: by an ignore or a waiver that the change adds. `at` and `owner` are those of a waiver. `shared_in` is
+    the file of an ignore or a waiver that names no production, and also acts in another production or project.
+    """
+
+    by: str
+    reason: str | None = None
+    until: str | None = None
+    is_new: bool = False
+    at: float | None = None
+    shared_in: str = ""
+    owner: str = field(default="", compare=False)
+
+
+@dataclass(frozen=True, slots=True)
+class Edit:
+    """A changed value that a new finding follows from. `before` is empty where nothing was stated."""
+
+    file: str
+    line: int
+    name: str
+    before: str
+
+    @property
+    def text(self) -> str:
+        """Return the edit in words, such as `replicas was 3 (app.yaml:7)` or `replicas is new (app.yaml:7)`."""
+        return f"{self.name} {f'was {self.before}' if self.before else 'is new'} ({self.file}:{self.line})"
+
+
+@dataclass(frozen=True, slots=True)
+class MissingFields:
+    """The fields that checks need and `owner` does not state: a component, `flow buy` or `system shop`.
+
+    `is_managed` means that a provider sizes and runs the owner.
+    """
+
+    system: str
+    owner: str
+    fields: tuple[str, ...]
+    is_managed: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class ReportedFinding:
+    """A finding with its place, ready to be written in any format.
+
+    `key` is chosen by the check, such as the name of a limit. `unstated` is the control that the manifest does not
+    state. For a file of another tool, `excerpt` is the part of the line that may be shown, from the place on; if it is
+    None, the whole line may be shown.
+    """
+
+    code: str
+    name: str
+    severity: Severity
+    message: str
+    file: str
+    place: Place
+    path: str
+    component: str
+    system: str
+    fingerprint: str
+    exposure: float | None = None
+    evidence: Sequence[EvidenceRow] = ()
+    formula: str = ""
+    clears_when: Sequence[ClearRow] = ()
+    unproven: bool = False
+    needs: tuple[str, ...] = ()
+    remedy: str = ""
+    related: Sequence[RelatedPlace] = ()
+    url: str = ""
+    cause: str = ""
+    key: str = ""
+    suppressed: Suppressed | None = None
+    summary: str = ""
+    harm: int = 0
+    priority: int = 0
+    excerpt: str | None = None
+    unstated: str = ""
+    mistake: bool = False
+    assumes: str = ""
+    origins: tuple[tuple[str, str], ...] = ()
+    """The route of each figure that the finding uses, and where that figure comes from."""
+    dependants: int = 0
+    """How many components need the component that the finding is about."""
+    causes: tuple[Cause, ...] = ()
+    is_consequence: bool = False
+    """Whether its first cause is a field of another element."""
+    covers: bool = False
+    """Whether its remedy also removes the other findings at its field."""
+    repeats: tuple[ReportedFinding, ...] = ()
+    """The findings of the same cause that it names (causes.py); empty in `Report.findings`, which has them all."""
+    loses_store: bool = False
+    is_doubted: bool = False
+    """Whether the files that it was read from may not be what production gets."""
+    is_secondary: bool = False
+    """Whether its component is named as a canary, a standby or a copy for tests."""
+    alias: str = ""
+    """For a drafted finding: its second fingerprint, by names or by addresses. A baseline may have either."""
+    earlier: tuple[str, ...] = ()
+    """For a drafted finding: its fingerprints before `moved` blocks, or before its system had a manifest."""
+    former_names: tuple[str, ...] = ()
+    """The names that earlier releases gave to its drafted component."""
+    edits: tuple[Edit, ...] = ()
+    """With `--new-since`: the changed values that the finding follows from, the nearest first."""
+    address: Address | None = None
+    """For a check of deployment files: the object or resource that the finding is about."""
+    is_removed: bool = False
+    """Whether the change removes that object or resource. The place is then in the older revision."""
+    alternatives: Sequence[ReportedAlternative] = ()
+    """The Fix as data. `remedy` is their text, and may end with what a comparison adds."""
+    ignorable_at: tuple[tuple[str, int], ...] = ()
+    """Further files and lines at which an ignore accepts it, such as the template that prints its value."""
+    rule: str = ""
+    """Which of the named rules of its check found it; empty for a check that has none."""
+    hidden_by: tuple[tuple[str, str, str], ...] = ()
+    """The code, system and path of the findings of other risks that replace it until they are accepted."""
+    also_assumes: tuple[str, ...] = ()
+    source: Citation | None = None
+    remarks: tuple[str, ...] = ()
+    """Sentences that follow the message, without their periods: a doubt, or what else has the same cause."""
+    missing_fields: tuple[MissingFields, ...] = ()
+    """For an `unproven` finding: where to state its `needs`."""
+    lost: tuple[str, ...] = ()
+    """The labels of the components or failure domains whose outage it is about."""
+    elsewhere: str = ""
+    """If it concerns another team and has moved to the own line behind it: what it is about, as `billing/ledger`."""
+    traits: tuple[Trait, ...] = ()
+    """Those of its check, and its own."""
+    limit_kind: LimitKind | None = None
+    purpose: str = ""
+    rises: tuple[Rise, ...] = ()
+    limit: float | None = None
+    former_key: str = ""
+    how_to_accept: str = ""
+    """The sentence that replaces the gate's advice to write an ignore."""
+    quoted: tuple[str, ...] = ()
+    """The names and values of deployment files that the message prints."""
+
+    @property
+    def advised(self) -> tuple[AdvisedValue, ...]:
+        """Return the values of all alternatives."""
+        return tuple(value for alternative in self.alternatives for value in alternative.values)
+
+    def with_alternatives(self, alternatives: Sequence[ReportedAlternative]) -> ReportedFinding:
+        """Return the finding with another Fix, also in the text of its remedy."""
+        old = join_alternatives(alternative.text for alternative in self.alternatives)
+        new = join_alternatives(alternative.text for alternative in alternatives)
+        return replace(self, remedy=self.remedy.replace(old, new, 1), alternatives=tuple(alternatives))
+
+    @property
+    def assumptions(self) -> tuple[str, ...]:
+        """Return all that the finding assumes: `assumes`, then `also_assumes`."""
+        return (self.assumes, *self.also_assumes) if self.assumes else self.also_assumes
+
+    @property
+    def full_message(self) -> str:
+        """Return the message with its source, assumptions and remarks, for formats that have one text for all."""
+        text = self.message
+        if self.source is not None:
+            limit = f"{self.source.limit}; " if self.source.limit else ""
+            text += f" ({limit}{self.source.title}, {self.source.year})"
+        text += "".join(f"; this assumes {assumption}" for assumption in self.assumptions)
+        return ". ".join((text, *self.remarks))
+
+    @property
+    def selector(self) -> str:
+        """Return what to write in an ignore for only this risk: `LIM190/cpu-limit`, or the bare code."""
+        return f"{self.code}/{self.rule}" if self.rule else self.code
+
+    @property
+    def annotated(self) -> tuple[str, Place]:
+        """Return the file and place at which a pull request shows the finding: at its nearest edit, if it has edits."""
+        # Git hosts show annotations only on changed lines.
+        if not self.edits or (self.file, self.place.line) in ((edit.file, edit.line) for edit in self.edits):
+            return self.file, self.place
+        return self.edits[0].file, Place(self.edits[0].line, 1, self.edits[0].line, 1)
+
+    @property
+    def order(self) -> tuple[str, int, int, str, str]:
+        """Return the sort key for reports: file, line, column, code, route."""
+        return (self.file, self.place.line, self.place.column, self.code, self.path)
+
+
+@dataclass(frozen=True, slots=True)
+class NotEvaluated:
+    """A check that could not judge `components` (named by their routes), because `needs` are not stated."""
+
+    code: str
+    name: str
+    needs: tuple[str, ...]
+    count: int
+    components: Sequence[str]
+
+
+@dataclass(frozen=True, slots=True)
+class Question:
+    """A question for a field that is not stated. `path` is where to state it, `codes` are the checks that need it.
+
+    `count` is the number of components without the field; the question names the most important of them. Questions of
+    one `kind` have the same words. `who` knows the answer: code, monitoring, provider or person. `at_stake` is a
+    sentence on what an ordinary answer would break, if it breaks anything. `matters_at` is the answer that would be a
+    finding. `other_paths` are further places that the question asks about. `answer_lines` say for each place where
+    to type what. `is_general` means that nothing in this system raises the question, so the screen leaves it out.
+    `risk` is set if the answer decides one of the three risks: "duplicates", "single point" or "partition".
+    """
+
+    file: str
+    line: int
+    system: str
+    path: str
+    question: str
+    example: str
+    codes: tuple[str, ...]
+    count: int
+    priority: int
+    kind: str
+    who: str = ""
+    found_in: str = ""
+    at_stake: str = ""
+    matters_at: str = ""
+    other_paths: tuple[str, ...] = ()
+    answer_lines: tuple[str, ...] = ()
+    is_general: bool = False
+    risk: str = ""
+
+    @property
+    def in_full(self) -> str:
+        """Return the question and what is at stake, as sentences."""
+        question = self.question[:1].upper() + self.question[1:]
+        return f"{question} {self.at_stake or self.matters_at}".rstrip()
+
+
+@dataclass(frozen=True, slots=True)
+class Fault:
+    """A check or a plug-in that failed. `kind` is "check" (exit 3) or "plug-in" (exit 2)."""
+
+    kind: str
+    name: str
+    message: str
+    distribution: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Rule:
+    """The check or manifest error behind the code of a finding, and the distribution that defines it."""
+
+    definition: Check | ManifestError
+    distribution: str = BUILT_IN
+    version: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class FileVerdict:
+    """What the gate did with one changed deployment file. `advice` says how to get the file checked."""
+
+    file: str
+    status: Literal["compared", "other-environment", "unused", "not-judged"]
+    reason: str = ""
+    advice: str = ""
+    has_old_state: bool = True
+
+
+@dataclass(frozen=True, slots=True)
+class DatedWaiver:
+    """A waiver with an end. `line` and `route` are those of its `until`. Days are written as in a manifest."""
+
+    file: str
+    line: int
+    system: str
+    route: str
+    check: str
+    path: str
+    productions: tuple[str, ...]
+    owner: str
+    reason: str
+    until: str
+    until_before: str = ""
+    """Its end at the older revision, if the change prolongs it."""
+
+
+@dataclass(frozen=True, slots=True)
+class UnjudgedFinding:
+    """A finding of the older revision that is gone, and not fixed. `edits` delete or ease what it rested on.
+
+    `misses_value` means that its check now needs a value which is not known.
+    """
+
+    finding: ReportedFinding
+    edits: tuple[ListedEdit, ...]
+    misses_value: bool
+
+    @property
+    def text(self) -> str:
+        reason = ", and ".join(edit.text for edit in self.edits) or "it now needs an unknown value"
+        return f"{self.finding.code} is no longer judged: {reason}. Before: {self.finding.message}"
+
+
+@dataclass(frozen=True, slots=True)
+class Since:
+    """How the findings have changed since the revision of --new-since.
+
+    `worse` has the fingerprints of findings that the revision had too, and that are worse now. `fixed` are findings of
+    the revision that are gone. `revealed` findings appear only now, but have an older cause, so they are suppressed.
+    `is_same` means that no file differs from the revision. `cut_off` has the system and name of each component that
+    calls a removed host.
+    """
+
+    revision: str
+    worse: frozenset[str] = frozenset()
+    fixed: tuple[ReportedFinding, ...] = ()
+    revealed: tuple[ReportedFinding, ...] = ()
+    accepted_worse: tuple[ReportedFinding, ...] = ()
+    """Findings that the change makes worse, and that an older ignore or waiver accepts without a bound."""
+    no_longer_judged: tuple[UnjudgedFinding, ...] = ()
+    edits: Sequence[ListedEdit] = ()
+    """All that differs in the systems. It is computed when a format asks for it."""
+    named_edits: tuple[ListedEdit, ...] = ()
+    """Those of the edits that even the shortest report names: a manifest weakens, eases or deletes something."""
+    is_same: bool = False
+    has_same_systems: bool = False
+    """Whether both revisions have the same manifests, and their deployment files give the same drafts."""
+    cut_off: frozenset[tuple[str, str]] = frozenset()
+    files: tuple[FileVerdict, ...] = ()
+    displaced: tuple[ProductionPair, ...] = ()
+    """The first productions, where the two sides would not have read the same ones."""
+    other_productions: tuple[ProductionPair, ...] = ()
+    """The productions after the first that the change touches."""
+    fails_if_not_judged: bool = False
+    older_notes: frozenset[str] = frozenset()
+    """The notes of the report that the revision has too."""
+    unread_deletions: tuple[Edit, ...] = ()
+    """The values that the change deletes, where no check has judged that."""
+    prolonged_waivers: tuple[DatedWaiver, ...] = ()
+    expired_waivers: tuple[DatedWaiver, ...] = ()
+    switched_off: tuple[str, ...] = ()
+    """Sentences without periods on what the changed configuration and rules check less."""
+
+
+@dataclass(frozen=True, slots=True)
+class Summary:
+    """Counts of the run; the severities count unsuppressed findings, one for each cause.
+
+    `clear`, `fired` and `not_evaluated` count pairs of a check and a subject that it applies to.
+    """
+
+    files: int
+    components: int
+    checks: int
+    error: int
+    warning: int
+    info: int
+    suppressed: int
+    clear: int
+    fired: int
+    not_evaluated: int
+    read_share: float = 1.0
+    """The share of the system that was read, from 0 to 1."""
+    no_verdict: str = ""
+    """Why the run says nothing about the real system, whatever it found. Empty if it has a verdict."""
+    has_workload: bool = True
+    """Whether a service or a job was read."""
+
+    @property
+    def evaluated_share(self) -> float:
+        """Return the share of applicable (check, subject) pairs that could be evaluated, times `read_share`.
+
+        If no check applies, the share of pairs is 1.0.
+        """
+        evaluated = self.clear + self.fired
+        total = evaluated + self.not_evaluated
+        return (evaluated / total if total else 1.0) * self.read_share
+
+
+@dataclass(frozen=True, slots=True)
+class Report:
+    """The complete result of one run. The findings are in report order.
+
+    `sources` are the texts of the files, for excerpts. `rules` are the checks that ran and the manifest errors, by
+    code. `locations` gives each file's path in its repository. `scope` is what the run could evaluate. `questions` ask
+    for unstated fields, the most important first. `missing_fields` is `not_evaluated` by component.
+    `since` is the comparison with an older revision. `drafted` means that files of other tools were checked, and no
+    manifest. `notes` say what the run did not read, or checked differently than its files ask for. `inventory` is what
+    the search of a repository saw.
+    `subsumed` are findings that others replace: they are not shown, but the ignores, waivers and baseline entries that
+    name them count as used. `gaps` say why the deployment files of a system give no verdict (exit 2), and
+    `source_errors` say which of these files are broken (exit 1). `uncompared_ceilings` were read and have a load, but
+    no check can compare the two. `without_limits` are the components for whose technology no limit is known.
+    """
+
+    findings: tuple[ReportedFinding, ...]
+    not_evaluated: tuple[NotEvaluated, ...]
+    summary: Summary
+    today: datetime.date
+    assumptions: tuple[str, ...] = ()
+    faults: tuple[Fault, ...] = ()
+    sources: Mapping[str, str] = field(default_factory=dict)
+    rules: Sequence[Rule] = ()
+    locations: Mapping[str, str] = field(default_factory=dict)
+    scope: Scope = field(default_factory=Scope)
+    questions: Sequence[Question] = ()
+    notes: tuple[str, ...] = ()
+    since: Since | None = None
+    drafted: bool = False
+    inventory: Contents | None = None
+    subsumed: Sequence[ReportedFinding] = ()
+    gaps: tuple[str, ...] = ()
+    source_errors: tuple[str, ...] = ()
+    uncompared_ceilings: tuple[str, ...] = ()
+    missing_fields: Sequence[MissingFields] = ()
+    without_limits: tuple[str, ...] = ()
+    other_systems: tuple[OtherSystem, ...] = ()
+    """The systems of other teams that were read, and not judged."""
+    unread_systems: tuple[Unread, ...] = ()
+    """Those that could not be read. In a comparison, the ones that the change needs are in `not_judged`."""
+    accepted: tuple[AcceptedRisk, ...] = ()
+    """The risks that are accepted in or by an own system. A run with one system has them only on request."""
+
+    @property
+    def unsuppressed(self) -> tuple[ReportedFinding, ...]:
+        """Return the findings that no ignore, waiver, baseline or older revision suppresses."""
+        return tuple(finding for finding in self.findings if finding.suppressed is None)
+
+    @property
+    def newly_accepted(self) -> tuple[ReportedFinding, ...]:
+        """Return the findings that are suppressed by an ignore or a waiver which the change adds."""
+        return tuple(finding for finding in self.findings if finding.suppressed and finding.suppressed.is_new)
+
+    @property
+    def not_judged(self) -> tuple[FileVerdict, ...]:
+        """Return the changed deployment files that were not compared with their older state."""
+        return tuple(verdict for verdict in self.since.files if verdict.status == "not-judged") if self.since else ()
+
+    def deciding_system(self, finding: ReportedFinding) -> str:
+        """Return the system that may accept a finding: its own, or the one to whose line it has moved."""
+        readers = self.scope.own_sites.items() if finding.elsewhere else ()
+        return next((system for system, site in readers if finding.file in site.files), finding.system)
+
+    def location_of(self, file: str) -> str:
+        """Return the file's path in its repository, or the given name if that path is not known."""
+        return self.locations.get(file, file)

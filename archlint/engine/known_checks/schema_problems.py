@@ -1,0 +1,116 @@
+"""Validates plain data against a JSON Schema, and words each problem as for a manifest."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING, Any
+
+from archlint.engine.findings.manifest_errors import SCHEMA_VIOLATION
+from archlint.manifest.text.problems import On, Path, Problem
+from archlint.phrases import did_you_mean
+
+if TYPE_CHECKING:
+    from jsonschema.protocols import Validator
+
+
+class JsonSchemaValidator:
+    """A JSON Schema validator that fetches nothing: a `$ref` must lead to a place in the same schema.
+
+    The constructor raises jsonschema's error for an invalid schema. So does `problems` for a `$ref` that leads nowhere.
+    """
+
+    def __init__(self, schema: Mapping[str, Any]) -> None:
+        # Not at the top: to import it takes longer than a small run.
+        from jsonschema import Draft202012Validator
+        from jsonschema.validators import validator_for
+        from referencing import Registry
+
+        schema_dict = dict(schema)
+        validator_class = validator_for(schema_dict, default=Draft202012Validator)
+        validator_class.check_schema(schema_dict)
+        self._validator: Validator = validator_class(schema_dict, registry=Registry())
+
+    def problems(self, value: Any, path: Path = ()) -> Iterator[Problem]:
+        """Yield each schema violation of the value, which is at `path`. The problems have no line and column yet."""
+        for error in self._validator.iter_errors(value):
+            for inner_path, key_or_value, message in _describe_error(_most_relevant_error(error)):
+                yield Problem(SCHEMA_VIOLATION, message, (*path, *inner_path), key_or_value)
+
+
+def _most_relevant_error(error: Any) -> Any:
+    """Return the error of the schema alternative that the user most likely meant, or else the error itself."""
+    from jsonschema.exceptions import best_match
+
+    return best_match([error])
+
+
+def _describe_error(error: Any) -> Iterator[tuple[Path, On, str]]:
+    """Yield the path, "key" or "value", and a readable message for each problem in a jsonschema error."""
+    path, expected, actual = tuple(error.absolute_path), error.validator_value, error.instance
+    if error.validator == "additionalProperties" and expected is False:
+        known_keys = list(error.schema.get("properties", {}))
+        for key in _unexpected_keys(error):
+            yield (*path, key), "key", f"`{key}` is not a field here{did_you_mean(key, known_keys)}"
+    elif error.validator == "required":
+        missing = error.message.split("'")[1]
+        yield path, "key", f"`{missing}` is missing"
+    elif error.validator == "type":
+        yield path, "value", f"{_describe_value(actual)} stands where {_describe_types(expected)} is expected"
+    elif error.validator == "enum":
+        hint = did_you_mean(actual, expected) or f"; write one of {', '.join(map(str, expected))}"
+        yield path, "value", f"{_describe_value(actual)} is not a value here{hint}"
+    elif error.validator in _BOUND_PHRASES:
+        yield path, "value", f"{_describe_value(actual)} is {_BOUND_PHRASES[error.validator]} {expected}"
+    elif error.validator in ("anyOf", "oneOf"):
+        yield path, "value", f"{_describe_value(actual)} fits no alternative of the schema"
+    elif error.validator == "pattern":
+        yield path, "value", f"{_describe_value(actual)} does not match the pattern {expected}"
+    else:
+        yield path, "value", error.message[:1].lower() + error.message[1:]
+
+
+_BOUND_PHRASES = {
+    "minimum": "below the least value,",
+    "maximum": "above the largest value,",
+    "exclusiveMinimum": "not above",
+    "exclusiveMaximum": "not below",
+}
+_TYPE_NAMES = {
+    "object": "a mapping",
+    "array": "a list",
+    "string": "text",
+    "number": "a number",
+    "integer": "a whole number",
+    "boolean": "true or false",
+    "null": "nothing",
+}
+
+
+def _unexpected_keys(error: Any) -> list[str]:
+    """Return the keys of the invalid mapping that its schema does not allow."""
+    import re
+
+    properties, patterns = error.schema.get("properties", {}), error.schema.get("patternProperties", {})
+    return [
+        key
+        for key in error.instance
+        if key not in properties and not any(re.search(pattern, key) for pattern in patterns)
+    ]
+
+
+def _describe_types(json_types: str | list[str]) -> str:
+    """Return JSON Schema types in plain words, such as "a list or a mapping"."""
+    return " or ".join(
+        _TYPE_NAMES.get(kind, kind) for kind in ([json_types] if isinstance(json_types, str) else json_types)
+    )
+
+
+def _describe_value(value: Any) -> str:
+    """Return a value for a message: "a mapping", "a list", "nothing", or the scalar in backticks."""
+    if isinstance(value, dict):
+        return "a mapping"
+    if isinstance(value, list):
+        return "a list"
+    if value is None:
+        return "nothing"
+    return f"`{str(value).lower() if isinstance(value, bool) else value}`"

@@ -1,0 +1,65 @@
+"""Collects the drafts of a run, and reports how much of the deployment files they cover."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
+from archlint.records import dataclass, field, replace
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import Report
+    from archlint.engine.live.joining import Joined
+    from archlint.system.elements import Element
+
+
+@dataclass(slots=True)
+class Drafts:
+    """The systems that a run has drafted from deployment files.
+
+    `of` has the drafts by the name of their manifest. `unread` lists the manifests whose `from` cannot be read.
+    `ignores` has the ignore comments in the deployment files of each system, once they are applied.
+    """
+
+    of: dict[str, Joined] = field(default_factory=dict)
+    unread: list[str] = field(default_factory=list)
+    ignores: dict[str, list[Element]] = field(default_factory=dict)
+
+    def add_sites(self, report: Report) -> Report:
+        """Return the report with the project and the production that each draft is of."""
+        if not self.of:
+            return report
+        from archlint.engine.live.site import site_of
+
+        sites = dict(report.scope.sites)
+        for draft in self.of.values():
+            sites[draft.finished.data["system"]["name"]] = site_of(draft)
+        return replace(report, scope=replace(report.scope, sites=sites))
+
+    def add_coverage(self, report: Report, allow_empty: bool = False) -> Report:
+        """Return the report with which deployment files were read and which were not.
+
+        This keeps a partly read system from passing as a whole one.
+        """
+        if not self.of and not self.unread:
+            return report
+        from archlint.files.inventory import merge_searches
+
+        missing = dict.fromkeys(self.unread, "the files of `from` were not read")
+        empty = {name: draft.gap for name, draft in self.of.items() if draft.gap}
+        is_only_system = len(self.of) + len(self.unread) == 1 and len(report.scope.codes_of) <= 1
+        gaps = _describe_gaps(missing | empty, is_only_system)
+        contents = merge_searches([draft.inventory for draft in self.of.values() if draft.inventory is not None])
+        share = 0.0 if gaps and is_only_system else contents.read_share(report.summary.components) if contents else 1.0
+        return replace(
+            report,
+            summary=replace(report.summary, read_share=share, no_verdict=gaps[0] if gaps else ""),
+            inventory=contents,
+            gaps=_describe_gaps(missing, is_only_system) if allow_empty else gaps,
+            source_errors=tuple(dict.fromkeys(error for draft in self.of.values() for error in draft.errors)),
+        )
+
+
+def _describe_gaps(gaps: Mapping[str, str], is_only_system: bool) -> tuple[str, ...]:
+    """Return the reason of each gap. If the run has several systems, add the name of the manifest."""
+    return tuple(reason if is_only_system else f"{reason} for {name}" for name, reason in gaps.items())

@@ -1,0 +1,1 @@
+"""Turns the outcomes of checks into the Report."""

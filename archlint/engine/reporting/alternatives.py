@@ -1,0 +1,89 @@
+"""Turns the Fix of a check into the alternatives of a report, in which each value has its route."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import lru_cache
+
+from archlint.engine.findings.places import concrete_path
+from archlint.engine.findings.results import AdvisedValue, ReportedAlternative
+from archlint.fix import FieldEdit, as_fix
+from archlint.manifest.defaults import supplied_by
+from archlint.manifest.routes import format_route, parse_route, resolve
+from archlint.manifest.text.problems import Path
+from archlint.manifest.text.tree import ABSENT, value_at
+from archlint.plugin import NONE, Check, Element, Finding
+from archlint.system.elements import Outside
+
+_BUILT_IN_CHECKS = "archlint.checks."
+
+
+def has_built_in_fixes(check: Check) -> bool:
+    """Return whether archlint wrote the check's remedies. Those of a rule file or a plug-in are foreign text."""
+    return check.module.startswith(_BUILT_IN_CHECKS)
+
+
+def alternatives_of(finding: Finding, check: Check) -> Iterator[ReportedAlternative]:
+    """Yield the alternatives of a finding's remedy."""
+    if not finding.remedy:
+        return
+    # The plain text of a built-in check says that there are no edits. That of a plug-in or a rule may name values.
+    is_guessed = isinstance(finding.remedy, str) and not has_built_in_fixes(check)
+    fix = as_fix(finding.remedy)
+    if not has_built_in_fixes(check):
+        from archlint.compat.plain_remedies import read_fix, with_named_edits
+
+        fix = with_named_edits(read_fix(finding) if is_guessed else fix)
+    for alternative in fix.alternatives:
+        values = (value for edit in alternative.edits for value in _values_of(edit, edit.at or finding.at))
+        # Of two values for one field, the later counts.
+        by_field = {(value.file, value.path): value for value in values}
+        yield ReportedAlternative(alternative.text, tuple(by_field.values()), is_guessed, alternative.is_manual)
+
+
+def _values_of(edit: FieldEdit, element: Element) -> Iterator[AdvisedValue]:
+    """Yield the value of an edit, or one for each field of a mapping that is merged into the stated one."""
+    if isinstance(element, Outside):  # its manifest is not part of the run
+        return
+    system = element.system
+    data = system.document.data or {}
+    path = resolve(parse_route(edit.field), None, absent=True) if edit.from_top else concrete_path(element, edit.field)
+    values: list[tuple[Path, str]] = [((), edit.value)]
+    if edit.appends:
+        values = [((), _with_item(value_at(data, supplied_by(data, path) or path), edit.value))]
+    elif edit.value.startswith("{") and not edit.replaces:
+        values = _leaves_of(path[-1], edit.value)
+    for below, value in values:
+        route = format_route((*path, *below), data, system.ordinals)
+        yield AdvisedValue(route, value, system.document.name, is_named=edit.is_named)
+
+
+def _with_item(stated: object, item: str) -> str:
+    """Return a list in brackets: the stated items or the one stated value, and then the new item."""
+    if stated in (ABSENT, NONE):
+        return f"[{item}]"
+    from archlint.manifest.text.writing import flow
+
+    items = stated if isinstance(stated, list) else [stated]
+    return f"[{', '.join([*map(flow, items), item])}]"
+
+
+@lru_cache(maxsize=256)
+def _leaves_of(key: str | int, mapping: str) -> list[tuple[Path, str]]:
+    """Return each value in a mapping that is written in braces, with the keys that lead to it."""
+    from archlint.manifest.overrides import OverrideError, parse_value
+
+    try:
+        return list(_leaves((), parse_value(key, mapping)))
+    except OverrideError:  # its trial reports that
+        return [((), mapping)]
+
+
+def _leaves(path: Path, value: object) -> Iterator[tuple[Path, str]]:
+    from archlint.manifest.overrides import flow
+
+    if isinstance(value, dict) and value:
+        for key, part in value.items():
+            yield from _leaves((*path, key), part)
+    else:
+        yield path, flow(value)

@@ -1,0 +1,232 @@
+"""Merges findings that have the same cause: the worst finding is shown, and names the others as repeats.
+
+Findings are merged when a report is read, after ignores, waivers and baselines have acted on each one. So each keeps
+its own place and fingerprint, and a repeat is shown again as soon as the finding that named it is gone or accepted.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.places import Located, concrete_path, route_of
+from archlint.engine.findings.priority import by_urgency
+from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding
+from archlint.engine.running.visiting import is_built_in
+from archlint.plugin import Broker, Call, Component, Consume, Element, Publish, Severity, Topic
+from archlint.production.identity import KUBERNETES
+from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.running.outcomes import Raised
+    from archlint.manifest.text.problems import Place
+
+_TARGET_CAUSE_PREFIX = "target."
+"""Starts the causes that all callers of one dependency share. They pass from a repeat to its main finding."""
+_SYSTEM_WIDE_FIELDS = frozenset({"failover.proven"})
+"""Things that a team does for all components or for none. If they are not stated, that is one gap."""
+_FALLBACK_FIELDS = frozenset({"settings", "limits", "ceilings", "calls", "to"})
+"""Fields that are the place of findings which have no exact field."""
+_ITEM_LABELS = {
+    "calls": "call to",
+    "consumes": "messages from",
+    "publishes": "messages to",
+    "depends_on": "dependency on",
+}
+
+ALSO_IN = "Also in"
+"""Starts the remark that names the other places of a risk."""
+MAX_NAMED_REPEATS = 4
+"""How many repeats a message names."""
+MAX_RELATED_REPEATS = 20
+"""How many repeats are listed with their places. The `json` format has all."""
+
+_Repeats = dict[int, list[ReportedFinding]]
+"""The repeats of each finding that has some, by its `id`."""
+
+
+def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
+    """Return the keys of the causes that a finding may share with other findings."""
+    check, finding = raised.check, raised.finding
+    system = finding.at.system.name
+    stated_cause = finding.caused_by
+    causes: list[Cause] = (
+        [(stated_cause.at.system.name, route_of(stated_cause.at, stated_cause.field))] if stated_cause else []
+    )
+    if raised.unproven or not check.harm:
+        return tuple(causes)
+    # The checks of plug-ins and rule files share only the causes that they declare.
+    if not is_built_in(check):
+        return (*causes, *_declared_causes(raised))
+    field = located.path.rpartition(".")[2]
+    is_own_field = field not in _FALLBACK_FIELDS and not finding.stands_in
+    if is_own_field and (finding.field or len(finding.at.path) > 2):
+        causes.append((system, located.path))
+    sources = [source.place for source in located.related]
+    spans = finding.at.system.document.spans
+    if finding.field and (written_place := spans.written_place(concrete_path(finding.at, finding.field), "value")):
+        sources.append(written_place)
+    causes += [source_line_cause(check.code, finding.key, located.file, place) for place in sources]
+    if finding.unstated in _SYSTEM_WIDE_FIELDS:
+        causes.append((system, check.code, finding.unstated))
+    return (*causes, *_declared_causes(raised))
+
+
+def source_line_cause(code: str, key: str, file: str, place: Place) -> Cause:
+    """Return the cause key for a default, an anchor or a template line that gives many components one risk."""
+    return code, key, file, place.line, place.column
+
+
+def _declared_causes(raised: Raised) -> Iterator[Cause]:
+    """Yield the keys of the causes that the check lists in `causes` and the finding lists in `shares`."""
+    element = raised.finding.at
+    # What many components have in common, each team changes for its own.
+    team = element.system.name, getattr((element.component or element).spec, "owner", None) or ""
+    for cause in raised.check.causes:
+        kind = cause.partition(".")[0]
+        if (owner := _element_of_cause(kind, raised)) is not None:
+            key_prefix = team if kind in ("broker", "system") else (element.system.name,) if kind == "target" else ()
+            yield *key_prefix, owner.system.name, *owner.path, cause
+    for shared_cause in raised.finding.shares:
+        yield *team, shared_cause
+
+
+def _element_of_cause(kind: str, raised: Raised) -> Element | None:
+    """Return the element that a cause of this kind belongs to, such as a call's target; None if there is none."""
+    element = raised.finding.at
+    match kind, element:
+        case "component", _:
+            return raised.subject if isinstance(raised.subject, Component) else element.component
+        case "system", _:
+            return element.system
+        case ("call", _) | ("broker", Broker()):
+            return element
+        case "target", Call(target=target):
+            return target
+        case "publisher", Publish(publisher=publisher):
+            return publisher
+        case "broker", (Topic() as topic) | Publish(topic=Topic() as topic) | Consume(topic=Topic() as topic):
+            return topic.broker
+    return None
+
+
+def merge_repeats(findings: Sequence[ReportedFinding]) -> tuple[ReportedFinding, ...]:
+    """Return the findings in their order, with each repeat moved into the worst finding of the same cause.
+
+    Suppressed findings stay as they are. A repeat must share a cause with the finding that names it, not only with
+    another repeat: causes do not chain, except for the causes of a dependency.
+    """
+    repeats = _repeats_by_main_finding(findings)
+    return tuple(
+        _with_repeats(finding, repeats[id(finding)]) if id(finding) in repeats else finding
+        for finding in _without_repeats(findings, repeats)
+    )
+
+
+def distinct_findings(findings: Iterable[ReportedFinding]) -> tuple[ReportedFinding, ...]:
+    """Return the findings that the user sees: one for each cause, and none that is suppressed."""
+    return merge_repeats([finding for finding in findings if finding.suppressed is None])
+
+
+def count_by_severity(findings: Iterable[ReportedFinding]) -> Counter[Severity]:
+    """Return how many `distinct_findings` there are of each severity."""
+    unsuppressed = [finding for finding in findings if finding.suppressed is None]
+    distinct = _without_repeats(unsuppressed, _repeats_by_main_finding(unsuppressed))
+    return Counter(finding.severity for finding in distinct)
+
+
+def _repeats_by_main_finding(findings: Sequence[ReportedFinding]) -> _Repeats:
+    candidates = [finding for finding in findings if finding.causes and finding.suppressed is None]
+    root_causes = {finding.causes[0] for finding in candidates if finding.is_consequence}
+
+    def precedence(finding: ReportedFinding) -> tuple[object, ...]:
+        """Return a sort key that puts the most severe findings first, and among them the root causes."""
+        is_root = (finding.system, finding.path) in root_causes or finding.covers
+        return -finding.severity, not is_root, by_urgency(finding)
+
+    candidates.sort(key=precedence)
+    main_by_cause: dict[Cause, ReportedFinding] = {}
+    repeats: _Repeats = {}
+    for finding in candidates:
+        main_finding = next((main_by_cause[cause] for cause in finding.causes if cause in main_by_cause), None)
+        if main_finding is None:
+            main_by_cause.update(dict.fromkeys(finding.causes, finding))
+        else:
+            repeats.setdefault(id(main_finding), []).append(finding)
+            for cause in finding.causes:
+                if str(cause[-1]).startswith(_TARGET_CAUSE_PREFIX):
+                    main_by_cause.setdefault(cause, main_finding)
+    return repeats
+
+
+def _without_repeats(findings: Sequence[ReportedFinding], repeats: _Repeats) -> list[ReportedFinding]:
+    repeat_ids = {id(finding) for group in repeats.values() for finding in group}
+    return [finding for finding in findings if id(finding) not in repeat_ids]
+
+
+def _with_repeats(finding: ReportedFinding, repeats: list[ReportedFinding]) -> ReportedFinding:
+    """Return the finding with its repeats attached, and named in its remarks and related places."""
+    others = [repeat for repeat in repeats if (repeat.message, repeat.place) != (finding.message, finding.place)]
+    related = (
+        RelatedPlace(repeat.file, repeat.place, _describe_repeat(repeat, finding))
+        for repeat in others[:MAX_RELATED_REPEATS]
+    )
+    return replace(
+        finding,
+        remarks=(*finding.remarks, *_same_cause_remarks(finding, others)),
+        related=tuple(dict.fromkeys((*finding.related, *related))),
+        repeats=tuple(repeats),
+    )
+
+
+def _describe_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> str:
+    """Return the code and the message of a repeat, and its remedy if it is from another check than `finding`."""
+    remedy = f". {repeat.remedy.removesuffix('.')}" if repeat.remedy and repeat.code != finding.code else ""
+    return f"{repeat.code}, same cause: {repeat.full_message}{remedy}"
+
+
+def _same_cause_remarks(finding: ReportedFinding, repeats: list[ReportedFinding]) -> Iterator[str]:
+    """Yield one sentence that names the other places with the same risk, and one that names the other risks."""
+    places: dict[str, None] = {}
+    risks: dict[str, None] = {}
+    for repeat in repeats:
+        if (repeat.code, repeat.key) == (finding.code, finding.key) and (
+            place := _name_place_of_repeat(repeat, finding)
+        ):
+            places[place] = None
+        elif (repeat.summary or repeat.message) != (finding.summary or finding.message):
+            risks[repeat.summary or repeat.message] = None
+    if places:
+        yield f"{ALSO_IN} {_join_first_few(list(places), ', ')}"
+    if risks:
+        yield f"Also: {_join_first_few(list(risks), '; ')}"
+
+
+def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> str:
+    """Return where a repeat is: an address, a component, or an item such as "its call to ledger".
+
+    Return "" if that is also the place of the finding.
+    """
+    if repeat.address is not None and (repeat.address.format != KUBERNETES or not repeat.component):
+        return "" if repeat.address == finding.address else str(repeat.address)
+    if repeat.component != finding.component:
+        return repeat.component
+    item = repeat.path[: repeat.path.rfind("]") + 1]
+    if finding.path.startswith(item):
+        return ""
+    route = item.partition(f"{repeat.component}.")[2]
+    field, _, name = route.removesuffix("]").partition("[")
+    if field not in _ITEM_LABELS or "[" in name:
+        return route
+    return f"its {_ITEM_LABELS[field]} {'/'.join(dict.fromkeys(name.strip(chr(34)).split('/')))}"
+
+
+def _join_first_few(texts: list[str], separator: str) -> str:
+    """Join the texts. If there are many, join the first few and add "and N more"."""
+    omitted_count = len(texts) - MAX_NAMED_REPEATS
+    return (
+        separator.join(texts)
+        if omitted_count <= 1
+        else f"{separator.join(texts[:MAX_NAMED_REPEATS])}{separator.strip(', ')} and {omitted_count:,} more"
+    )

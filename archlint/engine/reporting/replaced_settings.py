@@ -1,0 +1,60 @@
+"""Completes a Fix that gives a value to a field which a setting states today.
+
+The field would win, and the setting would stay in the manifest without effect.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from math import isclose
+
+from archlint.analysis.limits.configured_fields import figures_of_settings
+from archlint.analysis.no_effect.overridden_settings import ROUNDING
+from archlint.analysis.no_effect.written import is_handwritten
+from archlint.analysis.settings.configuration import route_of_key
+from archlint.engine.findings.places import route_of
+from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding
+from archlint.plugin import Component, quantity, stated
+from archlint.records import replace
+
+
+def without_replaced_settings(finding: ReportedFinding, component: Component) -> ReportedFinding:
+    """Return the finding with a Fix that also removes the settings of the component which its edits replace."""
+    return finding.with_alternatives([_with_removals(alternative, component) for alternative in finding.alternatives])
+
+
+def _with_removals(alternative: ReportedAlternative, component: Component) -> ReportedAlternative:
+    file = component.system.document.name
+    values = {advised.path: advised.value for advised in alternative.edits if advised.file == file}
+    if not values:
+        return alternative
+    keys = list(dict.fromkeys(_replaced_keys(component, values)))
+    if not keys:
+        return alternative
+    fields = [route_of_key("settings", key) for key in keys]
+    has_new_setting = any(path.startswith(route_of(component, "settings")) for path in values)
+    if len(keys) == len(stated(component.spec, "settings")) and not has_new_setting:
+        fields = ["settings"]
+    removals = [AdvisedValue(route_of(component, field), "", file) for field in fields]
+    names = " and ".join(f"`{key}`" for key in keys)
+    text = f"{alternative.text} In the manifest, that replaces {names} under `settings`."
+    return replace(alternative, text=text, values=(*alternative.values, *removals))
+
+
+def _replaced_keys(component: Component, values: Mapping[str, str]) -> Iterator[str]:
+    """Yield the keys of the handwritten settings whose field gets another figure. `values` are by route."""
+    for setting, field, figure in figures_of_settings(component):
+        value = values.get(route_of(component, field))
+        if not value or _is_about(value, figure) or route_of(component, setting.field) in values:
+            continue
+        # An option in a command line shares its setting with others.
+        is_alone = stated(component.spec, "settings")[setting.key] == setting.value
+        if is_alone and is_handwritten(component.system, (*component.path, "settings", setting.key)):
+            yield setting.key
+
+
+def _is_about(value: str, figure: float) -> bool:
+    try:
+        return isclose(quantity(value), figure, rel_tol=ROUNDING)
+    except ValueError:  # a word such as `unlimited`
+        return False

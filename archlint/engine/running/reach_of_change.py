@@ -1,0 +1,62 @@
+"""Finds the parts of other teams' systems that a change of the own ones can affect. The gate checks no others."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping
+
+from archlint.analysis.formulas.graph import postorder
+from archlint.analysis.requests.links import links_from
+from archlint.analysis.requests.paths import with_callers
+from archlint.engine.running.plain_calls import is_plain_call
+from archlint.system.elements import Call, Component, Dependency, Element, Flow, Service, System, stated
+
+
+def find_reached(systems: Mapping[str, System], used: Collection[str]) -> Callable[[Element], bool]:
+    """Return a predicate: whether an element is own, or can get other findings when an own system changes.
+
+    `used` are the own references of both revisions, so that both check the same elements. The predicate compares
+    names, because checks also run on copies of the systems.
+    """
+    components = [component for system in systems.values() for component in system.components.values()]
+    own = [component for component in components if not component.system.is_other]
+    named = [component for component in components if _name(component) in used]
+    loaded = postorder([*own, *named], _receivers)
+    downstream = set(map(_name, loaded))
+    other_links = (edge for component in loaded for edge in component.incoming if _name(edge.source) not in downstream)
+    fellows = [edge.source for edge in other_links if _feels_other_callers(edge)]
+    reached = downstream.union(map(_name, with_callers([*own, *fellows])))
+    # The quota of an account is reported at any of the components that use it.
+    whole = {system.name for system in systems.values() if not system.is_other or _states_an_account(system)}
+    touched = {name.partition("/")[0] for name in reached}
+
+    def is_reached(element: Element) -> bool:
+        if element.system.name in whole:
+            return True
+        if isinstance(element, Call) and _name(element.caller) not in downstream:
+            return any(_name(target) in reached for target in (*element.targets, *element.fallbacks) if target)
+        component = element.entry if isinstance(element, Flow) else element.component
+        return element.system.name in touched if component is None else _name(component) in reached
+
+    return is_reached
+
+
+def _receivers(component: Component) -> list[Component]:
+    """Return the components that get load from this one."""
+    needed = (target for edge in component.outgoing for target in (*edge.targets, *edge.fallbacks) if target)
+    sent_to = (target for link in links_from(component) for target in link.targets)
+    return [*needed, *sent_to, *component.replicas]
+
+
+def _feels_other_callers(edge: Dependency) -> bool:
+    """Return whether the findings of a link can change with what others send to its target."""
+    return len(edge.targets) != 1 or not isinstance(edge.targets[0], Service) or not is_plain_call(edge)
+
+
+def _states_an_account(system: System) -> bool:
+    regions = stated(system.manifest, "topology.regions") or {}
+    specs = (*regions.values(), *(component.spec for component in system.components.values()))
+    return any(stated(spec, "domains.account") for spec in specs)
+
+
+def _name(component: Component) -> str:
+    return f"{component.system.name}/{component.name}"
