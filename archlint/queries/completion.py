@@ -20,12 +20,13 @@ from archlint.system.elements import Consume, Flow, Topic, stated
 class Completion:
     """The `promised` seconds until all work of a request has ended. `met` is None if that is not known.
 
-    `reason` is a phrase for the verdict.
+    `reason` is a phrase for the verdict. With `is_question`, it asks for a figure that is not stated.
     """
 
     promised: float
     met: bool | None
     reason: str
+    is_question: bool = False
 
 
 def completion_of(flow: Flow, analyses: Analyses) -> Completion | None:
@@ -39,7 +40,7 @@ def completion_of(flow: Flow, analyses: Analyses) -> Completion | None:
         return Completion(promised, None, "no consumer gets its messages")
     faults = [fault for consume in consumes for fault in _faults(consume, promised, analyses)]
     if faults:
-        return min(faults, key=lambda fault: (fault.met is None, fault.reason.startswith("state ")))
+        return min(faults, key=lambda fault: (fault.met is None, fault.is_question))
     # All steps may follow each other.
     total = sum(map(_longest_step, consumes))
     if exceeds(total, promised):
@@ -60,7 +61,7 @@ def _faults_of_pace(consume: Consume, topic: Topic, promised: float, analyses: A
     name = consume.consumer.label
     group = group_of(consume)
     if not isinstance(group, Known):
-        yield Completion(promised, None, f"state `per_instance` and the instances of {name}")
+        yield Completion(promised, None, f"state `per_instance` and the instances of {name}", is_question=True)
         return
     pace = group.value.rate
     handles = f"{name} handles {show(pace, '/s')}"
@@ -68,7 +69,7 @@ def _faults_of_pace(consume: Consume, topic: Topic, promised: float, analyses: A
     if mean and not exceeds(pace, mean):
         yield Completion(promised, False, f"{handles}, and never catches up with {show(mean, '/s')} on average")
     elif not isinstance(analyses.load.of_topic(topic), Known):
-        yield Completion(promised, None, f"state the `rate` of each publish to {topic.label}")
+        yield Completion(promised, None, f"state the `rate` of each publish to {topic.label}", is_question=True)
     elif exceeds(needed := rate_within_lag(topic, analyses.load, promised), pace):
         yield Completion(promised, None, f"{handles}, and a peak of one hour needs {show(needed, '/s')}")
 

@@ -12,6 +12,7 @@ from archlint.analysis.memo import remembering
 from archlint.analysis.primitives import idempotency, unsafe_writes
 from archlint.analysis.primitives.repeats import Trail
 from archlint.analysis.requests.kinds import first_with_same_causes, may_cause
+from archlint.analysis.requests.units import NO_FLOW, causes_of
 from archlint.engine.loading import load_workspace
 from archlint.engine.session import Request
 from archlint.records import replace
@@ -62,8 +63,15 @@ def calls_in(analyses):
     return [call for system in analyses.systems.values() for call in system.calls]
 
 
-def search_behind_each(trail):
-    return Nearest(trail.following, trail.passes, lambda sent: isinstance(sent, Call) and trail.is_goal(sent))
+def search_behind(call, trail):
+    """Return the nearest goal that work of the call's flows makes, by a search that shares nothing."""
+    flows = causes_of(call).origins
+    is_of_any_flow = not flows or flows & NO_FLOW
+
+    def is_goal(sent):
+        return isinstance(sent, Call) and trail.is_goal(sent) and (is_of_any_flow or flows & causes_of(sent).origins)
+
+    return Nearest(trail.following, trail.passes, is_goal).behind(call)
 
 
 def goals_found(analyses):
@@ -71,10 +79,10 @@ def goals_found(analyses):
     count = 0
     with remembering():
         for trail in TRAILS:
-            alone = search_behind_each(trail)
             for call in calls_in(analyses):
-                assert trail.first_behind(call) is alone.behind(call), call.label
-                count += alone.behind(call) is not None
+                goal = search_behind(call, trail)
+                assert trail.first_behind(call) is goal, call.label
+                count += goal is not None
     return count
 
 

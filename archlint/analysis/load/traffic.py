@@ -58,9 +58,13 @@ class TrafficMap:
         self._times = times
         self.systems = systems
         self.on_average = on_average
-        self.links = RequestLinks(systems)
         self.open_links: dict[Call | Publish, dict[Link, None]] = defaultdict(dict)
         self._visits: dict[tuple[Flow, Unit], tuple[RunningSum, list[Link]]] = {}
+
+    @cached_property
+    def links(self) -> RequestLinks:
+        """Return the links of the workspace. They are the same at each load."""
+        return units_of(next(iter(self.systems.values()))).links
 
     def _of_flow(self, flow: Flow) -> float | None:
         """Return the flow's stated peak or mean rate, multiplied by its factor; None if not stated."""
