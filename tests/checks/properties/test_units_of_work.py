@@ -5,6 +5,7 @@ An `in` that names all the work of a component changes no result. Work that `in`
 
 import json
 import re
+from itertools import permutations
 from pathlib import Path
 from random import Random
 
@@ -189,6 +190,26 @@ def test_work_that_is_kept_apart_shares_no_load_and_no_loss(seed, ask):
         states = {row["flow"]: row["state"] for row in ask(text, "impact", "--down", store)["flows"]}
         assert states[flow] in ("down", "partly down", "degraded", "late")
         assert states[other] == "untouched"
+
+
+@pytest.mark.parametrize("flows", list(permutations(["first", "second", "third"])), ids="-".join)
+def test_each_job_of_a_worker_needs_its_own_store_in_any_order_of_the_flows(flows, ask):
+    system = {
+        "archlint": 1,
+        "system": {"name": "jobs"},
+        "flows": {flow: {"entry": f"bus/{flow}", "peak": "5/s"} for flow in flows},
+        "services": {
+            "worker": {
+                "consumes": [f"bus/{flow}" for flow in flows],
+                "calls": [{"to": f"{flow}-db", "in": [f"bus/{flow}"]} for flow in flows],
+            }
+        },
+        "datastores": {f"{flow}-db": {} for flow in flows},
+        "brokers": {"bus": {"topics": {flow: {} for flow in flows}}},
+    }
+    for flow in flows:
+        rows = ask(json.dumps(system), "impact", "--down", f"{flow}-db")["flows"]
+        assert [row["flow"] for row in rows if row["state"] != "untouched"] == [flow]
 
 
 @pytest.mark.parametrize("seed", range(18))
