@@ -12,6 +12,7 @@ from archlint.analysis.memo import remembering
 from archlint.analysis.primitives import idempotency, unsafe_writes
 from archlint.analysis.primitives.repeats import Trail
 from archlint.analysis.requests.kinds import first_with_same_causes, may_cause
+from archlint.analysis.requests.units import NO_FLOW, causes_of
 from archlint.engine.loading import load_workspace
 from archlint.engine.session import Request
 from archlint.records import replace
@@ -62,8 +63,13 @@ def calls_in(analyses):
     return [call for system in analyses.systems.values() for call in system.calls]
 
 
-def search_behind_each(trail):
-    return Nearest(trail.following, trail.passes, lambda sent: isinstance(sent, Call) and trail.is_goal(sent))
+def search_behind_each(trail, flows):
+    """A call that only flows make gets to the writes of these flows alone."""
+
+    def is_goal(sent):
+        return isinstance(sent, Call) and trail.is_goal(sent) and (flows & NO_FLOW or flows & causes_of(sent).origins)
+
+    return Nearest(trail.following, trail.passes, is_goal)
 
 
 def goals_found(analyses):
@@ -71,8 +77,8 @@ def goals_found(analyses):
     count = 0
     with remembering():
         for trail in TRAILS:
-            alone = search_behind_each(trail)
             for call in calls_in(analyses):
+                alone = search_behind_each(trail, causes_of(call).origins or NO_FLOW)
                 assert trail.first_behind(call) is alone.behind(call), call.label
                 count += alone.behind(call) is not None
     return count

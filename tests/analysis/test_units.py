@@ -128,4 +128,4 @@ def test_the_part_of_a_flow_is_a_fact_if_it_passes_alone_and_else_a_named_defaul
         assert assumed_load(Load(system.workspace)).writes(system.datastores["db"]).value == pytest.approx(writes)
         (finding,) = lint(f"archlint: 1\nsystem: {{name: shop}}\n{text}", select=("LAW130",)).findings
         assert finding.severity == severity
-        assert ("proportional part" in finding.message) is (severity == WARNING)
+        assert ("proportional part" in finding.assumes) is (severity == WARNING)

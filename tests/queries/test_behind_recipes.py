@@ -62,7 +62,7 @@ def with_store_behind(name):
         .replace("{on:", '{"on":')
     )
     stores = system.setdefault("datastores", {})
-    capacity = dict.fromkeys(("reads", "writes"), f"{rate / 2 * 3600:g}/h")
+    capacity = dict.fromkeys(("reads", "writes"), f"{rate / 2 * 3600:.2f}/h")
     if name == "second-origin":
         stores["files"]["capacity"] = capacity
         return system, "files", ["files", "spare"]

@@ -77,10 +77,10 @@ class _NodeForFlow:
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """A node that works if the consumer handles a message of the flow, or with None of no flow."""
+    """A node that works if the consumer handles a message, for which it uses only these edges."""
 
-    of: Consume
-    flow: Flow | None
+    consumer: Component
+    edges: tuple[Dependency, ...]
 
 
 Node: TypeAlias = LossNode | Message | InTime | Alone | Refusal | Gone | AnyOf | Idle | Connection | _NodeForFlow
@@ -125,7 +125,7 @@ class FailureRates:
         self._lost = lost
         self._refused = refused
         self._fully = fully
-        self._failing: dict[Asked | Message, float] = {}
+        self._failing: dict[Asked | Node, float] = {}
 
     def failing(self, asked: Asked) -> float:
         """Return the share of the requests to a flow or a component that get no answer."""
@@ -141,22 +141,26 @@ class FailureRates:
         if consumer not in self.touched or not self._flow_specific_components:
             return self.failing(consumer)
         if flow is not None:
-            return self._failing_message(Message(consume, self._losses.graph.same.first(flow, consumer)))
+            return self._failing_message(consume, flow)
         units = units_of(consume.system)
         work = units.work_at(Unit(consumer, consume))
         flows = units.flows_in(work)
         shares = [(self.failing_messages(consume, flow), flow.spec.peak) for flow in flows]
         if work & NO_FLOW or not flows:
-            shares.append((self._failing_message(Message(consume, None)), None))
+            shares.append((self._failing_message(consume, None), None))
         if not all(peak for _, peak in shares):
             return max(share for share, _ in shares)
         return sum(share * given(peak) for share, peak in shares) / sum(given(peak) for _, peak in shares)
 
-    def _failing_message(self, message: Message) -> float:
-        if message not in self._failing:
-            node = message if message.flow is None else _NodeForFlow(message.flow, message)
-            self._failing[message] = 1.0 - self._solver(message.flow).of(node)
-        return self._failing[message]
+    def _failing_message(self, consume: Consume, flow: Flow | None) -> float:
+        consumer = consume.consumer
+        edges = tuple(edge for edge in consumer.outgoing if message_may_make(edge.item, flow, consume))
+        node: Node = Message(consumer, edges)
+        if flow is not None:
+            node = _NodeForFlow(self._losses.graph.same.first(flow, consumer), node)
+        if node not in self._failing:
+            self._failing[node] = 1.0 - self._solver(flow).of(node)
+        return self._failing[node]
 
     def none_of(self, components: Sequence[Component]) -> float:
         """Return the share of requests that none of the components answers."""
@@ -317,7 +321,7 @@ class FailureRates:
             network_groups: list[Group[Node]] = all_of(passed_by(node))
             return [*network_groups, *self._component_groups(node.entry, node, entered=True)]
         if isinstance(node, Message):
-            return list(self._component_groups(node.of.consumer, flow, entered=False, consume=node.of))
+            return list(self._component_groups(node.consumer, flow, entered=False, chosen=node.edges))
         if isinstance(node, Component):
             return list(self._component_groups(node, flow, entered=False)) if node in self.touched else ()
         if isinstance(node, StoreLeader):
@@ -325,7 +329,7 @@ class FailureRates:
         return list(self._own_failure_groups(node.of, failover_targets(node.of))) if isinstance(node, Alone) else ()
 
     def _component_groups(
-        self, component: Component, flow: Flow | None, *, entered: bool, consume: Consume | None = None
+        self, component: Component, flow: Flow | None, *, entered: bool, chosen: Sequence[Dependency] | None = None
     ) -> Iterator[Group[Node]]:
         """Yield the groups that the component needs: itself or a failover target, and each of its dependencies."""
         standbys = self.taking_over(component)
@@ -333,13 +337,9 @@ class FailureRates:
             yield Group((Alone(component), *standbys))
         else:
             yield from self._own_failure_groups(component, failover_targets(component))
-        if consume is None:
-            edges = self._losses.graph.out_of(component, flow, entered=entered)
-        else:
-            edges = [edge for edge in component.outgoing if message_may_make(edge.item, flow, consume)]
-        for edge in edges:
+        for edge in self._losses.graph.out_of(component, flow, entered=entered) if chosen is None else chosen:
             share = self.share(edge, flow if entered else None)
-            if flow is None and consume is None:
+            if flow is None and chosen is None:
                 share *= _share_of_using_flows(edge)
             if share and (providers := self.providers(edge)):
                 yield from self._edge_groups(edge, providers, (Idle(edge.item, share),) if share < 1 else (), flow)

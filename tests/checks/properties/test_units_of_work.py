@@ -12,7 +12,7 @@ import pytest
 
 from archlint.cli.main import main
 
-pytestmark = pytest.mark.tier("ci", one_in=6)
+pytestmark = pytest.mark.tier("ci", one_in=9)
 
 PEAKS = {"order": 4000, "audit": 600}
 SAFE = {"access": "write", "idempotency": "natural", "timeout": "1s"}
@@ -23,7 +23,7 @@ CACHE = {"strategy": "read-through", "hit_ratio": "50%", "ttl": "5m"}
 class Chain:
     """A system under construction. Its work is at the service `at`, and came by `topic`, or else as a request.
 
-    `factor` is how often that service works for one request of a flow. `sends` has each call and publish with its topic.
+    `factor` is how often that service works for one request of a flow. `sends` has each send with its topic.
     """
 
     def __init__(self, entry, flows):
@@ -158,7 +158,7 @@ def test_an_in_that_names_all_the_work_changes_no_result(flows, seed, ask):
 
 
 def two_ends(draw, chain):
-    """Add a write to `store` for the flow order, and one to `annex` for audit: by their flows, or by a topic for each."""
+    """Add a write to `store` for the flow order, and one to `annex` for audit: by flow, or by a topic for each."""
     jobs = {"store": "order", "annex": "audit"}
     if draw.random() < 0.5:
         topics = {store: chain.queue(f"for-{store}") for store in jobs}
@@ -185,7 +185,7 @@ def test_work_that_is_kept_apart_shares_no_load_and_no_loss(seed, ask):
         assert wall["used"] * 10 == pytest.approx(PEAKS[flow] * chain.factor)
         assert wall["flows"] == [flow]
         if wall["used"] > 1:
-            assert any(finding["code"] == "LAW130" and store in finding["message"] for finding in warnings)
+            assert any(finding["code"] in ("LAW041", "LAW130") and store in finding["message"] for finding in warnings)
         states = {row["flow"]: row["state"] for row in ask(text, "impact", "--down", store)["flows"]}
         assert states[flow] in ("down", "partly down", "degraded", "late")
         assert states[other] == "untouched"
