@@ -24,12 +24,11 @@ from archlint.engine.request import Request
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS, may_accept_findings
 from archlint.engine.texts import load_sources, validate_extension_blocks
-from archlint.engine.trials import Linked, Trial, analyses_without_figures, link_files
+from archlint.engine.trials import Linked, Trial, analyses_without_figures, link_alone, link_files
 from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
 from archlint.files.log import stage
 from archlint.knowledge.catalogue import Catalogue, CatalogueError
-from archlint.manifest.loading import load_document
 from archlint.plugin import Trait
 from archlint.records import replace
 from archlint.system.elements import Element, System
@@ -39,7 +38,6 @@ if TYPE_CHECKING:
     from archlint.engine.asking.trials import AnswerTrials
     from archlint.engine.live.stages import LiveSystem
     from archlint.manifest.text.reader import Document
-    from archlint.manifest.validation import Known
 
 
 def load_and_link(sources: Sequence[Source], request: Request, registry: Registry) -> Linked:
@@ -203,12 +201,8 @@ def answer_trials(
     """Return the object that tries out answers to the questions of the report."""
     from archlint.engine.asking.trials import AnswerTrials
 
-    validation_cache: Known = {}
-
-    def analyses_of(document: Document) -> Analyses:
-        return link_files([load_document(document, known=validation_cache)], Request(report.today), catalogue).analyses
-
-    return AnswerTrials(document_of, analyses_of, settings_of, chain(report.findings, report.subsumed))
+    link = partial(link_alone, catalogue=catalogue, today=report.today, known={})
+    return AnswerTrials(document_of, link, settings_of, chain(report.findings, report.subsumed))
 
 
 def load_catalogue(request: Request) -> Catalogue:

@@ -30,6 +30,8 @@ if TYPE_CHECKING:
     from archlint.engine.running.outcomes import Outcomes
     from archlint.knowledge.catalogue import Catalogue
     from archlint.manifest.load_multiplier import LoadMultiplier
+    from archlint.manifest.text.reader import Document
+    from archlint.manifest.validation import Known
     from archlint.plugin import Check
     from archlint.system.elements import Element, Path, System
 
@@ -68,6 +70,11 @@ class Trial:
 def link_files(files: list[Loaded], request: Request, catalogue: Catalogue) -> Linked:
     """Link loaded manifests into systems, read their technology settings, and set up their analyses."""
     return _link(files, catalogue, request.today, all(file.document.layers for file in files))
+
+
+def link_alone(document: Document, catalogue: Catalogue, today: date, known: Known | None = None) -> Linked:
+    """Validate one manifest, and link it without the other systems. `known` saves validating equal parts again."""
+    return _link([load_document(document, known=known)], catalogue, today, bool(document.layers))
 
 
 def _link(files: list[Loaded], catalogue: Catalogue, today: date, drafted: bool) -> Linked:

@@ -10,7 +10,7 @@ from itertools import chain, zip_longest
 from typing import TYPE_CHECKING, overload
 
 from archlint.engine.findings.results import Question
-from archlint.engine.running.trial_budget import TrialBudget
+from archlint.engine.running.trial_budget import FOR_QUESTIONS, TrialBudget
 from archlint.knowledge.questions import RISKS, joint_questions, ordinary_answers
 from archlint.phrases import listed
 from archlint.plugin import INFO
@@ -20,8 +20,6 @@ if TYPE_CHECKING:
     from archlint.engine.asking.gaps import Gaps, Missed, Opening
     from archlint.engine.asking.trials import AnswerTrials, Confirmed, Place
 
-WORK = 1_200
-"""How many components the trials of a run may link in total: so many for the screen, and again for the full list."""
 _MAX_PLACES = 5
 """The most places that one question names."""
 
@@ -161,8 +159,8 @@ def _specific_first(questions: Iterable[Question]) -> list[Question]:
 def _within_budget(openings: Iterable[Opening]) -> Iterator[Opening]:
     """Yield the openings, in order, whose trials still fit into the work budget."""
     # What only the full list has must not push a question off the screen.
-    of_screen = TrialBudget(WORK)
-    of_list = TrialBudget(WORK)
+    of_screen = TrialBudget(FOR_QUESTIONS)
+    of_list = TrialBudget(FOR_QUESTIONS)
     for opening in openings:
         budget = of_list if _is_rare(opening) else of_screen
         if budget.spend(opening.components):

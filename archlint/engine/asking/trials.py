@@ -19,9 +19,10 @@ from archlint.engine.asking.examples import Stake, answer_line
 from archlint.engine.asking.stakes import ONE_KEY, ONE_PERIOD, stake_of, threshold_of
 from archlint.engine.asking.unlikely import is_unlikely
 from archlint.engine.asking.wording import key_name_at, label_at, question_at, route_pattern, stated_at
-from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import Question, ReportedFinding
-from archlint.engine.judging import SystemChecker
+from archlint.engine.reporting.building import code_system_and_route
+from archlint.engine.running.worse import Size, is_worse
+from archlint.engine.trials import Linked, run_named_checks
 from archlint.knowledge.questions import RISKS, OrdinaryAnswer, field_questions, ordinary_answers
 from archlint.manifest.routes import format_route
 from archlint.manifest.text.reader import read
@@ -73,19 +74,19 @@ class Confirmed:
 class AnswerTrials:
     """Tries ordinary answers on copies of systems.
 
-    `findings` are those of the run. `analyses_of` links one document alone. `ruled_out` has the system and route of
+    `findings` are those of the run. `link` links one document alone. `ruled_out` has the system and route of
     each field whose trial showed that stated figures keep it harmless.
     """
 
     def __init__(
         self,
         document_of: Callable[[str], Document],
-        analyses_of: Callable[[Document], Analyses],
+        link: Callable[[Document], Linked],
         settings_of: SettingsOf,
         findings: Iterable[ReportedFinding],
     ) -> None:
         self._document_of = document_of
-        self._analyses_of = analyses_of
+        self._link = link
         self._settings_of = settings_of
         self._findings = findings
         self._thresholds_by_file: dict[str, Mapping[Path, Stake | None]] = {}
@@ -99,11 +100,10 @@ class AnswerTrials:
                 self._results[opening] = self._try_opening(opening)
         return [confirmed for opening in openings if (confirmed := self._results[opening])]
 
-    def _judged(self, opening: Opening) -> tuple[Analyses, Outcomes]:
+    def _run_checks(self, opening: Opening) -> tuple[Analyses, Outcomes]:
         """Run an opening's checks on a copy of its system with the answer, and return the analyses and outcomes."""
-        analyses = self._analyses_of(_with_answers(self._document_of(opening.file), opening.with_partner))
-        checker = SystemChecker(analyses.systems.values(), self._settings_of, analyses, 0, {}, is_trial=True)
-        return analyses, checker.run(self._checks(opening))
+        copy = self._link(_with_answers(self._document_of(opening.file), opening.with_partner))
+        return copy.analyses, run_named_checks(copy, self._checks(opening), self._settings_of)
 
     def _checks(self, opening: Opening) -> list[Check]:
         """Return the selected checks that read the answer of the opening, or of its partner."""
@@ -112,7 +112,7 @@ class AnswerTrials:
 
     def _try_opening(self, opening: Opening) -> Confirmed | None:
         """Run the trial of one opening, and return its question if the answer matters, else None."""
-        analyses, outcomes = self._judged(opening)
+        analyses, outcomes = self._run_checks(opening)
         causes = list(self._causes(opening, outcomes))
         causes.sort(key=lambda cause: _is_specific_risk(cause, opening), reverse=True)
         system = next(iter(analyses.systems.values()))
@@ -235,19 +235,20 @@ class AnswerTrials:
         from archlint.engine.asking.thresholds import thresholds_in
 
         if file not in self._thresholds_by_file:
-            analyses = self._analyses_of(self._document_of(file))
+            analyses = self._link(self._document_of(file)).analyses
             with remembering():
                 self._thresholds_by_file[file] = thresholds_in(analyses)
         return self._thresholds_by_file[file]
 
     def _is_new(self, raised: Raised) -> bool:
         """Return whether the run has no such finding, or has it only as info while this is at least a warning."""
-        severity = self._existing_severities.get(_identity(raised))
-        return severity is None or severity < min(raised.severity, WARNING)
+        before = self._existing_severities.get(code_system_and_route(raised))
+        # Only up to a warning, and without exposure: whoever has a warning at this place needs no question on it.
+        return before is None or is_worse(Size(min(raised.severity, WARNING)), Size(before))
 
     @cached_property
     def _existing_severities(self) -> dict[tuple[str, str, str], Severity]:
-        """Return the severity of each finding of the run, by code, system and route."""
+        """Return the highest severity of the findings of the run, by code, system and route."""
         severities: dict[tuple[str, str, str], Severity] = {}
         for finding in self._findings:
             key = finding.code, finding.system, finding.path
@@ -268,12 +269,6 @@ def _with_answers(document: Document, openings: Iterable[Opening]) -> Document:
                 tree.put((*path[:-1], "name"), name)
             tree.put(path, value)
     return replace(document, data=tree.data)
-
-
-def _identity(raised: Raised) -> tuple[str, str, str]:
-    """Return the code, system and route of a finding."""
-    finding = raised.finding
-    return raised.check.code, finding.at.system.name, route_of(finding.at, finding.field)
 
 
 def _urgency(raised: Raised) -> tuple[float, ...]:

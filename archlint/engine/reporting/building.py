@@ -231,7 +231,7 @@ def _component_name_of(problem: Problem) -> str:
     return str(problem.path[1]) if in_component else ""
 
 
-def _code_system_and_route(raised: Raised) -> tuple[str, str, str]:
+def code_system_and_route(raised: Raised) -> tuple[str, str, str]:
     return raised.check.code, raised.finding.at.system.name, route_of(raised.finding.at, raised.finding.field)
 
 
@@ -273,7 +273,7 @@ def _to_reported_finding(raised: Raised) -> ReportedFinding:
         cause=finding.cause or (f"{finding.unstated} not stated" if finding.unstated else ""),
         key=finding.key,
         rule=finding.rule,
-        hidden_by=tuple(map(_code_system_and_route, raised.hidden_by)),
+        hidden_by=tuple(map(code_system_and_route, raised.hidden_by)),
         summary=_shorten_queue_names(finding.summary, finding.at.system),
         harm=harm,
         unstated=finding.unstated,
@@ -345,7 +345,7 @@ def report_file_finding(raised: Raised) -> ReportedFinding:
         alternatives=tuple(ReportedAlternative(way.text) for way in as_fix(finding.remedy).alternatives if way.text),
         key=finding.key,
         rule=finding.rule,
-        hidden_by=tuple(map(_code_system_and_route, raised.hidden_by)),
+        hidden_by=tuple(map(code_system_and_route, raised.hidden_by)),
         summary=finding.summary,
         harm=check.harm,
         priority=priority(check.harm, check.when, 1 if subject.address else 2),

@@ -306,7 +306,7 @@ def test_no_answer_is_tried_for_checks_that_do_not_run():
 
 
 def test_beyond_the_work_of_a_run_only_what_checks_missed_is_asked(monkeypatch):
-    monkeypatch.setattr("archlint.engine.asking.questions.WORK", MIN_TRIAL_COST)
+    monkeypatch.setattr("archlint.engine.asking.questions.FOR_QUESTIONS", MIN_TRIAL_COST)
     asked = questions(writing())
     assert [one.path for one in asked if one.at_stake] == ["flows.buy.retries", "services.web.singleton"]  # one each
     assert [one.path for one in asked[1:] if not one.is_general] == ["datastores.db.zones"]
@@ -517,8 +517,8 @@ def test_the_text_shows_the_first_of_all_questions(name):
 
 def test_the_text_tries_no_general_answer_where_three_specific_ones_give_findings(monkeypatch):
     tried = []
-    judged = trials.AnswerTrials._judged
-    monkeypatch.setattr(trials.AnswerTrials, "_judged", lambda *given: tried.append(given[1]) or judged(*given))
+    judged = trials.AnswerTrials._run_checks
+    monkeypatch.setattr(trials.AnswerTrials, "_run_checks", lambda *given: tried.append(given[1]) or judged(*given))
     text = writing(db=", shards: 8, partition_key: tenant", more=JOB).replace("replicas: 6, ", "")
     assert len(shown(text)) == 3
     assert tried

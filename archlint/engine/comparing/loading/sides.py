@@ -10,9 +10,8 @@ from archlint.engine.comparing.loading.manifest_facts import former_file
 from archlint.engine.comparing.loading.versions import Version
 from archlint.engine.linting import load_catalogue
 from archlint.engine.reporting.building import system_name_in
-from archlint.engine.trials import link_files
+from archlint.engine.trials import link_alone
 from archlint.files.inventory import Contents
-from archlint.manifest.loading import load_document
 from archlint.manifest.text.reader import Document, read
 from archlint.records import replace
 
@@ -98,7 +97,7 @@ class Side:
     def _link(self, document: Document) -> System | None:
         if document.name in self._linked:
             return self._linked[document.name]
-        linked = link_files([load_document(document)], self.request, load_catalogue(self.request))
+        linked = link_alone(document, load_catalogue(self.request), self.request.today)
         return next(iter(linked.workspace.systems.values()), None)
 
     @property
