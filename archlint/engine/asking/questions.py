@@ -7,8 +7,9 @@ from collections.abc import Callable, Container, Hashable, Iterable, Iterator, S
 from enum import IntEnum, auto
 from functools import cache, cached_property
 from itertools import chain, zip_longest
-from typing import TYPE_CHECKING, overload
+from typing import TYPE_CHECKING
 
+from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Question
 from archlint.engine.running.trial_budget import FOR_QUESTIONS, TrialBudget
 from archlint.knowledge.questions import RISKS, joint_questions, ordinary_answers
@@ -39,34 +40,7 @@ class Stage(IntEnum):
     RARE = auto()  # few systems have the answer that is a risk
 
 
-class LazyQuestions(Sequence[Question]):
-    """A sequence of questions that is computed on first access."""
-
-    def __init__(self, questions: Callable[[], Iterable[Question]]) -> None:
-        self._compute = questions
-
-    def __eq__(self, other: object) -> bool:
-        return tuple(self) == tuple(other) if isinstance(other, LazyQuestions | tuple) else NotImplemented
-
-    __hash__ = None  # type: ignore[assignment]  # as of every sequence that compares by what it holds
-
-    @overload
-    def __getitem__(self, index: int) -> Question: ...
-    @overload
-    def __getitem__(self, index: slice) -> tuple[Question, ...]: ...
-    def __getitem__(self, index: int | slice) -> Question | tuple[Question, ...]:
-        return self._questions[index]
-
-    def __len__(self) -> int:
-        return len(self._questions)
-
-    @cached_property
-    def _questions(self) -> tuple[Question, ...]:
-        """Return the questions, and compute them on first use."""
-        return tuple(self._compute())
-
-
-class Questions(LazyQuestions):
+class Questions(LazyRows[Question]):
     """The questions of a run, the most important first."""
 
     def __init__(

@@ -8,9 +8,9 @@ from functools import cached_property
 from typing import Any
 
 from archlint.engine.acceptance.suppression import recount_findings
-from archlint.engine.asking.questions import LazyQuestions
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import (
     AdvisedValue,
@@ -97,7 +97,7 @@ class Relocation:
                 self.at_call(self._relocate_finding(hidden)) if hidden.file == self._name else hidden
                 for hidden in report.subsumed
             ),
-            questions=LazyQuestions(lambda: map(self._relocate_question, report.questions)),
+            questions=LazyRows(lambda: map(self._relocate_question, report.questions)),
             drafted=not self._is_written,
             sources=sources | dict(report.sources) if self._is_written else sources,
             summary=replace(recount_findings(report.summary, findings), files=files),
