@@ -256,7 +256,6 @@ def _apply_baselines(baselines: Sequence[Baseline], report: Report, request: Req
     """Return the report with the findings of the baselines suppressed, unless they have become worse."""
     if not baselines:
         return report
-    from archlint.engine.acceptance.accepted import add_acceptance_evidence
     from archlint.engine.acceptance.baseline_match import BaselineMatch
     from archlint.engine.acceptance.suppression import suppressed
     from archlint.engine.findings.scope import includes_folder
@@ -266,4 +265,4 @@ def _apply_baselines(baselines: Sequence[Baseline], report: Report, request: Req
         BaselineMatch(baseline, report, request.tree, includes_folder(paths, os.path.dirname(baseline.file)))
         for baseline in baselines
     ]
-    return add_acceptance_evidence(suppressed(report, matching), matching)
+    return suppressed(report, matching)

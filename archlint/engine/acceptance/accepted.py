@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from typing import Protocol
+from collections.abc import Iterator
 
-from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding
+from archlint.engine.findings.results import EvidenceRow, ReportedFinding
 from archlint.engine.running.worse import Size, has_worsened, is_worse
 from archlint.plugin import Severity, Trait
-from archlint.records import dataclass, replace
+from archlint.records import dataclass
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,26 +38,6 @@ class Accepted:
             yield EvidenceRow(exposure_label, self.exposure, "", exposure_text(self.exposure))
         if finding.severity > self.severity:
             yield EvidenceRow(severity_label, self.severity.label, "", self.severity.label)
-
-
-class AcceptanceRecord(Protocol):
-    """A baseline, or the ignores or waivers of a run: it can explain why an accepted finding is shown."""
-
-    def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
-        """Yield evidence rows on how the finding was accepted, and why that no longer suppresses it."""
-
-
-def add_acceptance_evidence(report: Report, records: Sequence[AcceptanceRecord]) -> Report:
-    """Return the report with evidence rows on the earlier acceptance of each finding that is shown anyway."""
-
-    def add_rows(finding: ReportedFinding) -> ReportedFinding:
-        """Return an unsuppressed finding with the rows of all records after its evidence."""
-        if finding.suppressed is not None:
-            return finding
-        rows = tuple(row for record in records for row in record.remembered(finding))
-        return replace(finding, evidence=(*finding.evidence, *rows)) if rows else finding
-
-    return replace(report, findings=tuple(map(add_rows, report.findings)))
 
 
 def exposure_text(exposure: float) -> str:

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
-from archlint.engine.acceptance.accepted import add_acceptance_evidence
 from archlint.engine.acceptance.admission import Admits, admit_all
 from archlint.engine.acceptance.ignores import CommentedText, Ignores, commented_manifest
-from archlint.engine.acceptance.suppression import recount_findings, suppressed
+from archlint.engine.acceptance.suppression import suppressed, with_findings
 from archlint.engine.acceptance.targets import Targets
 from archlint.engine.acceptance.waivers import Waivers
 from archlint.engine.findings.results import Report
@@ -30,7 +29,7 @@ def apply_ignores_and_waivers(
     systems = checked.workspace.systems.values()
     waivers = Waivers(systems, targets, checked.today, report.scope.sites, admits)
     ignores = Ignores(map(commented_manifest, systems), targets, report.scope.sites, admits)
-    report = add_acceptance_evidence(suppressed(report, [ignores, waivers]), [ignores, waivers])
+    report = suppressed(report, [ignores, waivers])
     ignores.settle(report)
     waivers.settle(report)
     return _check_acceptances(report, checked, run_checks)
@@ -46,7 +45,7 @@ def apply_ignores(
 ) -> Report:
     """Return the report with the ignore comments of these other files applied, and with the findings about them."""
     ignores = Ignores(texts, targets, report.scope.sites, admits)
-    report = add_acceptance_evidence(suppressed(report, [ignores]), [ignores])
+    report = suppressed(report, [ignores])
     ignores.settle(report)
     return _check_acceptances(report, checked, run_checks)
 
@@ -58,6 +57,5 @@ def _check_acceptances(report: Report, checked: Checked, run_checks: RunChecks) 
         return report
     outcomes = run_checks(checks)
     added = build_report(replace(checked, files=[]), outcomes).findings
-    findings = tuple(sorted((*report.findings, *added), key=lambda finding: finding.order))
     report = add_outcomes(report, outcomes, checks)
-    return replace(report, findings=findings, summary=recount_findings(report.summary, findings))
+    return with_findings(report, (*report.findings, *added))

@@ -6,11 +6,11 @@ in `finding.suppressed`.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Protocol
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.findings.results import Cause, Report, ReportedFinding, Summary, Suppressed
+from archlint.engine.findings.results import Cause, EvidenceRow, Report, ReportedFinding, Summary, Suppressed
 from archlint.engine.reporting.causes import count_by_severity
 from archlint.plugin import Severity
 from archlint.records import replace
@@ -20,12 +20,16 @@ class Suppressor(Protocol):
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         """Return how the finding is suppressed, or None if it is not. A suppressor may record that it was used."""
 
+    def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
+        """Yield evidence rows on how the finding was accepted, and why that no longer suppresses it."""
+
 
 def suppressed(report: Report, suppressors: Sequence[Suppressor]) -> Report:
     """Return the report with each finding marked by the first suppressor that matches, and with new counts.
 
     All suppressors are asked, so that each knows whether it was used. A finding that is already suppressed stays so.
     Manifest errors are never suppressed, except for a reference of another team that a change breaks.
+    A finding that was accepted, and is shown anyway, gets evidence rows on that.
     """
     if not suppressors:
         return report
@@ -35,7 +39,16 @@ def suppressed(report: Report, suppressors: Sequence[Suppressor]) -> Report:
         findings = tuple(sorted((*findings, *uncovered), key=lambda finding: (*finding.order, finding.key)))
         subsumed = [pair for pair in subsumed if not any(pair[1] is finding for finding in uncovered)]
     hidden = tuple(finding for finding, _ in subsumed)
+    findings = tuple(_with_earlier_acceptance(finding, suppressors) for finding in findings)
     return replace(report, findings=findings, subsumed=hidden, summary=recount_findings(report.summary, findings))
+
+
+def _with_earlier_acceptance(finding: ReportedFinding, suppressors: Sequence[Suppressor]) -> ReportedFinding:
+    """Return an unsuppressed finding with the rows of all suppressors after its evidence."""
+    if finding.suppressed is not None:
+        return finding
+    rows = tuple(row for suppressor in suppressors for row in suppressor.remembered(finding))
+    return replace(finding, evidence=(*finding.evidence, *rows)) if rows else finding
 
 
 def _uncovered_findings(
@@ -113,3 +126,9 @@ def recount_findings(summary: Summary, findings: Sequence[ReportedFinding]) -> S
         info=counts[Severity.INFO],
         suppressed=sum(finding.suppressed is not None for finding in findings),
     )
+
+
+def with_findings(report: Report, findings: Iterable[ReportedFinding]) -> Report:
+    """Return the report with these findings in the order of their places, and with their counts."""
+    ordered = tuple(sorted(findings, key=lambda finding: finding.order))
+    return replace(report, findings=ordered, summary=recount_findings(report.summary, ordered))

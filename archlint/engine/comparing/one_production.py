@@ -9,8 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.acceptance.accepted import add_acceptance_evidence
-from archlint.engine.acceptance.suppression import suppressed
+from archlint.engine.acceptance.suppression import Suppressor, suppressed
 from archlint.engine.comparing.accepting.new_ignores import ChangeAcceptances
 from archlint.engine.comparing.accounting.notes import mark_older_notes
 from archlint.engine.comparing.deciding.acceptances import follow_older_acceptances, narrow_shared_acceptances
@@ -67,12 +66,12 @@ def compare_production(
     # 5. Suppress what a baseline has, what the change accepts, and what is not new. The first that fits is reported.
     report = comparison.with_former_fingerprints(report)
     acceptances = ChangeAcceptances(comparison, request)
-    suppressors: list[BaselineMatch | ChangeAcceptances | Comparison] = [acceptances, comparison]
+    suppressors: list[Suppressor] = [acceptances, comparison]
     if baselines:
         from archlint.engine.acceptance.baseline_match import BaselineMatch
 
         suppressors[:0] = (BaselineMatch(baseline, report, request.tree) for baseline in baselines)
-    report = add_acceptance_evidence(suppressed(report, suppressors), suppressors)
+    report = suppressed(report, suppressors)
     # 6. Say what is worse and what is fixed. Each finding that still counts gets its edits, and how to accept it.
     report = comparison.add_edits_and_summary(report)
     report = replace(report, findings=tuple(map(acceptances.with_hint, report.findings)))

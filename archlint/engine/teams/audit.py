@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from archlint.engine.acceptance.admission import admit_all
-from archlint.engine.acceptance.suppression import recount_findings
+from archlint.engine.acceptance.suppression import with_findings
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.between_systems import link_towards, subject_of
 from archlint.engine.findings.places import place_of_field
@@ -49,8 +49,7 @@ def audit_own_systems(
         for finding, link in reached:
             if _concerns_own(finding, before.get(finding.fingerprint), own_files):
                 findings.append(_at_link(finding, link, linked, own_files, acceptances))
-    findings.sort(key=lambda finding: finding.order)
-    return replace(report, findings=tuple(findings), summary=recount_findings(report.summary, findings))
+    return with_findings(report, findings)
 
 
 def _is_shared_risk(finding: ReportedFinding) -> bool:

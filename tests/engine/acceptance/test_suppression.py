@@ -24,6 +24,9 @@ class By:
         self.shown.append(finding.code)
         return Suppressed(self.by) if finding.code in self.codes else None
 
+    def remembered(self, finding: ReportedFinding):
+        return iter(())
+
 
 def finding(code: str, severity: Severity = WARNING) -> ReportedFinding:
     return ReportedFinding(code, "some-name", severity, "m", "a.yaml", Place(1, 1, 1, 2), "system", "", "shop", "v1:0")

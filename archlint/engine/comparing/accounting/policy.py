@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import PLACEHOLDER
-from archlint.engine.acceptance.suppression import recount_findings
+from archlint.engine.acceptance.suppression import with_findings
 from archlint.engine.comparing.accepting.new_ignores import added_waivers
 from archlint.engine.comparing.accounting.dropped_plugins import dropped_plugins, edited_configurations
 from archlint.engine.comparing.accounting.switched_off import Easing, find_easings
@@ -51,13 +51,12 @@ def with_policy_changes(
     warnings = [_warning(required[code], changed, compared, request) for code in sorted(required)]
     waived = {name for warning in warnings if warning.suppressed for name in (warning.code, warning.name)}
     kept = (finding for finding in report.findings if not _is_about_unused_waiver(finding, waived))
-    findings = tuple(sorted((*kept, *warnings), key=lambda finding: finding.order))
     since = replace(report.since, switched_off=tuple(_sentences(easings)))
     if missing := set(dropped).difference(entry.distribution for entry in find_entry_points()):
         reason = f"it drops {listed(sorted(missing))}, which is not installed, so the checks that end are not known"
         verdict = FileVerdict(display_name(Path(changed[0])), "not-judged", reason, "install that for this change")
         since = replace(since, files=(*since.files, verdict), fails_if_not_judged=request.fail_on_not_judged)
-    return replace(report, findings=findings, summary=recount_findings(report.summary, findings), since=since)
+    return replace(with_findings(report, (*kept, *warnings)), since=since)
 
 
 def _is_required(easing: Easing) -> bool:

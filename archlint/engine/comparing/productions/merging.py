@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from archlint.engine.acceptance.suppression import recount_findings
+from archlint.engine.acceptance.suppression import with_findings
 from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.comparing.deciding.new_findings import SUPPRESSOR_NAME
 from archlint.engine.findings.lazy_rows import LazyRows
@@ -28,11 +28,8 @@ def merge_productions(first: Compared, name: str, others: Sequence[FurtherCompar
         named_findings += ((pair.name, finding) for finding in _new_findings_of(pair, other, first))
         report = _with_results_of(report, pair, other.report)
     reports = [first.report, *(other.report for _, other in others)]
-    findings = [
-        finding for finding in _merge_equal_findings(named_findings) if not _is_used_elsewhere(finding, reports)
-    ]
-    findings.sort(key=lambda finding: finding.order)
-    return replace(report, findings=tuple(findings), summary=recount_findings(report.summary, findings))
+    merged = _merge_equal_findings(named_findings)
+    return with_findings(report, (finding for finding in merged if not _is_used_elsewhere(finding, reports)))
 
 
 def with_environments(report: Report, names: Sequence[str]) -> Report:

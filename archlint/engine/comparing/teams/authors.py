@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
-from archlint.engine.acceptance.suppression import recount_findings
+from archlint.engine.acceptance.suppression import with_findings
 from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.comparing.matching.risks import has_less_exposure, is_worse_for_gate
 from archlint.engine.comparing.teams.broken_references import broken_by_change, reference_of, removal_edits
@@ -94,10 +94,8 @@ class Authors:
         placed = filter(None, map(self._place_for_author, report.findings))
         # What has not moved out of a copy is the other team's alone.
         findings = [finding for finding in placed if finding.file not in self._copies]
-        findings.sort(key=lambda finding: finding.order)
-        summary = recount_findings(report.summary, findings)
         notes = dict.fromkeys((*report.notes, *filter(None, map(self._note_on_old_error, report.findings))))
-        return replace(report, findings=tuple(findings), summary=summary, notes=tuple(notes))
+        return replace(with_findings(report, findings), notes=tuple(notes))
 
     @cached_property
     def _files(self) -> dict[str, str]:
