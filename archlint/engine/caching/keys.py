@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.request import Request
@@ -34,7 +35,14 @@ def options_key(request: Request) -> str:
     return digest((request.check_timeout, rules, request.technologies, knowledge, used, request.others.has_teams))
 
 
-def settings_key(settings: Settings) -> str:
+def settings_keys(all_settings: Sequence[Settings]) -> list[str]:
+    """Return a digest for each of the settings. Most files share theirs, so each is digested only once."""
+    distinct = {id(settings): settings for settings in all_settings}
+    keys = {identity: _settings_key(settings) for identity, settings in distinct.items()}
+    return [keys[id(settings)] for settings in all_settings]
+
+
+def _settings_key(settings: Settings) -> str:
     """Return a digest of the selected checks and rules, the profile, the options and the severities."""
     codes = [check.code for check in settings.checks], sorted(settings.left_out)
     return digest((codes, settings.profile, sorted(settings.options.items()), sorted(settings.severities.items())))

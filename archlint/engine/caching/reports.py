@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import Admits, Standing
 from archlint.engine.caching.encoding import from_json_data, to_json_data
-from archlint.engine.caching.keys import options_key, settings_key
+from archlint.engine.caching.keys import options_key, settings_keys
 from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.findings.results import (
     MissingFields,
@@ -202,13 +202,7 @@ class ReportCache:
     def _settings_keys(self, names: Iterable[str]) -> tuple[tuple[str, str], ...]:
         """Return each file name with the digest of its settings."""
         settings = {name: self._settings_of(name) for name in names}
-        keys = {
-            settings_id: settings_key(file_settings)
-            for settings_id, file_settings in {
-                id(file_settings): file_settings for file_settings in settings.values()
-            }.items()
-        }
-        return tuple((name, keys[id(file_settings)]) for name, file_settings in settings.items())
+        return tuple(zip(settings, settings_keys(list(settings.values())), strict=True))
 
     def _depends_only_on_files(self, checked: _CheckedSide) -> bool:
         """Return whether every run on these files gives this report, whatever it compares with or allows."""

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from archlint.engine.asking.questions import Questions
 from archlint.engine.caching import workers
 from archlint.engine.caching.encoding import from_json_data, to_json_data
-from archlint.engine.caching.keys import run_key, settings_key
+from archlint.engine.caching.keys import run_key, settings_keys
 from archlint.engine.caching.neighbourhoods import Neighbourhood, find_neighbourhoods, full_neighbourhood
 from archlint.engine.caching.outlines import Outline, outline_of
 from archlint.engine.caching.parts import ReportPart, join_parts, parts_of
@@ -212,21 +212,9 @@ class _Run:
     @cached_property
     def _part_keys(self) -> list[str]:
         """Return the cache key of each file's part: a digest of the file, its settings and its neighbourhood."""
-        settings = [self._settings_of(source.name) for source in self._sources]
-        by_id = {
-            settings_id: settings_key(file_settings)
-            for settings_id, file_settings in {id(file_settings): file_settings for file_settings in settings}.items()
-        }
-        neighbourhood_keys = self._get_or_compute(digest(self._file_keys), self._neighbourhood_keys)
-        return [
-            digest(key)
-            for key in zip(
-                self._file_keys,
-                [by_id[id(file_settings)] for file_settings in settings],
-                neighbourhood_keys,
-                strict=True,
-            )
-        ]
+        settings = settings_keys([self._settings_of(source.name) for source in self._sources])
+        neighbourhoods = self._get_or_compute(digest(self._file_keys), self._neighbourhood_keys)
+        return [digest(key) for key in zip(self._file_keys, settings, neighbourhoods, strict=True)]
 
     def _neighbourhood_keys(self) -> list[str]:
         """Return for each file a digest of the files and shared facts of its neighbourhood."""

@@ -200,9 +200,6 @@ def _problem_as_finding(
 ) -> ReportedFinding:
     document = loaded.document
     path = format_route(problem.path[:READABLE_DEPTH], document.data, ordinals)
-    data = document.data if isinstance(document.data, dict) else {}
-    system = data.get("system")
-    name = system.get("name") if isinstance(system, dict) else None
     place = problem.place or document.spans.place_of(problem.path, problem.on)
     return ReportedFinding(
         code=problem.code,
@@ -214,7 +211,7 @@ def _problem_as_finding(
         place=place,
         path=path,
         component=_component_name_of(problem),
-        system=name if isinstance(name, str) else "",
+        system=system_name_in(document.data) or "",
         fingerprint="",
         remedy=problem.hint or "",
         priority=MANIFEST_ERROR_PRIORITY,

@@ -21,8 +21,6 @@ OTHERS = ("System", "Flow", "Transaction", "Lock")
 SELECTABLE = ("Component", *COMPONENTS, *ITEMS, *OTHERS)
 """What a rule may select."""
 
-DERIVED = ("instances", "zones", "peak")
-"""The computed variables of a component: `instances.least` and `.most`, its zones, and its load."""
 
 _UNITS = {
     "duration": "s",

@@ -19,7 +19,7 @@ from archlint.files.errors import UsageError
 from archlint.files.files import Files
 from archlint.files.tree import DISK
 from archlint.manifest.routes import RouteError, parse_route
-from archlint.manifest.text.problems import On, Place, Problem
+from archlint.manifest.text.problems import Place, Problem
 from archlint.manifest.text.reader import Document, read
 from archlint.phrases import did_you_mean
 from archlint.records import dataclass
@@ -192,9 +192,9 @@ class _RuleReader:
                 return
             plans = following
 
-    def _note(self, path: Steps, message: str, key_or_value: On = "value") -> None:
+    def _note(self, path: Steps, message: str) -> None:
         """Record a mistake at the key or the value of `path`."""
-        self.mistakes.append(_Mistake(self.document.spans.place_of(path, key_or_value), message))
+        self.mistakes.append(_Mistake(self.document.spans.place_of(path, "value"), message))
 
     def _note_within(self, path: Steps, text: str, index: int, message: str) -> None:
         """Record a mistake at the character `index` of the string at `path`."""

@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Mapping
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.requests.links import links_from
 from archlint.analysis.requests.paths import with_callers
+from archlint.engine.findings.between_systems import full_name
 from archlint.engine.running.plain_calls import is_plain_call
 from archlint.system.elements import Call, Component, Dependency, Element, Flow, Service, System, stated
 
@@ -19,12 +20,14 @@ def find_reached(systems: Mapping[str, System], used: Collection[str]) -> Callab
     """
     components = [component for system in systems.values() for component in system.components.values()]
     own = [component for component in components if not component.system.is_other]
-    named = [component for component in components if _name(component) in used]
+    named = [component for component in components if full_name(component) in used]
     loaded = postorder([*own, *named], _receivers)
-    downstream = set(map(_name, loaded))
-    other_links = (edge for component in loaded for edge in component.incoming if _name(edge.source) not in downstream)
+    downstream = set(map(full_name, loaded))
+    other_links = (
+        edge for component in loaded for edge in component.incoming if full_name(edge.source) not in downstream
+    )
     fellows = [edge.source for edge in other_links if _feels_other_callers(edge)]
-    reached = downstream.union(map(_name, with_callers([*own, *fellows])))
+    reached = downstream.union(map(full_name, with_callers([*own, *fellows])))
     # The quota of an account is reported at any of the components that use it.
     whole = {system.name for system in systems.values() if not system.is_other or _states_an_account(system)}
     touched = {name.partition("/")[0] for name in reached}
@@ -32,10 +35,10 @@ def find_reached(systems: Mapping[str, System], used: Collection[str]) -> Callab
     def is_reached(element: Element) -> bool:
         if element.system.name in whole:
             return True
-        if isinstance(element, Call) and _name(element.caller) not in downstream:
-            return any(_name(target) in reached for target in (*element.targets, *element.fallbacks) if target)
+        if isinstance(element, Call) and full_name(element.caller) not in downstream:
+            return any(full_name(target) in reached for target in (*element.targets, *element.fallbacks) if target)
         component = element.entry if isinstance(element, Flow) else element.component
-        return element.system.name in touched if component is None else _name(component) in reached
+        return element.system.name in touched if component is None else full_name(component) in reached
 
     return is_reached
 
@@ -56,7 +59,3 @@ def _states_an_account(system: System) -> bool:
     regions = stated(system.manifest, "topology.regions") or {}
     specs = (*regions.values(), *(component.spec for component in system.components.values()))
     return any(stated(spec, "domains.account") for spec in specs)
-
-
-def _name(component: Component) -> str:
-    return f"{component.system.name}/{component.name}"

@@ -6,6 +6,7 @@ what is computed from the model, so that must be computed again after a change.
 
 from __future__ import annotations
 
+import operator
 from collections.abc import Iterable, Iterator
 from typing import Any
 
@@ -99,11 +100,7 @@ def _is_unchanged(saved: _Saved) -> bool:
     before, after = (
         contents.values() if isinstance(contents, dict) else contents for contents in (saved.held, current)
     )
-    return len(current) == len(saved.held) and all(map(_is_same_object, before, after))
-
-
-def _is_same_object(left: Any, right: Any) -> bool:
-    return left is right
+    return len(current) == len(saved.held) and all(map(operator.is_, before, after))
 
 
 def _restore_contents(saved: _Saved) -> None:

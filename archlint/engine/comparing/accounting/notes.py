@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.configuration.search import Configuration
 from archlint.engine.findings.results import Report
+from archlint.engine.reporting.building import system_name_in
 from archlint.engine.request import Request
 from archlint.files.discovery import Source, display_name, searched_paths
 from archlint.files.files import Files
@@ -88,11 +89,8 @@ def vanished_manifests(
     described = report.scope.named or report.scope.systems
     places = searched_paths(request.paths, request.stdin_filename)
     for old in old_manifests(since, places, request.exclude, (), below_places=True):
-        if old.name not in names:
-            system = (load(old.content, old.name).document.data or {}).get("system")
-            name = system.get("name") if isinstance(system, dict) else None
-            if name not in described:
-                yield old
+        if old.name not in names and system_name_in(load(old.content, old.name).document.data) not in described:
+            yield old
 
 
 def _changed_configuration_files(now: Configuration, before: Configuration) -> Iterator[str]:

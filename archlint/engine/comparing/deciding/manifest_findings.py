@@ -7,9 +7,10 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.deciding.hidden_findings import findings_on, line_origin
 from archlint.engine.comparing.edits.effects import MEASURABLE
+from archlint.engine.comparing.edits.lines import common_prefix_length
 from archlint.engine.comparing.loading.values import as_text
 from archlint.engine.comparing.matching.findings import Matching
-from archlint.engine.findings.fingerprint import Route, fingerprint, route_steps
+from archlint.engine.findings.fingerprint import fingerprint, route_steps
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import Edit
 from archlint.engine.reporting.causes import distinct_findings
@@ -136,11 +137,4 @@ class ManifestFindings:
 def _nearness(edit: JudgedEdit, finding: ReportedFinding) -> int:
     """Return how many steps the route of an edit shares with the nearest field that the finding or its Fix names."""
     routes = (finding.path, *(value.path for value in finding.advised))
-    return max(_shared_steps(edit.change.route, route_steps(route)) for route in routes)
-
-
-def _shared_steps(route: Route, other: Route) -> int:
-    differing = (
-        index for index, (step, other_step) in enumerate(zip(route, other, strict=False)) if step != other_step
-    )
-    return next(differing, min(len(route), len(other)))
+    return max(common_prefix_length(edit.change.route, route_steps(route)) for route in routes)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Container, Iterator
+from collections.abc import Container, Iterator, Sequence
 from difflib import SequenceMatcher
 from functools import cached_property
 from itertools import takewhile
@@ -158,8 +158,8 @@ class ChangedFile:
     def _hunks(self) -> list[tuple[range, range]]:
         """Return the range of old lines and the range of new lines of each block that differs."""
         # Equal ends are left out: the search for equal blocks is slow on long files.
-        start = _common_prefix_length(self.old, self.new)
-        end = _common_prefix_length(self.old[start:][::-1], self.new[start:][::-1])
+        start = common_prefix_length(self.old, self.new)
+        end = common_prefix_length(self.old[start:][::-1], self.new[start:][::-1])
         old, new = (lines[start : len(lines) - end] for lines in (self.old, self.new))
         first = start + 1
         blocks = SequenceMatcher(None, old, new).get_opcodes()
@@ -201,7 +201,7 @@ def safe_to_show(key: str, value: str, public: Container[str] = ()) -> str:
     return value if (is_plain or is_place or value in public) and not names_a_secret(key) else ""
 
 
-def _common_prefix_length(old: list[str], new: list[str]) -> int:
+def common_prefix_length(old: Sequence[str], new: Sequence[str]) -> int:
     return sum(takewhile(bool, map(eq, old, new)))
 
 
