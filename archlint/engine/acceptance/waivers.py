@@ -92,7 +92,8 @@ class Waivers:
                 and waiver.holds
                 and not has_worsened(finding.exposure, waiver.spec.at)
             ):
-                suppressions.append(_suppression_by(scope))
+                shared_in = scope.site.manifest if scope.is_shared else ""
+                suppressions.append(waiver_as_suppression(waiver, is_new=scope.standing == "new", shared_in=shared_in))
         return deciding_suppression(suppressions)
 
     def remembered(self, finding: ReportedFinding) -> Iterator[EvidenceRow]:
@@ -135,21 +136,14 @@ class Waivers:
         return waiver
 
 
+def waiver_as_suppression(waiver: Waiver, *, is_new: bool = False, shared_in: str = "") -> Suppressed:
+    """Return how a waiver that holds suppresses a finding."""
+    spec = waiver.spec
+    return Suppressed("waiver", spec.reason, str(spec.until), is_new, spec.at, shared_in, spec.owner or "")
+
+
 def _reach_of(waiver: Waiver) -> Reach:
     return Reach(productions=tuple(map(with_slashes, waiver.spec.productions or ())))
-
-
-def _suppression_by(scope: _WaiverScope) -> Suppressed:
-    spec = scope.waiver.spec
-    return Suppressed(
-        "waiver",
-        spec.reason,
-        until=spec.until.isoformat() if spec.until else None,
-        is_new=scope.standing == "new",
-        at=spec.at,
-        owner=spec.owner or "",
-        shared_in=scope.site.manifest if scope.is_shared else "",
-    )
 
 
 def _parse_waiver_route(waiver: Waiver) -> tuple[RouteStep, ...] | Mistake:

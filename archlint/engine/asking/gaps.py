@@ -28,6 +28,7 @@ from archlint.engine.running.subjects import subjects_of
 from archlint.knowledge.questions import FieldQuestion, OrdinaryAnswer, field_questions, ordinary_answers
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.routes import RouteError, parse_route, resolve
+from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.plugin import Check, Trait
 from archlint.records import dataclass, field, replace
 from archlint.system.elements import (
@@ -289,8 +290,8 @@ class GapFinder:
         # The name of a setting may have dots.
         steps = field.split(".", 1) if field.startswith("settings.") else field.split(".")
         path = (*element.path, *steps)
-        value = stated_at(self._system.document, path)
-        if value == {} or (steps[0] == "settings" and value is None):
+        value = value_at(self._system.document.data, path)
+        if value == {} or (steps[0] == "settings" and value in (None, ABSENT)):
             return [path]
         return () if steps[0] == "settings" else _open_paths(element.path, element.spec, field)
 

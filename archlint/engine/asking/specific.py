@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
+from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.load.consumers import parallelism
 from archlint.analysis.load.instances import zones
 from archlint.analysis.operations.derived_data import fills_again
@@ -72,8 +73,8 @@ def is_webhook(flow: Flow) -> bool:
 
 def flows_behind(calls: Sequence[Call], flows: Iterable[Flow]) -> list[Flow]:
     """Return the flows whose requests lead to one of the calls, directly or through messages."""
-    callers = {call.caller for call in calls}
-    on_the_way = callers | _upstream(callers)
+    callers: list[Component] = [call.caller for call in calls]
+    on_the_way = set(postorder(callers, _direct_senders))
     services = (component for component in on_the_way if isinstance(component, Service))
     topics = {consume.topic for service in services for consume in service.consumes if consume.topic}
 
@@ -92,17 +93,11 @@ def _first_sends(flow: Flow) -> list[Call | Publish]:
     return [send for send in sends if request_makes(send, flow) is not False]
 
 
-def _upstream(components: Iterable[Component]) -> set[Component]:
-    """Return the components whose requests or messages reach one of these components, directly or not."""
-    senders: set[Component] = set()
-    pending = list(components)
-    while pending:
-        component = pending.pop()
-        nearest: list[Component] = [call.caller for call in component.incoming_calls]
-        for consume in component.consumes if isinstance(component, Service) else ():
-            nearest += [publish.publisher for publish in consume.topic.publishers] if consume.topic else []
-        pending += [sender for sender in nearest if sender not in senders]
-        senders.update(nearest)
+def _direct_senders(component: Component) -> list[Component]:
+    """Return the components that call this one, or publish what it consumes."""
+    senders: list[Component] = [call.caller for call in component.incoming_calls]
+    for consume in component.consumes if isinstance(component, Service) else ():
+        senders += [publish.publisher for publish in consume.topic.publishers] if consume.topic else []
     return senders
 
 

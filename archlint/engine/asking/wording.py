@@ -16,6 +16,7 @@ from archlint.manifest.models import SECTIONS
 from archlint.manifest.routes import format_route, item_name
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import Document
+from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.records import replace
 from archlint.system.elements import Element, Path, Service, System, stated
 
@@ -130,7 +131,7 @@ def key_name_at(system: System, path: Path) -> str | None:
     if "partition_key" in path:
         owner = path[: path.index("partition_key")]
         for field in (("partition_key",), ("partition_key", "name"), ("key",)):
-            name = stated_at(system.document, (*owner, *field))
+            name = value_at(system.document.data, (*owner, *field))
             if isinstance(name, str):
                 return without_credentials(name)
     return None
@@ -138,12 +139,5 @@ def key_name_at(system: System, path: Path) -> str | None:
 
 def stated_at(document: Document, path: Path) -> object:
     """Return what the document has at the path, or None."""
-    value: object = document.data
-    for step in path:
-        if isinstance(value, dict):
-            value = value.get(step)
-        elif isinstance(value, list) and isinstance(step, int) and step < len(value):
-            value = value[step]
-        else:
-            return None
-    return value
+    value = value_at(document.data, path)
+    return None if value is ABSENT else value

@@ -23,9 +23,8 @@ def find_reached(systems: Mapping[str, System], used: Collection[str]) -> Callab
     named = [component for component in components if full_name(component) in used]
     loaded = postorder([*own, *named], _receivers)
     downstream = set(map(full_name, loaded))
-    other_links = (
-        edge for component in loaded for edge in component.incoming if full_name(edge.source) not in downstream
-    )
+    links = (edge for component in loaded for edge in component.incoming)
+    other_links = (edge for edge in links if full_name(edge.source) not in downstream)
     fellows = [edge.source for edge in other_links if _feels_other_callers(edge)]
     reached = downstream.union(map(full_name, with_callers([*own, *fellows])))
     # The quota of an account is reported at any of the components that use it.

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import PLACEHOLDER
+from archlint.engine.acceptance.waivers import waiver_as_suppression
 from archlint.engine.findings.between_systems import full_name, needed_by, subject_of, ways_towards
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.places import route_of
@@ -39,11 +40,6 @@ def waivers_of(finding: ReportedFinding, ways: Sequence[Element], today: datetim
         is_filled_in = waiver.holds and spec.reason != PLACEHOLDER and not spec.productions
         if is_named and is_filled_in and not has_worsened(finding.exposure, spec.at):
             yield waiver
-
-
-def waiver_as_suppression(waiver: Waiver) -> Suppressed:
-    spec = waiver.spec
-    return Suppressed("waiver", spec.reason, str(spec.until), at=spec.at, owner=spec.owner or "")
 
 
 class OwnAcceptances:

@@ -158,6 +158,6 @@ def _single_values(path: FieldPath, data: object) -> set[tuple[FieldPath, str]]:
 
 def _distance(edit: JudgedEdit, route: Route) -> tuple[bool, bool]:
     """Return a sort key: first the edits of the route's own part or of a flow that enters there; safeguards last."""
-    entry = value_at(edit.spot.version.merged, (*edit.spot.path[:2], "entry"))
+    entry = value_at(edit.change.spot.version.merged, (*edit.change.spot.path[:2], "entry"))
     is_near = edit.change.route[:2] == route[:2] or (entry,) == route[1:2]
     return not is_near, edit.has_effect("weakened")

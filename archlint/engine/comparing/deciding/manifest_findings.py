@@ -116,10 +116,10 @@ class ManifestFindings:
 
     def _run_checks_on(self, listed: ListedEdit, edit: JudgedEdit, *arguments: object) -> Iterator[ReportedFinding]:
         """Yield the findings on a subject, each at the field of its edit."""
-        version = edit.spot.version
+        version = edit.change.spot.version
         document = version.document
         is_in_defaults = listed.other_owners and edit.change.new is None
-        path = ("defaults",) if is_in_defaults else version.written_path(edit.spot.path)
+        path = ("defaults",) if is_in_defaults else version.written_path(edit.change.spot.path)
         shown_edit = Edit(listed.file, listed.line, listed.field or listed.owner, listed.before or "")
         for finding in findings_on(self._comparison, arguments, edit.pair.name, document.name, listed.path):
             yield replace(

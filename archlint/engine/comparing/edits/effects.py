@@ -78,9 +78,7 @@ def safeguards_in(change: ChangedField) -> set[str]:
 
 
 def _owner_and_keys(change: ChangedField) -> tuple[str, tuple[str, ...]]:
-    spot = change.new_spot or change.old_spot
-    assert spot is not None
-    owner = owner_of(spot.path)
+    owner = owner_of(change.spot.path)
     return owner.kind, owner.keys
 
 

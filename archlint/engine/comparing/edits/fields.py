@@ -48,6 +48,13 @@ class ChangedField:
         assert field is not None
         return field
 
+    @property
+    def spot(self) -> Spot:
+        """Return where the value is in the newer revision, or in the older if its system is gone."""
+        spot = self.new_spot or self.old_spot
+        assert spot is not None
+        return spot
+
     def inside(self, key: str, old: Field | None, new: Field | None) -> ChangedField:
         """Return the pair of values under a key of this one."""
         old_spot = _spot_below(self.old_spot, old, key)

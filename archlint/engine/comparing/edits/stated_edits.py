@@ -34,18 +34,11 @@ class JudgedEdit:
     def shown_at(self) -> Spot:
         """Return the spot by which reports name the edit. A thing that is gone has only its old one."""
         old = self.change.old
-        return Spot(old.version, old.path) if old and old.is_whole and self.change.new is None else self.spot
+        return Spot(old.version, old.path) if old and old.is_whole and self.change.new is None else self.change.spot
 
     @property
     def owner(self) -> Owner:
         return owner_of(self.shown_at.path)
-
-    @property
-    def spot(self) -> Spot:
-        """Return where the edit is in the newer revision, or in the older if its system is gone."""
-        spot = self.change.new_spot or self.change.old_spot
-        assert spot is not None
-        return spot
 
     @property
     def component(self) -> str:
@@ -126,7 +119,7 @@ class StatedEdits:
         rewrites = [rollback_of(edit.change, edit.pair) for edit in self.deleted_or_eased]
         for edit in worst:
             assert edit.effect is not None
-            spot = edit.spot
+            spot = edit.change.spot
             rewrites += (Rewrite(Spot(spot.version, (*spot.path, *keys)), data) for keys, data in edit.effect.worst)
         return rewrites
 

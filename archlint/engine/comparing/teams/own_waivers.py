@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.accepted import exposure_text
 from archlint.engine.acceptance.admission import PLACEHOLDER
+from archlint.engine.acceptance.waivers import waiver_as_suppression
 from archlint.engine.findings.places import route_of
-from archlint.engine.teams.own_acceptances import waiver_as_suppression, waivers_of
+from archlint.engine.teams.own_acceptances import waivers_of
 from archlint.manifest.text.writing import scalar
-from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.new_findings import Comparison
@@ -35,7 +35,7 @@ def find_accepting_waiver(
         stated = (waiver.system.document.data or {})["waivers"][waiver.path[-1]]
         if old is None or stated not in old.data.get("waivers", ()):
             if request.allow_new_ignores:
-                return replace(waiver_as_suppression(waiver), is_new=True)
+                return waiver_as_suppression(waiver, is_new=True)
         elif waiver.spec.at is not None or not is_worse:
             return waiver_as_suppression(waiver)
     return None

@@ -37,7 +37,7 @@ def queue_links(draft: DraftedSystem) -> Iterator[QueueLink]:
     system = draft.linked
     if system is None:
         return
-    for topic in _topics(system):
+    for topic in system.topics.values():
         origin = draft.origin_of(topic.broker)
         if origin is None or _holds_jobs(topic):
             continue
@@ -74,7 +74,7 @@ def _is_managed_queue(topic: Topic, draft: DraftedSystem) -> bool:
 
 def _job_links(system: System, draft: DraftedSystem) -> Iterator[QueueLink]:
     """Yield a link for each application that may enqueue jobs. A draft shows who runs jobs, not who enqueues them."""
-    queues = [topic for topic in _topics(system) if _holds_jobs(topic)]
+    queues = [topic for topic in system.topics.values() if _holds_jobs(topic)]
     brokers: dict[Component, Broker] = {
         consume.consumer: topic.broker for topic in queues for consume in topic.consumers
     }
@@ -109,10 +109,6 @@ def _uses_store_of(service: Component, broker: Broker) -> bool:
     """Return whether the service depends on a store that the broker depends on too."""
     stores = {store for edge in broker.outgoing for store in edge.targets}
     return any(not stores.isdisjoint(edge.targets) for edge in service.outgoing)
-
-
-def _topics(system: System) -> list[Topic]:
-    return [component for component in system.components.values() if isinstance(component, Topic)]
 
 
 def _holds_jobs(topic: Topic) -> bool:
@@ -168,7 +164,7 @@ def _names_in(text: str) -> Iterator[str]:
 def _drafted_names(system: System, draft: DraftedSystem) -> Iterator[QueueNames]:
     """Yield for each drafted component the names of the queues that it publishes to, and of those that it consumes."""
     used: dict[tuple[Component, str], set[str]] = {}
-    for topic in _topics(system):
+    for topic in system.topics.values():
         if _holds_jobs(topic):
             continue
         readers = list(_consumers_of(topic, draft))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import cached_property
 from typing import TYPE_CHECKING
 
+from archlint.analysis.replication.counts import DATA_SECTIONS
 from archlint.engine.live.links.addresses import address_links
 from archlint.engine.live.links.queues import is_stopped, queue_links, queue_names
 from archlint.production.identity import Address
@@ -12,8 +13,6 @@ from archlint.production.links import AddressLink, MountLink, QueueLink, QueueNa
 
 if TYPE_CHECKING:
     from archlint.engine.live.drafted_system import DraftedSystem
-
-_STORES = ("datastores", "caches", "brokers")
 
 
 class DraftedLinks:
@@ -44,7 +43,7 @@ class DraftedLinks:
         links = []
         for address, program in self._draft.programs.items():
             path = self._draft.path_of(address)
-            if path and path[0] in _STORES and program.volumes is not None:
+            if path and path[0] in DATA_SECTIONS and program.volumes is not None:
                 links.append(MountLink(address, "data", program.origin, program.volumes))
         return links
 
