@@ -12,8 +12,8 @@ import click
 from click.core import ParameterSource
 
 from archlint.cli.parameters import STANDARD_OUTPUT, Output, output_of
-from archlint.engine.configuration.file import display_path
 from archlint.engine.configuration.search import Configuration, Configurations, Stated, exclusion
+from archlint.files.discovery import shown_path
 from archlint.files.errors import UsageError
 from archlint.files.hook import is_hook
 from archlint.files.tree import DISK, Tree
@@ -203,7 +203,7 @@ class RunSettings:
                     keys_by_file.setdefault(stated.file.path, set()).add(f"`{stated.path[0]}`")
         for file, keys in keys_by_file.items():
             names = ", ".join(sorted(keys))
-            yield f"this run leaves out {names} of {display_path(file)}: run in that project's folder"
+            yield f"this run leaves out {names} of {shown_path(file)}: run in that project's folder"
 
     def _is_in_effect(self, stated: Stated) -> bool:
         """Return whether this run has the value that a configuration states for one of `_DECIDING_KEYS`."""

@@ -175,6 +175,11 @@ def display_name(path: Path) -> str:
     return _cached_display_name(str(path), os.getcwd())
 
 
+def shown_path(path: str) -> str:
+    """Return the `display_name` of a path that is given as a text."""
+    return _cached_display_name(str(Path(path)), os.getcwd())
+
+
 @lru_cache(maxsize=8192)
 def _cached_display_name(path: str, current_folder: str) -> str:
     """Return the path as reports show it: printable, and relative to `current_folder` if it lies below it."""

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from pathlib import Path
 
 from archlint.engine.acceptance.accepted import Accepted
 from archlint.engine.acceptance.raised import SEVERITIES, is_raised_by_release
 from archlint.engine.findings.results import ReportedFinding
-from archlint.files.discovery import display_name
+from archlint.files.discovery import shown_path
 from archlint.plugin import Severity
 from archlint.records import dataclass, field, replace
 
@@ -84,7 +83,7 @@ class Baseline:
     @property
     def name(self) -> str:
         """Return the name of the file as messages show it."""
-        return display_name(Path(self.file))
+        return shown_path(self.file)
 
     def with_known_places(self) -> Baseline:
         """Return the baseline without the entries of earlier releases, which name no project or production."""

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import math
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any, NoReturn
 
 from archlint.engine.acceptance.baseline import Baseline, Entry, Identity, baseline_of
@@ -13,7 +12,7 @@ from archlint.engine.acceptance.raised import FIRST_WITH_ADDRESSES, FIRST_WITH_P
 from archlint.engine.findings.fingerprint import ADDRESS_VERSION
 from archlint.engine.known_checks.registry import Registry
 from archlint.files.boundary import refuse_link_out
-from archlint.files.discovery import display_name
+from archlint.files.discovery import shown_path
 from archlint.files.errors import UsageError
 from archlint.files.files import Files
 from archlint.files.paths import with_slashes
@@ -62,7 +61,7 @@ def read_baseline(file: str, registry: Registry, must_exist: bool = True, files:
     Raises UsageError, with the place, for a file that is absent, unreadable or malformed.
     """
     refuse_link_out(file)
-    name = files.label + display_name(Path(file))
+    name = files.label + shown_path(file)
     try:
         content = files.content(file)
     except FileNotFoundError as error:

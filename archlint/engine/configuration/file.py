@@ -9,7 +9,7 @@ from typing import Any, Literal
 
 from archlint.engine.findings.manifest_errors import NOT_YAML
 from archlint.files.boundary import why_outside
-from archlint.files.discovery import display_name
+from archlint.files.discovery import shown_path
 from archlint.files.errors import UsageError
 from archlint.files.files import Files
 from archlint.files.paths import with_slashes
@@ -70,7 +70,7 @@ class ConfigurationFile:
     @property
     def name(self) -> str:
         """Return the name of the file as messages show it."""
-        return self.label + display_path(self.path)
+        return self.label + shown_path(self.path)
 
     @property
     def folder(self) -> str:
@@ -112,8 +112,8 @@ def read(path: str, root: str | None, is_extended: bool = False, files: Files = 
     """
     reason = None if root is None else why_outside(path, root)
     if reason is not None:
-        raise UsageError(f"{display_path(path)}: {reason}; name it with --config if it is meant")
-    name = files.label + display_path(path)
+        raise UsageError(f"{shown_path(path)}: {reason}; name it with --config if it is meant")
+    name = files.label + shown_path(path)
     try:
         content = files.content(path)
     except OSError as error:
@@ -133,13 +133,6 @@ def read(path: str, root: str | None, is_extended: bool = False, files: Files = 
     if not isinstance(tool[TABLE[1]], dict):
         raise empty_file.error([Mistake((), "`tool.archlint` is a table", "key")])
     return replace(empty_file, data=tool[TABLE[1]])
-
-
-def display_path(path: str) -> str:
-    """Return a path as messages show it."""
-    from pathlib import Path
-
-    return display_name(Path(path))
 
 
 def _parse(name: str, content: bytes, is_quoted: bool) -> tuple[str, dict[str, Any]]:

@@ -12,10 +12,10 @@ from archlint.engine.configuration.file import (
     PYPROJECT,
     ConfigurationFile,
     Mistake,
-    display_path,
     read,
 )
 from archlint.files.boundary import repository_with, root_of, why_outside
+from archlint.files.discovery import shown_path
 from archlint.files.errors import UsageError
 from archlint.files.files import Files
 from archlint.files.tree import DISK
@@ -157,7 +157,7 @@ class Configurations:
             return NO_CONFIGURATION  # a change adds it
         file = read(absolute_path, repository_with(absolute_path, self._places), files=self._files)
         if file is None:
-            raise UsageError(f"{display_path(path)}: has no table [tool.archlint]")
+            raise UsageError(f"{shown_path(path)}: has no table [tool.archlint]")
         return self._with_extended_files(file)
 
     def _load_from_folder(self, folder: str) -> Configuration | None:
@@ -176,7 +176,7 @@ class Configurations:
         if reason is None or os.path.basename(path) != PYPROJECT:
             return False
         # This is no error, because most such files do not configure archlint.
-        self.left_out.append(f"{display_path(path)} {reason}; left out")
+        self.left_out.append(f"{shown_path(path)} {reason}; left out")
         return True
 
     def _with_extended_files(self, file: ConfigurationFile) -> Configuration:

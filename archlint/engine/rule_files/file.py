@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from archlint.engine.known_checks.plugins import EntryPoint
@@ -14,7 +13,7 @@ from archlint.engine.rule_files.expressions import Expression, ExpressionError, 
 from archlint.engine.rule_files.fields import ITEM, Plans, names, step, variables
 from archlint.engine.rule_files.schema import rules_schema
 from archlint.files.boundary import refuse_link_out
-from archlint.files.discovery import READ_AT_MOST, display_name
+from archlint.files.discovery import READ_AT_MOST, shown_path
 from archlint.files.errors import UsageError
 from archlint.files.files import Files
 from archlint.files.tree import DISK
@@ -75,7 +74,7 @@ def _read_rule_file(file: str, source: Files) -> Document:
     """Read and parse a YAML file. Raises UsageError if it cannot be read or links outside its repository."""
     refuse_link_out(file)
     try:
-        return read(source.content(file, READ_AT_MOST), source.label + display_name(Path(file)))
+        return read(source.content(file, READ_AT_MOST), source.label + shown_path(file))
     except OSError as error:
         raise UsageError(f"{file}: cannot be read: {error.strerror}") from error
 

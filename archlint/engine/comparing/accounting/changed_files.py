@@ -15,7 +15,6 @@ from archlint.engine.comparing.accounting.unused_files import (
     MODULE_FILES,
     VARIABLE_FILES,
     UnusedFiles,
-    shown_path,
     with_folders,
 )
 from archlint.engine.comparing.deciding.change import Compared
@@ -25,7 +24,7 @@ from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.findings.results import FileVerdict
 from archlint.engine.live.choice import configured_choice
 from archlint.engine.request import Request
-from archlint.files.discovery import is_discovered
+from archlint.files.discovery import is_discovered, shown_path
 from archlint.files.inventory import Contents, UnreadInput, merge_searches
 from archlint.files.revision import Revision
 from archlint.importers.selection.environments import production_of

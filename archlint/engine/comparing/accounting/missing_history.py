@@ -10,7 +10,7 @@ from archlint.engine.comparing.accounting.uncompared import AUDIT_ADVICE, moved_
 from archlint.engine.comparing.accounting.unused_files import holds_secrets
 from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Suppressed
-from archlint.files.discovery import display_name
+from archlint.files.discovery import shown_path
 from archlint.files.revision import Revision
 from archlint.importers.selection.purposes import purpose_of
 from archlint.knowledge.words import word_list
@@ -41,7 +41,7 @@ def verdicts_without_old_state(
 def notes_on_private_inputs(revision: Revision, older: Iterable[Side]) -> Iterator[str]:
     """Yield a note for each variable or secret file that is read, but that git ignores."""
     for path in filter(_is_private_input, _ignored_files(revision, older)):
-        yield f"git ignores {display_name(Path(path))}, so a change there is not seen"
+        yield f"git ignores {shown_path(path)}, so a change there is not seen"
 
 
 def _ignored_files(revision: Revision, older: Iterable[Side]) -> list[str]:
@@ -84,4 +84,4 @@ def _may_deploy(path: str, revision: Revision, older: Iterable[Side]) -> bool:
 
 def _not_judged(path: str, reason: str, advice: str) -> tuple[str, FileVerdict]:
     """Return the path, and the verdict "not judged" for a file that has no older state."""
-    return path, FileVerdict(display_name(Path(path)), "not-judged", reason, advice, has_old_state=False)
+    return path, FileVerdict(shown_path(path), "not-judged", reason, advice, has_old_state=False)

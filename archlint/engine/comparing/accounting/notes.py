@@ -5,14 +5,13 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.configuration.search import Configuration
 from archlint.engine.findings.results import Report
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.request import Request
-from archlint.files.discovery import Source, display_name, searched_paths
+from archlint.files.discovery import Source, searched_paths, shown_path
 from archlint.files.files import Files
 from archlint.files.old_manifests import old_manifests
 from archlint.files.revision import Revision
@@ -37,7 +36,7 @@ def gate_notes(
     if not revision.commit:
         yield "there is no commit yet to compare with, so no finding is new"
     if changed := [*policy, *_changed_files(revision, [request.baseline] if request.baseline else [])]:
-        names = ", ".join(display_name(Path(path)) for path in changed)
+        names = ", ".join(shown_path(path) for path in changed)
         yield f"{names} changed since {revision.name}, whose version decides what is ignored"
     yield from _changed_technologies(revision, request)
     if request.stand_in is None:
@@ -76,7 +75,7 @@ def _changed_technologies(since: Revision, request: Request) -> Iterator[str]:
     """
     files = [str(file) for folder in request.technologies for file in sorted(folder.glob("*.yaml"))]
     own = (file for file in files if not _is_installed(file, since, request))
-    changed = [display_name(Path(file)) for file in own if _content(file, DISK) != _content(file, since)]
+    changed = [shown_path(file) for file in own if _content(file, DISK) != _content(file, since)]
     if changed:
         yield f"{', '.join(changed)} changed since {since.name}; the new figures decide what is new"
 

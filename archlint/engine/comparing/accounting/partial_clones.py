@@ -5,12 +5,11 @@ from __future__ import annotations
 import os
 from collections.abc import Collection
 
-from archlint.engine.comparing.accounting.unused_files import shown_path
 from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.reporting.causes import distinct_findings
-from archlint.files.discovery import is_manifest
+from archlint.files.discovery import is_manifest, shown_path
 from archlint.files.live_manifests import is_live
 from archlint.files.revision import Revision
 from archlint.importers.selection.purposes import purpose_of

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterator, Sequence
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import PLACEHOLDER
@@ -17,7 +16,7 @@ from archlint.engine.findings.fingerprint import fingerprint
 from archlint.engine.findings.priority import priority
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Suppressed
 from archlint.engine.known_checks.plugins import find_entry_points
-from archlint.files.discovery import display_name
+from archlint.files.discovery import shown_path
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Place
 from archlint.phrases import listed
@@ -54,7 +53,7 @@ def with_policy_changes(
     since = replace(report.since, switched_off=tuple(_sentences(easings)))
     if missing := set(dropped).difference(entry.distribution for entry in find_entry_points()):
         reason = f"it drops {listed(sorted(missing))}, which is not installed, so the checks that end are not known"
-        verdict = FileVerdict(display_name(Path(changed[0])), "not-judged", reason, "install that for this change")
+        verdict = FileVerdict(shown_path(changed[0]), "not-judged", reason, "install that for this change")
         since = replace(since, files=(*since.files, verdict), fails_if_not_judged=request.fail_on_not_judged)
     return replace(with_findings(report, (*kept, *warnings)), since=since)
 
@@ -122,12 +121,12 @@ def _edited_line(paths: Sequence[str], check: Check, request: Request) -> tuple[
     """Return the changed line that names the check, or else the first changed line."""
     assert request.revision is not None
     places = []
-    for name in (display_name(Path(path)) for path in paths):
+    for name in (shown_path(path) for path in paths):
         file = ChangedFile(name, request.revision.tree, request.revision.now)
         for line in sorted({*file.replaced, *file.deleted.values()}):
             text = "".join(file.new[line - 1 : line])
             places.append((check.code not in text and check.name not in text, name, line))
-    _, name, line = min(places, key=lambda place: place[0], default=(True, display_name(Path(paths[0])), 1))
+    _, name, line = min(places, key=lambda place: place[0], default=(True, shown_path(paths[0]), 1))
     return name, line
 
 

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from pathlib import Path
 
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.findings.scope import includes_folder
 from archlint.engine.request import Request
-from archlint.files.discovery import display_name, searched_paths
+from archlint.files.discovery import searched_paths, shown_path
 from archlint.files.gitignore import TrackedExclusion
 from archlint.files.revision import Revision
 from archlint.plugin import WARNING
@@ -29,7 +28,7 @@ def add_uncompared(report: Report, revision: Revision, request: Request) -> Repo
 
 def moved_submodule_verdict(path: str) -> FileVerdict:
     reason = "the submodule has another commit, and is not checked out"
-    return FileVerdict(display_name(Path(path)), "not-judged", reason, "run `git submodule update --init`", False)
+    return FileVerdict(shown_path(path), "not-judged", reason, "run `git submodule update --init`", False)
 
 
 def _first_files(report: Report) -> Iterator[FileVerdict]:

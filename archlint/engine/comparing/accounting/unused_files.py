@@ -8,7 +8,7 @@ from functools import cache, cached_property
 from pathlib import Path
 
 from archlint.engine.findings.results import FileVerdict
-from archlint.files.discovery import display_name
+from archlint.files.discovery import shown_path
 from archlint.files.inventory import Contents, Entry
 from archlint.files.revision import Revision
 from archlint.files.shell import shell_words
@@ -176,8 +176,3 @@ def _name_ends_with_word(path: str, word: str) -> bool:
 def with_folders(path: str) -> list[str]:
     """Return the path, followed by each folder above it."""
     return [path, *map(str, Path(path).parents)]
-
-
-def shown_path(path: str) -> str:
-    """Return a path as messages show it."""
-    return display_name(Path(path))

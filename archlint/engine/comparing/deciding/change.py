@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from functools import cache
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.deciding.fixed_findings import Repairs
@@ -17,7 +16,7 @@ from archlint.engine.comparing.loading.values import as_text, long_form
 from archlint.engine.comparing.matching.findings import Matching
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
-from archlint.files.discovery import display_name
+from archlint.files.discovery import shown_path
 from archlint.manifest.text.short_forms import long_form_at
 from archlint.manifest.text.tree import value_at
 from archlint.plugin import WARNING, Check
@@ -73,7 +72,7 @@ class JudgedChange:
         self.matching_with_new_entries = Matching(with_entries, sides.after) if with_entries else None
         self.file = cache(lambda name: ChangedFile(name, revision.tree, revision.now))
         self.edit_list = EditList(sides.edits, revision, self.file)
-        self.changed = [display_name(Path(path)) for path in revision.changed]
+        self.changed = [shown_path(path) for path in revision.changed]
         self.parts = cache(lambda system: LostParts(self.matching.pair(system), self.file, self.changed))
         self.edits = cache(self.find_edits)
         checks = (rule.definition for rule in self.after.report.rules if isinstance(rule.definition, Check))

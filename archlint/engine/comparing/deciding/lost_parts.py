@@ -5,11 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
-from pathlib import Path
 from posixpath import basename
 from typing import TYPE_CHECKING
 
-from archlint.files.discovery import display_name
+from archlint.files.discovery import shown_path
 from archlint.files.inventory import Contents, Entry
 from archlint.records import replace
 
@@ -206,7 +205,7 @@ class LostParts:
         """
         files = map(self._file, dict.fromkeys(self._vanished_files.values()))
         read = self._pair.new_draft.drawn_from if self._pair.new_draft else ()
-        names = {display_name(Path(path)) for path in read}.intersection(self._changed)
+        names = {shown_path(path) for path in read}.intersection(self._changed)
         still_read = [file for file in map(self._file, names) if not file.old]
         deleted = [file for file in files if file.old and not file.new and not _has_moved(file, still_read)]
         for entry in self._after.entries if deleted else ():

@@ -10,12 +10,13 @@ import os
 from collections.abc import Container, Mapping
 from functools import cache, cached_property
 
-from archlint.engine.comparing.accounting.unused_files import shown_path, with_folders
+from archlint.engine.comparing.accounting.unused_files import with_folders
 from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.comparing.edits.comments import changes_only_comments, is_edited, may_accept_findings
 from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.comparing.productions.pairing import charts_around
 from archlint.engine.findings.results import FileVerdict
+from archlint.files.discovery import shown_path
 from archlint.files.inventory import Contents, ProductionPair, Role
 from archlint.files.revision import Revision
 from archlint.importers.selection.environments import read_path
