@@ -75,7 +75,7 @@ class Missed:
 
 
 @dataclass(frozen=True, slots=True)
-class Opening:
+class CandidateAnswer:
     """The unstated places at which one ordinary answer can be tried, the most important first.
 
     `answer` is its index in `ordinary_answers()`. `partner` has the answer that is tried together with it. `specific`
@@ -88,14 +88,14 @@ class Opening:
     components: int
     paths: tuple[tuple[str | int, ...], ...]
     reach: int
-    partner: Opening | None = None
+    partner: CandidateAnswer | None = None
     specific: tuple[tuple[str | int, ...], ...] = ()
     value: str = ""
     may_have_threshold: bool = False
 
     @property
-    def with_partner(self) -> tuple[Opening, ...]:
-        """Return this opening, and its partner if it has one."""
+    def with_partner(self) -> tuple[CandidateAnswer, ...]:
+        """Return this candidate, and its partner if it has one."""
         return (self,) if self.partner is None else (self, self.partner)
 
 
@@ -114,7 +114,7 @@ class Gaps:
     objective: Question | None
     calls: Question | None
     missed: Sequence[Missed]
-    openings: tuple[Opening, ...]
+    candidates: tuple[CandidateAnswer, ...]
     topics: Question | None = None
     load: Question | None = None
     plans: tuple[Question, ...] = ()
@@ -162,7 +162,7 @@ class GapFinder:
                 objective=self._question_on_objective(),
                 calls=self._question_on_calls(),
                 missed=LazyRows(self._missed_fields),  # the first questions need none
-                openings=self._openings(),
+                candidates=self._candidates(),
                 topics=self._question_on_topics(),
                 load=self._question_on_load(),
                 plans=self._questions_on_plans(),
@@ -222,20 +222,20 @@ class GapFinder:
             place.codes.add(code)
             place.count = max(place.count, len(same_kind))
 
-    def _openings(self) -> tuple[Opening, ...]:
-        """Return an opening for each ordinary answer that can be tried. Paired answers become one opening."""
-        openings: dict[int, Opening] = {}
+    def _candidates(self) -> tuple[CandidateAnswer, ...]:
+        """Return a candidate for each ordinary answer that can be tried. Paired answers become one candidate."""
+        candidates: dict[int, CandidateAnswer] = {}
         for position, answer in enumerate(ordinary_answers()):
             if not answer.is_paired:
-                if opening := self._opening(position, answer):
-                    openings[position] = opening
+                if candidate := self._candidate(position, answer):
+                    candidates[position] = candidate
                 continue
-            first = openings.pop(position - 1, None)
-            if first and (partner := self._opening(position, answer)):
-                openings[position - 1] = replace(first, partner=partner)
-        return tuple(openings.values())
+            first = candidates.pop(position - 1, None)
+            if first and (partner := self._candidate(position, answer)):
+                candidates[position - 1] = replace(first, partner=partner)
+        return tuple(candidates.values())
 
-    def _opening(self, position: int, answer: OrdinaryAnswer) -> Opening | None:
+    def _candidate(self, position: int, answer: OrdinaryAnswer) -> CandidateAnswer | None:
         """Return the places at which this answer can be tried, or None if there are none or its checks do not run."""
         if not any(code in self._codes for code in answer.codes):
             return None
@@ -246,7 +246,7 @@ class GapFinder:
             return None
         places.sort(key=lambda place: self._importance(place[0]), reverse=True)
         specific_elements = elements_pointing_to_risk(answer, [element for element, _ in places])
-        return Opening(
+        return CandidateAnswer(
             answer=position,
             file=self._system.document.name,
             components=len(self._system.components),
@@ -278,7 +278,7 @@ class GapFinder:
     def _open_places(self, answer: OrdinaryAnswer) -> Iterator[tuple[Element, Path]]:
         """Yield each element, with the path of its unstated field, at which the answer can be tried."""
         load = self._analyses.load
-        for element in self._candidates(answer):
+        for element in self._elements_to_try(answer):
             if not _runs(element, answer.technologies) or not is_worth_asking(element, answer.field, load):
                 continue
             for path in self._unstated_paths(element, answer.field):
@@ -302,7 +302,7 @@ class GapFinder:
         components = self._system.components.values()
         return any(stated(component.spec, "load") or load.at_least(component) for component in components)
 
-    def _candidates(self, answer: OrdinaryAnswer) -> Iterable[Element]:
+    def _elements_to_try(self, answer: OrdinaryAnswer) -> Iterable[Element]:
         """Return the elements on which one of the answer's checks missed its field; all if it is always tried."""
         elements = _elements(self._system, answer.subject)
         if answer.is_always_tried:

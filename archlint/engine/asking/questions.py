@@ -18,7 +18,7 @@ from archlint.plugin import INFO
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.asking.gaps import Gaps, Missed, Opening
+    from archlint.engine.asking.gaps import CandidateAnswer, Gaps, Missed
     from archlint.engine.asking.trials import AnswerTrials, Confirmed, Place
 
 _MAX_PLACES = 5
@@ -57,22 +57,22 @@ class Questions(LazyRows[Question]):
         Some come again at the end. The early questions may not have all their `codes` yet.
         """
         yield from (question for question in self._basic_questions if not question.is_general)
-        risks = [opening for opening in self._affordable if _topic(opening.answer) in RISKS and not _is_rare(opening)]
-        specific = [opening for opening in risks if opening.specific or _is_about_ceiling(opening)]
-        for openings, last_stage in ((specific, Stage.SPECIFIC), (risks, Stage.USUAL)):
-            for stage, question in _rank_confirmed(self._trials().confirmed(openings)):
+        usual = [candidate for candidate in self._affordable if not _is_rare(candidate)]
+        risks = [candidate for candidate in usual if _topic(candidate.answer) in RISKS]
+        specific = [candidate for candidate in risks if candidate.specific or _is_about_ceiling(candidate)]
+        for candidates, last_stage in ((specific, Stage.SPECIFIC), (risks, Stage.USUAL)):
+            for stage, question in _rank_confirmed(self._trials().confirmed(candidates)):
                 if stage <= last_stage:
                     yield question
         # Any system gets the questions of the other topics, unless they have a threshold or a stated reason.
-        usual = [opening for opening in self._affordable if not _is_rare(opening)]
-        topics = {_topic(opening.answer) for opening in usual if opening.specific or opening.may_have_threshold}
-        raised = [opening for opening in usual if _topic(opening.answer) in (*RISKS, *topics)]
+        topics = {_topic(candidate.answer) for candidate in usual if candidate.specific or candidate.may_have_threshold}
+        raised = [candidate for candidate in usual if _topic(candidate.answer) in (*RISKS, *topics)]
         yield from (question for question in self._ranked(raised) if not question.is_general)
 
     def on_risks(self) -> list[Question]:
         """Return the questions on the three risks, in order. Answers on other topics are not tried for that."""
-        openings = [opening for opening in self._affordable if _topic(opening.answer) in RISKS]
-        confirmed = [question for _, question in _rank_confirmed(self._trials().confirmed(openings))]
+        candidates = [candidate for candidate in self._affordable if _topic(candidate.answer) in RISKS]
+        confirmed = [question for _, question in _rank_confirmed(self._trials().confirmed(candidates))]
         return [question for question in _merge_duplicates(_specific_first(confirmed)) if question.risk]
 
     @cached_property
@@ -81,14 +81,14 @@ class Questions(LazyRows[Question]):
         return [self.gaps_of(name) for name in self._systems]
 
     @cached_property
-    def _openings(self) -> list[Opening]:
-        """Return one opening for each ordinary answer, in the order in which they are tried."""
-        return _order_for_trials(opening for system in self._gaps for opening in system.openings)
+    def _candidates(self) -> list[CandidateAnswer]:
+        """Return one candidate for each ordinary answer, in the order in which they are tried."""
+        return _order_for_trials(candidate for system in self._gaps for candidate in system.candidates)
 
     @cached_property
-    def _affordable(self) -> list[Opening]:
-        """Return the openings that fit into the work budget for trials."""
-        return list(_within_budget(self._openings))
+    def _affordable(self) -> list[CandidateAnswer]:
+        """Return the candidates that fit into the work budget for trials."""
+        return list(_within_budget(self._candidates))
 
     @property
     def _basic_questions(self) -> list[Question]:
@@ -110,14 +110,14 @@ class Questions(LazyRows[Question]):
     def _plans(self) -> list[Question]:
         return [question for system in self._gaps for question in system.plans]
 
-    def _ranked(self, openings: Sequence[Opening]) -> tuple[Question, ...]:
-        """Try these openings, and return their questions and those that need no trial, the most important first."""
+    def _ranked(self, candidates: Sequence[CandidateAnswer]) -> tuple[Question, ...]:
+        """Try these candidates, and return their questions and those that need no trial, the most important first."""
         from archlint.engine.asking.wording import route_pattern
 
         trials = self._trials()
-        untried = (opening for opening in self._openings if opening not in self._affordable)
-        untried_risks = {route_pattern(opening.paths[0]) for opening in untried if _may_be_raised(opening)}
-        confirmed = [question for _, question in _rank_confirmed(trials.confirmed(openings))]
+        untried = (candidate for candidate in self._candidates if candidate not in self._affordable)
+        untried_risks = {route_pattern(candidate.paths[0]) for candidate in untried if _may_be_raised(candidate)}
+        confirmed = [question for _, question in _rank_confirmed(trials.confirmed(candidates))]
         missed = (field for system in self._gaps for field in system.missed)
         possible = (field for field in missed if (field.question.system, field.question.path) not in trials.ruled_out)
         deadlines = (question for system in self._gaps for question in system.deadlines)
@@ -130,48 +130,48 @@ def _specific_first(questions: Iterable[Question]) -> list[Question]:
     return sorted(questions, key=lambda question: question.is_general)
 
 
-def _within_budget(openings: Iterable[Opening]) -> Iterator[Opening]:
-    """Yield the openings, in order, whose trials still fit into the work budget."""
+def _within_budget(candidates: Iterable[CandidateAnswer]) -> Iterator[CandidateAnswer]:
+    """Yield the candidates, in order, whose trials still fit into the work budget."""
     # What only the full list has must not push a question off the screen.
     of_screen = TrialBudget(FOR_QUESTIONS)
     of_list = TrialBudget(FOR_QUESTIONS)
-    for opening in openings:
-        budget = of_list if _is_rare(opening) else of_screen
-        if budget.spend(opening.components):
-            yield opening
+    for candidate in candidates:
+        budget = of_list if _is_rare(candidate) else of_screen
+        if budget.spend(candidate.components):
+            yield candidate
 
 
-def _is_rare(opening: Opening) -> bool:
-    return ordinary_answers()[opening.answer].raised_by == "few"
+def _is_rare(candidate: CandidateAnswer) -> bool:
+    return ordinary_answers()[candidate.answer].raised_by == "few"
 
 
-def _may_be_raised(opening: Opening) -> bool:
-    """Return whether the opening is about one of the three risks, and not only as any system would be."""
-    answer = ordinary_answers()[opening.answer]
-    return answer.topic in RISKS and (bool(opening.specific) or answer.raised_by == "most")
+def _may_be_raised(candidate: CandidateAnswer) -> bool:
+    """Return whether the candidate is about one of the three risks, and not only as any system would be."""
+    answer = ordinary_answers()[candidate.answer]
+    return answer.topic in RISKS and (bool(candidate.specific) or answer.raised_by == "most")
 
 
-def _order_for_trials(openings: Iterable[Opening]) -> list[Opening]:
-    """Return the best opening of each answer. The three main risks come first, and take turns."""
-    best: dict[int, Opening] = {}
-    for opening in sorted(openings, key=_by_answer_and_importance):
-        best.setdefault(opening.answer, opening)
+def _order_for_trials(candidates: Iterable[CandidateAnswer]) -> list[CandidateAnswer]:
+    """Return the best candidate of each answer. The three main risks come first, and take turns."""
+    best: dict[int, CandidateAnswer] = {}
+    for candidate in sorted(candidates, key=_by_answer_and_importance):
+        best.setdefault(candidate.answer, candidate)
     turns = Counter[str]()
-    risks: list[tuple[int, Opening]] = []
-    others: list[Opening] = []
-    for opening in best.values():
-        topic = _topic(opening.answer)
-        if topic in RISKS and not _is_rare(opening):
-            risks.append((turns[topic], opening))
+    risks: list[tuple[int, CandidateAnswer]] = []
+    others: list[CandidateAnswer] = []
+    for candidate in best.values():
+        topic = _topic(candidate.answer)
+        if topic in RISKS and not _is_rare(candidate):
+            risks.append((turns[topic], candidate))
             turns[topic] += 1
         else:
-            others.append(opening)
-    return [*(opening for _, opening in sorted(risks, key=lambda pair: pair[0])), *others]
+            others.append(candidate)
+    return [*(candidate for _, candidate in sorted(risks, key=lambda pair: pair[0])), *others]
 
 
-def _by_answer_and_importance(opening: Opening) -> tuple[int, ...]:
-    """Return a sort key: by answer, then specific openings, those with more reach and those with more places first."""
-    return opening.answer, not opening.specific, -opening.reach, -len(opening.paths)
+def _by_answer_and_importance(candidate: CandidateAnswer) -> tuple[int, ...]:
+    """Return a sort key: by answer, then specific ones, those with more reach and those with more places first."""
+    return candidate.answer, not candidate.specific, -candidate.reach, -len(candidate.paths)
 
 
 def _rank_confirmed(confirmed: Iterable[Confirmed]) -> list[tuple[Stage, Question]]:
@@ -179,7 +179,7 @@ def _rank_confirmed(confirmed: Iterable[Confirmed]) -> list[tuple[Stage, Questio
     ranked: list[tuple[Stage, int, bool, int, Question]] = []
     counts_by_topic = Counter[str]()
     subjects: set[Hashable] = set()
-    worth_asking = (found for found in confirmed if found.severity > INFO or not _is_rare(found.opening))
+    worth_asking = (found for found in confirmed if found.severity > INFO or not _is_rare(found.candidate))
     for group in _group_for_joint_questions(sorted(worth_asking, key=_urgency)):
         worst = group[0]
         topic = worst.answer.topic
@@ -205,7 +205,7 @@ def _rank_confirmed(confirmed: Iterable[Confirmed]) -> list[tuple[Stage, Questio
 
 def _stage(confirmed: Confirmed, is_new: bool) -> Stage:
     """Return the rank of a confirmed question. `is_new` means that no earlier one is about the same risk there."""
-    if _is_rare(confirmed.opening):
+    if _is_rare(confirmed.candidate):
         return Stage.RARE
     if confirmed.severity == INFO:
         return Stage.INFORMATION
@@ -221,7 +221,7 @@ def _stage(confirmed: Confirmed, is_new: bool) -> Stage:
 def _urgency(confirmed: Confirmed) -> tuple[int, ...]:
     """Return the key that orders the questions of one topic."""
     is_mild = confirmed.severity == INFO
-    order = confirmed.opening.answer
+    order = confirmed.candidate.answer
     if confirmed.is_specific and confirmed.answer.topic in RISKS:
         return is_mild, False, order  # the table has the likeliest causes first
     # A duplicate that has reached a provider, such as a charge or a mail, cannot be taken back.
@@ -233,8 +233,8 @@ def _group_for_joint_questions(worst_first: Iterable[Confirmed]) -> Iterable[lis
     """Return the confirmed questions in groups that can be asked as one question."""
     groups: dict[Hashable, list[Confirmed]] = {}
     for confirmed in worst_first:
-        group = confirmed.answer.group or confirmed.opening.answer
-        key = group, confirmed.question.system, confirmed.severity == INFO, _is_rare(confirmed.opening)
+        group = confirmed.answer.group or confirmed.candidate.answer
+        key = group, confirmed.question.system, confirmed.severity == INFO, _is_rare(confirmed.candidate)
         groups.setdefault(key, []).append(confirmed)
     return groups.values()
 
@@ -267,9 +267,9 @@ def _topic(answer: int) -> str:
     return ordinary_answers()[answer].topic
 
 
-def _is_about_ceiling(opening: Opening) -> bool:
-    """Return whether the opening is about a ceiling, for which stated figures may give a threshold."""
-    return _topic(opening.answer) == "partition"
+def _is_about_ceiling(candidate: CandidateAnswer) -> bool:
+    """Return whether the candidate is about a ceiling, for which stated figures may give a threshold."""
+    return _topic(candidate.answer) == "partition"
 
 
 def _each_field_once(missed: Iterable[Missed], first: Container[str]) -> Iterator[Question]:

@@ -33,7 +33,7 @@ from archlint.system.elements import Call, Consume, Element, External, Job, Path
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
-    from archlint.engine.asking.gaps import Opening
+    from archlint.engine.asking.gaps import CandidateAnswer
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.running.outcomes import Outcomes, Raised
     from archlint.manifest.text.reader import Document
@@ -59,7 +59,7 @@ class Confirmed:
     """
 
     question: Question
-    opening: Opening
+    candidate: CandidateAnswer
     severity: Severity
     is_specific: bool
     places: tuple[Place, ...]
@@ -68,7 +68,7 @@ class Confirmed:
 
     @property
     def answer(self) -> OrdinaryAnswer:
-        return ordinary_answers()[self.opening.answer]
+        return ordinary_answers()[self.candidate.answer]
 
 
 class AnswerTrials:
@@ -90,61 +90,61 @@ class AnswerTrials:
         self._settings_of = settings_of
         self._findings = findings
         self._thresholds_by_file: dict[str, Mapping[Path, Stake | None]] = {}
-        self._results: dict[Opening, Confirmed | None] = {}
+        self._results: dict[CandidateAnswer, Confirmed | None] = {}
         self.ruled_out: set[tuple[str, str]] = set()
 
-    def confirmed(self, openings: Sequence[Opening]) -> list[Confirmed]:
-        """Try the openings, and return the questions whose answer gives a new finding. Each is tried only once."""
-        for opening in openings:
-            if opening not in self._results:
-                self._results[opening] = self._try_opening(opening)
-        return [confirmed for opening in openings if (confirmed := self._results[opening])]
+    def confirmed(self, candidates: Sequence[CandidateAnswer]) -> list[Confirmed]:
+        """Try the candidates, and return the questions whose answer gives a new finding. Each is tried only once."""
+        for candidate in candidates:
+            if candidate not in self._results:
+                self._results[candidate] = self._try_candidate(candidate)
+        return [confirmed for candidate in candidates if (confirmed := self._results[candidate])]
 
-    def _run_checks(self, opening: Opening) -> tuple[Analyses, Outcomes]:
-        """Run an opening's checks on a copy of its system with the answer, and return the analyses and outcomes."""
-        copy = self._link(_with_answers(self._document_of(opening.file), opening.with_partner))
-        return copy.analyses, run_named_checks(copy, self._checks(opening), self._settings_of)
+    def _run_checks(self, candidate: CandidateAnswer) -> tuple[Analyses, Outcomes]:
+        """Run a candidate's checks on a copy of its system with the answer, and return the analyses and outcomes."""
+        copy = self._link(_with_answers(self._document_of(candidate.file), candidate.with_partner))
+        return copy.analyses, run_named_checks(copy, self._checks(candidate), self._settings_of)
 
-    def _checks(self, opening: Opening) -> list[Check]:
-        """Return the selected checks that read the answer of the opening, or of its partner."""
-        codes = {code for part in opening.with_partner for code in ordinary_answers()[part.answer].codes}
-        return [check for check in self._settings_of(opening.file).checks if check.code in codes]
+    def _checks(self, candidate: CandidateAnswer) -> list[Check]:
+        """Return the selected checks that read the answer of the candidate, or of its partner."""
+        codes = {code for part in candidate.with_partner for code in ordinary_answers()[part.answer].codes}
+        return [check for check in self._settings_of(candidate.file).checks if check.code in codes]
 
-    def _try_opening(self, opening: Opening) -> Confirmed | None:
-        """Run the trial of one opening, and return its question if the answer matters, else None."""
-        analyses, outcomes = self._run_checks(opening)
-        causes = list(self._causes(opening, outcomes))
-        causes.sort(key=lambda cause: _is_specific_risk(cause, opening), reverse=True)
+    def _try_candidate(self, candidate: CandidateAnswer) -> Confirmed | None:
+        """Run the trial of one candidate, and return its question if the answer matters, else None."""
+        analyses, outcomes = self._run_checks(candidate)
+        causes = list(self._causes(candidate, outcomes))
+        causes.sort(key=lambda cause: _is_specific_risk(cause, candidate), reverse=True)
         system = next(iter(analyses.systems.values()))
-        confirmed = [self._confirm_by_finding(opening, causes, analyses)] if causes else []
-        confirmed += self._confirm_by_named_keys(opening, system)
+        confirmed = [self._confirm_by_finding(candidate, causes, analyses)] if causes else []
+        confirmed += self._confirm_by_named_keys(candidate, system)
         if not confirmed:
-            return self._confirm_by_named_period(opening, system)
+            return self._confirm_by_named_period(candidate, system)
         first, *others = confirmed
         return replace(first, elsewhere=(*first.elsewhere, *(other.question for other in others)))
 
     def _confirm_by_finding(
-        self, opening: Opening, causes: Sequence[tuple[Raised, Path]], analyses: Analyses
+        self, candidate: CandidateAnswer, causes: Sequence[tuple[Raised, Path]], analyses: Analyses
     ) -> Confirmed:
         """Return the confirmed question for the first likely one of the findings that the answer gave."""
-        answer = ordinary_answers()[opening.answer]
-        likely = next((cause for cause in causes if self._is_likely(opening, cause, analyses)), None)
+        answer = ordinary_answers()[candidate.answer]
+        likely = next((cause for cause in causes if self._is_likely(candidate, cause, analyses)), None)
         raised, path = likely or causes[0]
         severity = raised.severity
-        if opening.partner and answers_behind(raised, opening.partner.paths):
+        if candidate.partner and answers_behind(raised, candidate.partner.paths):
             severity = min(severity, WARNING)  # two bad answers at once are less likely than one
-        stake = self._stake(opening, (raised, path), analyses)
-        question = self._question(opening, raised.finding.at.system, path, raised.reach, stake)
+        stake = self._stake(candidate, (raised, path), analyses)
+        question = self._question(candidate, raised.finding.at.system, path, raised.reach, stake)
         equally_bad = [cause for cause in causes if cause[0].severity >= min(severity, WARNING)]
         places = _places(equally_bad if answer.group else [(raised, path)])
         has_threshold = stake.least is not None or stake.most is not None
-        is_specific = likely is not None and (has_threshold or path in opening.specific)
+        is_specific = likely is not None and (has_threshold or path in candidate.specific)
         leaves = _calls_provider(raised.finding.at)
-        elsewhere = tuple(self._questions_elsewhere(opening, causes, path, analyses)) if answer.topic in RISKS else ()
-        return Confirmed(question, opening, severity, is_specific, places, leaves, elsewhere)
+        elsewhere = tuple(self._questions_elsewhere(candidate, causes, path, analyses)) if answer.topic in RISKS else ()
+        return Confirmed(question, candidate, severity, is_specific, places, leaves, elsewhere)
 
     def _questions_elsewhere(
-        self, opening: Opening, causes: Sequence[tuple[Raised, Path]], first: Path, analyses: Analyses
+        self, candidate: CandidateAnswer, causes: Sequence[tuple[Raised, Path]], first: Path, analyses: Analyses
     ) -> Iterator[Question]:
         """Yield a question for each other place whose answer gives a warning, and for the fields of the partner."""
         asked = {first}
@@ -152,9 +152,9 @@ class AnswerTrials:
             system = raised.finding.at.system
             if path not in asked:
                 asked.add(path)
-                stake = self._stake(opening, (raised, path), analyses)
-                yield self._question(opening, system, path, raised.reach, stake)
-            partner = opening.partner
+                stake = self._stake(candidate, (raised, path), analyses)
+                yield self._question(candidate, system, path, raised.reach, stake)
+            partner = candidate.partner
             for paired in answers_behind(raised, partner.paths) if partner else ():
                 if partner and paired not in asked:
                     asked.add(paired)
@@ -162,69 +162,69 @@ class AnswerTrials:
                     stake = stake_of(ordinary_answers()[partner.answer], raised.finding, paired, analyses)
                     yield self._question(partner, system, paired, raised.reach, stake)
 
-    def _stake(self, opening: Opening, cause: tuple[Raised, Path], analyses: Analyses) -> Stake:
+    def _stake(self, candidate: CandidateAnswer, cause: tuple[Raised, Path], analyses: Analyses) -> Stake:
         """Return what is at stake: the threshold of a ceiling or a capacity, or else the sentence of the answer."""
-        answer = ordinary_answers()[opening.answer]
+        answer = ordinary_answers()[candidate.answer]
         raised, path = cause
-        threshold = self._thresholds(opening.file).get(path) if answer.topic == "partition" else None
+        threshold = self._thresholds(candidate.file).get(path) if answer.topic == "partition" else None
         threshold = threshold or needed_capacity(raised.finding.at.system, path, analyses)
         return threshold or stake_of(answer, raised.finding, path, analyses)
 
-    def _is_likely(self, opening: Opening, cause: tuple[Raised, Path], analyses: Analyses) -> bool:
+    def _is_likely(self, candidate: CandidateAnswer, cause: tuple[Raised, Path], analyses: Analyses) -> bool:
         raised, path = cause
-        return not is_unlikely(raised.finding.at.system, path, self._stake(opening, cause, analyses), analyses)
+        return not is_unlikely(raised.finding.at.system, path, self._stake(candidate, cause, analyses), analyses)
 
-    def _confirm_by_named_keys(self, opening: Opening, system: System) -> list[Confirmed]:
+    def _confirm_by_named_keys(self, candidate: CandidateAnswer, system: System) -> list[Confirmed]:
         """Return a question for the hottest value of each named partition key that is not known to fit.
 
         Without a load or a limit no answer gives a finding, yet the key may be hot.
         """
-        answer = ordinary_answers()[opening.answer]
-        if answer.field != "partition_key.hottest" or opening.partner:
+        answer = ordinary_answers()[candidate.answer]
+        if answer.field != "partition_key.hottest" or candidate.partner:
             return []
         confirmed = []
-        for path in opening.paths:
+        for path in candidate.paths:
             if key_name_at(system, path) is None or self._has_finding_on_key(system, path):
                 continue
-            if stake := self._thresholds(opening.file).get(path, ONE_KEY):
-                confirmed.append(self._confirmed_on_key(opening, system, path, stake))
+            if stake := self._thresholds(candidate.file).get(path, ONE_KEY):
+                confirmed.append(self._confirmed_on_key(candidate, system, path, stake))
         return confirmed
 
-    def _confirm_by_named_period(self, opening: Opening, system: System) -> Confirmed | None:
+    def _confirm_by_named_period(self, candidate: CandidateAnswer, system: System) -> Confirmed | None:
         """Return the question whether a key with a finding rises, if its name has a period that may bound it."""
-        if ordinary_answers()[opening.answer].field != "partition_key.grows":
+        if ordinary_answers()[candidate.answer].field != "partition_key.grows":
             return None
-        for path in opening.paths:
+        for path in candidate.paths:
             parts = parts_of(key_name_at(system, path) or "")
             if any(part.kind == "period" for part in parts) and self._has_finding_on_key(system, path):
-                return self._confirmed_on_key(opening, system, path, ONE_PERIOD)
+                return self._confirmed_on_key(candidate, system, path, ONE_PERIOD)
         return None
 
-    def _confirmed_on_key(self, opening: Opening, system: System, path: Path, stake: Stake) -> Confirmed:
-        question = self._question(opening, system, path, opening.reach, stake)
+    def _confirmed_on_key(self, candidate: CandidateAnswer, system: System, path: Path, stake: Stake) -> Confirmed:
+        question = self._question(candidate, system, path, candidate.reach, stake)
         place = Place(question.path, label_at(system, path), path[:-2], question.answer_lines[0])
-        return Confirmed(question, opening, WARNING, is_specific=True, places=(place,), leaves=False)
+        return Confirmed(question, candidate, WARNING, is_specific=True, places=(place,), leaves=False)
 
     def _has_finding_on_key(self, system: System, path: Path) -> bool:
         """Return whether the run already has a finding on the partition key that the path leads into."""
         key = _route(system, path[:-1])
         return any(name == system.name and route.startswith(key) for _, name, route in self._existing_severities)
 
-    def _question(self, opening: Opening, system: System, path: Path, reach: int, stake: Stake) -> Question:
-        """Return the question for the field at `path`, with the opening's checks and with what is at stake."""
-        codes = [check.code for check in self._checks(opening)]
+    def _question(self, candidate: CandidateAnswer, system: System, path: Path, reach: int, stake: Stake) -> Question:
+        """Return the question for the field at `path`, with the candidate's checks and with what is at stake."""
+        codes = [check.code for check in self._checks(candidate)]
         words = stake.applied_to(field_questions()[route_pattern(path)])
-        question = question_at(system, path, words, reach, codes, len(opening.paths))
-        topic = ordinary_answers()[opening.answer].topic
+        question = question_at(system, path, words, reach, codes, len(candidate.paths))
+        topic = ordinary_answers()[candidate.answer].topic
         return replace(question, at_stake=stake.sentence, risk=topic if topic in RISKS else "")
 
-    def _causes(self, opening: Opening, outcomes: Outcomes) -> Iterator[tuple[Raised, Path]]:
+    def _causes(self, candidate: CandidateAnswer, outcomes: Outcomes) -> Iterator[tuple[Raised, Path]]:
         """Yield each new finding with the path of an answer that led to it, the worst first."""
-        answer = ordinary_answers()[opening.answer]
+        answer = ordinary_answers()[candidate.answer]
         for raised in sorted(filter(self._is_new, outcomes.raised), key=_urgency, reverse=True):
             element = raised.finding.at
             threshold = threshold_of(answer, raised.finding)
-            for path in answers_behind(raised, opening.paths):
+            for path in answers_behind(raised, candidate.paths):
                 if threshold is not None and is_out_of_reach(element, answer.field, threshold):
                     self.ruled_out.add((element.system.name, _route(element.system, path)))
                 else:
@@ -258,12 +258,12 @@ class AnswerTrials:
         return severities
 
 
-def _with_answers(document: Document, openings: Iterable[Opening]) -> Document:
-    """Return a copy of the document with the ordinary answer of each opening at all its paths."""
+def _with_answers(document: Document, candidates: Iterable[CandidateAnswer]) -> Document:
+    """Return a copy of the document with the ordinary answer of each candidate at all its paths."""
     tree = TreeCopy(document.data or {})
-    for opening in openings:
-        value = (read(f"value: {opening.value}".encode(), "answer").data or {})["value"]
-        for path in opening.paths:
+    for candidate in candidates:
+        value = (read(f"value: {candidate.value}".encode(), "answer").data or {})["value"]
+        for path in candidate.paths:
             # A key that is stated by its name alone keeps that name.
             if path[-2] == "partition_key" and isinstance(name := stated_at(document, path[:-1]), str):
                 tree.put((*path[:-1], "name"), name)
@@ -288,10 +288,10 @@ def _calls_provider(element: Element) -> bool:
     return any(isinstance(edge, Call) and isinstance(edge.target, External) for edge in edges)
 
 
-def _is_specific_risk(cause: tuple[Raised, Path], opening: Opening) -> bool:
-    """Return whether the finding is at least a warning, and its answer is at one of the opening's specific paths."""
+def _is_specific_risk(cause: tuple[Raised, Path], candidate: CandidateAnswer) -> bool:
+    """Return whether the finding is at least a warning, and its answer is at one of the candidate's specific paths."""
     raised, path = cause
-    return raised.severity > INFO and path in opening.specific
+    return raised.severity > INFO and path in candidate.specific
 
 
 def _places(causes: Iterable[tuple[Raised, Path]]) -> tuple[Place, ...]:

@@ -522,7 +522,7 @@ def test_the_text_tries_no_general_answer_where_three_specific_ones_give_finding
     text = writing(db=", shards: 8, partition_key: tenant", more=JOB).replace("replicas: 6, ", "")
     assert len(shown(text)) == 3
     assert tried
-    assert all(opening.specific for opening in tried)
+    assert all(candidate.specific for candidate in tried)
 
 
 @pytest.fixture
@@ -531,9 +531,9 @@ def tried(monkeypatch):
     topics = []
     confirmed = trials.AnswerTrials.confirmed
 
-    def note_and_try(self, openings):
-        topics.extend(ordinary_answers()[opening.answer].topic for opening in openings)
-        return confirmed(self, openings)
+    def note_and_try(self, candidates):
+        topics.extend(ordinary_answers()[candidate.answer].topic for candidate in candidates)
+        return confirmed(self, candidates)
 
     monkeypatch.setattr(trials.AnswerTrials, "confirmed", note_and_try)
     return topics
