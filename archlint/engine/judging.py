@@ -124,6 +124,7 @@ class SystemChecker:
     ) -> Outcomes:
         """Run the checks in `codes` that the settings select. Do not apply the profile or configured severities."""
         checks = [check for check in settings.checks if check.code in codes]
+        systems = [analyses.systems[system.name] for system in systems]  # the analyses may be those of a copy
 
         def run(
             is_wanted: Callable[[Check], bool], used_analyses: Analyses, only: Callable[[Element], bool] | None = None
@@ -149,12 +150,7 @@ class SystemChecker:
         """Run the checks on copies of the systems without estimates and defaults; None if there are no such copies."""
         if self._without_assumed_figures is None:
             return None
-        return self._run_selected_checks(
-            settings,
-            [self._without_assumed_figures.systems[system.name] for system in systems],
-            codes,
-            self._without_assumed_figures,
-        )
+        return self._run_selected_checks(settings, systems, codes, self._without_assumed_figures)
 
     def _rerun_without_guessed(
         self, settings: Settings, systems: list[System], codes: Collection[str]
@@ -162,9 +158,7 @@ class SystemChecker:
         """Run the checks on copies of the systems without guessed calls; None if there are no such copies."""
         if (certain := self._without_guessed_calls) is None:
             return None
-        outcomes = self._run_selected_checks(
-            settings, [certain.systems[system.name] for system in systems], codes, certain
-        )
+        outcomes = self._run_selected_checks(settings, systems, codes, certain)
         return _apply_configured_profile(settings, systems[0], outcomes, certain)
 
     @cached_property

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.analysis.availability.domains import Domain
@@ -13,6 +13,7 @@ from archlint.analysis.availability.planes import is_control
 from archlint.analysis.limits.filling import read_settings
 from archlint.analysis.requests.slo_scope import SloScope, is_critical
 from archlint.analysis.technology import running
+from archlint.engine.findings.between_systems import accounts_of, declared_regions
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.reporting.redaction import may_quote_credentials
 from archlint.engine.running.plain_calls import is_plain_call
@@ -29,7 +30,6 @@ from archlint.system.elements import (
     Topic,
     given,
     present,
-    stated,
 )
 from archlint.system.mentions import mentions
 from archlint.system.spellings import only_topic
@@ -113,7 +113,7 @@ def outline_of(loaded: Loaded, catalogue: Catalogue) -> Outline:
     sound, losses = not workspace.problems[document.name], Losses(workspace.systems, ())
     failures = Failures(catalogue, losses.topologies)
     default_loss = given(failures.of_domain(Domain("region", "")))
-    region_losses = (given(failures.of_domain(Domain("region", name))) for name in _declared_regions(system))
+    region_losses = (given(failures.of_domain(Domain("region", name))) for name in declared_regions(system))
     return Outline(
         system=system.name,
         sound=sound,
@@ -163,12 +163,6 @@ def _error_budgets(system: System) -> Iterator[Budget]:
     """Return the error budgets of the objectives of the system's flows and services."""
     service_objectives = (present(service.spec.slo) for service in system.services.values())
     return filter(None, map(Budget.of, (*map(SloScope.objective, system.flows.values()), *service_objectives)))
-
-
-def _declared_regions(system: System) -> Mapping[str, object]:
-    """Return the regions in the manifest's topology, by name."""
-    topology = system.manifest.topology
-    return (topology.regions or {}) if topology is not None else {}
 
 
 def _single_points(losses: Losses) -> Iterator[str]:
@@ -322,8 +316,7 @@ def _placement(component: Component) -> object:
 
 def _quotas(system: System, catalogue: Catalogue) -> set[str]:
     """Return "<technology> in <account>" for each account and each technology that has limits per account."""
-    specs = (*_declared_regions(system).values(), *(component.spec for component in system.components.values()))
-    accounts = {str(account) for spec in specs if (account := stated(spec, "domains.account"))}
+    accounts = accounts_of(system)
     technologies = filter(None, map(running, system.components.values())) if accounts else ()
     return {
         f"{technology.slug} in {account}"

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterator
+from collections.abc import Container, Iterator, Mapping
 
 from archlint.analysis.formulas.graph import postorder
 from archlint.engine.findings.fingerprint import COMPONENT, route_steps
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import ReportedFinding
-from archlint.system.elements import Component, Element, Flow, Outside, System, Topic
+from archlint.system.elements import Component, Element, Flow, Outside, System, Topic, stated
 from archlint.system.workspace import Workspace
 
 
@@ -41,6 +41,16 @@ def owner_of(system: System, element: Element | None = None) -> str:
     team = system.teams.get(owner)
     contact = team.spec.contact if team else None
     return f"{owner} at {contact}" if contact else owner
+
+
+def declared_regions(system: System) -> Mapping[str, object]:
+    return stated(system.manifest, "topology.regions") or {}
+
+
+def accounts_of(system: System) -> set[str]:
+    """Return the accounts that the system's regions and components state. Systems with one account share its quotas."""
+    specs = (*declared_regions(system).values(), *(component.spec for component in system.components.values()))
+    return {str(account) for spec in specs if (account := stated(spec, "domains.account"))}
 
 
 def senders(component: Component) -> list[Component]:

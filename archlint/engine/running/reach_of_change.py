@@ -7,9 +7,9 @@ from collections.abc import Callable, Collection, Mapping
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.requests.links import links_from
 from archlint.analysis.requests.paths import with_callers
-from archlint.engine.findings.between_systems import full_name
+from archlint.engine.findings.between_systems import accounts_of, full_name
 from archlint.engine.running.plain_calls import is_plain_call
-from archlint.system.elements import Call, Component, Dependency, Element, Flow, Service, System, stated
+from archlint.system.elements import Call, Component, Dependency, Element, Flow, Service, System
 
 
 def find_reached(systems: Mapping[str, System], used: Collection[str]) -> Callable[[Element], bool]:
@@ -28,7 +28,7 @@ def find_reached(systems: Mapping[str, System], used: Collection[str]) -> Callab
     fellows = [edge.source for edge in other_links if _feels_other_callers(edge)]
     reached = downstream.union(map(full_name, with_callers([*own, *fellows])))
     # The quota of an account is reported at any of the components that use it.
-    whole = {system.name for system in systems.values() if not system.is_other or _states_an_account(system)}
+    whole = {system.name for system in systems.values() if not system.is_other or accounts_of(system)}
     touched = {name.partition("/")[0] for name in reached}
 
     def is_reached(element: Element) -> bool:
@@ -52,9 +52,3 @@ def _receivers(component: Component) -> list[Component]:
 def _feels_other_callers(edge: Dependency) -> bool:
     """Return whether the findings of a link can change with what others send to its target."""
     return len(edge.targets) != 1 or not isinstance(edge.targets[0], Service) or not is_plain_call(edge)
-
-
-def _states_an_account(system: System) -> bool:
-    regions = stated(system.manifest, "topology.regions") or {}
-    specs = (*regions.values(), *(component.spec for component in system.components.values()))
-    return any(stated(spec, "domains.account") for spec in specs)
