@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from archlint.analysis.load.instances import copies_read
 from archlint.analysis.load.propagation import MISSING, RunningSum, Terms, solve_sums
 from archlint.analysis.requests.links import Link, assumed_links_from
 from archlint.analysis.requests.units import Step, Unit, causes_of, starts_of, units_of
-from archlint.analysis.values import Known
-from archlint.system.elements import Call, Consume, Flow, Publish
-
-if TYPE_CHECKING:
-    from archlint.analysis.load.traffic import TrafficMap
+from archlint.analysis.values import Known, Unknown
+from archlint.system.elements import Call, Component, Consume, Flow, Publish
 
 MOST_BRANCHES = 200
 """The most side ways that are followed between an entry and a unit. A chain has none, however long it is.
@@ -22,7 +19,22 @@ A thousand flows in a dense system would otherwise each be solved through all of
 """
 
 
-def visits_per_request(flow: Flow, unit: Unit, traffic: TrafficMap) -> tuple[RunningSum, list[Link]]:
+class LinkRates(Protocol):
+    """What a `TrafficMap` knows of single links."""
+
+    splits_evenly: bool
+
+    def assumes(self, link: Link) -> bool: ...
+    def batch_of(self, item: Call | Publish, consume: Consume | None) -> float: ...
+    def is_counted_with_request(self, item: Call | Publish, consume: Consume | None) -> bool: ...
+    def own_rate(self, item: Call | Publish) -> Known[float] | Unknown | None: ...
+    def per_request(self, item: Call | Publish) -> float | None: ...
+    def rate_of_flows(self, item: Call | Publish) -> float | None: ...
+    def reached(self, call: Call) -> list[tuple[Component, float]]: ...
+    def serving(self, component: Component) -> float: ...
+
+
+def visits_per_request(flow: Flow, unit: Unit, traffic: LinkRates) -> tuple[RunningSum, list[Link]]:
     """Return how often the unit works on one request of the flow, and the links on the way that need a default."""
     units = units_of(flow.system)
     bit = units.origins.of(flow)
@@ -57,7 +69,7 @@ def visits_per_request(flow: Flow, unit: Unit, traffic: TrafficMap) -> tuple[Run
     return solve_sums(terms)[unit], open_links
 
 
-def _is_mixed(link: Link, flow: Flow, has_other_work: bool, traffic: TrafficMap) -> bool:
+def _is_mixed(link: Link, flow: Flow, has_other_work: bool, traffic: LinkRates) -> bool:
     """Return whether a share or a rate is stated for the flow together with other work."""
     item = link.item
     if not isinstance(item, Call | Publish):
@@ -67,7 +79,7 @@ def _is_mixed(link: Link, flow: Flow, has_other_work: bool, traffic: TrafficMap)
     return has_other_work and item.spec.share not in (None, 1) and flow not in causes_of(item).flows
 
 
-def _factors(step: Step, link: Link, flow_bit: int, traffic: TrafficMap) -> Sequence[float | Known[float] | None]:
+def _factors(step: Step, link: Link, flow_bit: int, traffic: LinkRates) -> Sequence[float | Known[float] | None]:
     """Return how often the work at a unit takes the step; None for a part that is not known.
 
     A `Known` is for each request of the flow instead: it follows from a rate, whatever the unit gets.

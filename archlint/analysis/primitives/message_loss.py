@@ -54,7 +54,7 @@ def holds_only_disposable(queue: Component) -> bool:
 
 def is_of_best_effort_flows(publish: Publish) -> bool:
     """Return whether only best-effort flows make this publish."""
-    if not any(map(is_best_effort, publish.system.flows.values())):
+    if not _has_best_effort_flow(publish.system):
         return False
     causes = causes_of(publish)
     flows = (*units_of(publish.system).flows_in(causes.origins), *causes.flows)
@@ -82,6 +82,11 @@ def is_guaranteed(component: Component) -> bool:
 def _has_guarantees(system: System) -> bool:
     requires = system.spec.requires or any(flow.spec.requires for flow in system.flows.values())
     return bool(requires) or has_counted_data(system)
+
+
+@once
+def _has_best_effort_flow(system: System) -> bool:
+    return any(map(is_best_effort, system.flows.values()))
 
 
 def _is_best_effort(component: Component) -> bool:
