@@ -20,10 +20,18 @@ from archlint.system.elements import Consume, Flow, Topic, stated
 class Completion:
     """The `promised` seconds until all work of a request has ended. `met` is None if that is not known.
 
-    `reason` is a phrase for the verdict. With `is_question`, it asks for a figure that is not stated.
+    `reason` is a phrase for the verdict.
     """
 
     promised: float
+    met: bool | None
+    reason: str
+
+
+@dataclass(frozen=True, slots=True)
+class _Fault:
+    """Why one consumer misses the promise, or may miss it. A question asks for a figure that is not stated."""
+
     met: bool | None
     reason: str
     is_question: bool = False
@@ -40,7 +48,8 @@ def completion_of(flow: Flow, analyses: Analyses) -> Completion | None:
         return Completion(promised, None, "no consumer gets its messages")
     faults = [fault for consume in consumes for fault in _faults(consume, promised, analyses)]
     if faults:
-        return min(faults, key=lambda fault: (fault.met is None, fault.is_question))
+        worst = min(faults, key=lambda fault: (fault.met is None, fault.is_question))
+        return Completion(promised, worst.met, worst.reason)
     # All steps may follow each other.
     total = sum(map(_longest_step, consumes))
     if exceeds(total, promised):
@@ -48,30 +57,30 @@ def completion_of(flow: Flow, analyses: Analyses) -> Completion | None:
     return Completion(promised, True, "its consumers keep up with the peak")
 
 
-def _faults(consume: Consume, promised: float, analyses: Analyses) -> Iterator[Completion]:
+def _faults(consume: Consume, promised: float, analyses: Analyses) -> Iterator[_Fault]:
     """Yield why the consumer misses the promise, or may miss it."""
     name = consume.consumer.label
     if exceeds(step := _longest_step(consume), promised):
-        yield Completion(promised, False, f"a message takes up to {show(step, 's')} at {name}")
+        yield _Fault(False, f"a message takes up to {show(step, 's')} at {name}")
     elif consume.topic is not None:
         yield from _faults_of_pace(consume, consume.topic, promised, analyses)
 
 
-def _faults_of_pace(consume: Consume, topic: Topic, promised: float, analyses: Analyses) -> Iterator[Completion]:
+def _faults_of_pace(consume: Consume, topic: Topic, promised: float, analyses: Analyses) -> Iterator[_Fault]:
     name = consume.consumer.label
     group = group_of(consume)
     if not isinstance(group, Known):
-        yield Completion(promised, None, f"state `per_instance` and the instances of {name}", is_question=True)
+        yield _Fault(None, f"state `per_instance` and the instances of {name}", is_question=True)
         return
     pace = group.value.rate
     handles = f"{name} handles {show(pace, '/s')}"
     mean = analyses.load.mean_of_topic_at_least(topic)
     if mean and not exceeds(pace, mean):
-        yield Completion(promised, False, f"{handles}, and never catches up with {show(mean, '/s')} on average")
+        yield _Fault(False, f"{handles}, and never catches up with {show(mean, '/s')} on average")
     elif not isinstance(analyses.load.of_topic(topic), Known):
-        yield Completion(promised, None, f"state the `rate` of each publish to {topic.label}", is_question=True)
+        yield _Fault(None, f"state the `rate` of each publish to {topic.label}", is_question=True)
     elif exceeds(needed := rate_within_lag(topic, analyses.load, promised), pace):
-        yield Completion(promised, None, f"{handles}, and a peak of one hour needs {show(needed, '/s')}")
+        yield _Fault(None, f"{handles}, and a peak of one hour needs {show(needed, '/s')}")
 
 
 def _longest_step(consume: Consume) -> float:
