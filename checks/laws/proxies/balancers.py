@@ -333,12 +333,17 @@ NOTICEABLE, MOSTLY = 0.01, 0.5
 def _calls_of_some_requests(service: Service, routes: list[Flow | Call]) -> Iterator[Call]:
     """Yield the service's calls that some requests on these routes wait for, and other requests do not make."""
     for call in service.calls:
-        is_made_by_route = {
-            request_makes(call, route) if isinstance(route, Flow) else None if restriction_of(call) else True
-            for route in routes
-        }
+        is_made_by_route = {_is_made_on(call, route) for route in routes}
         if call.follows_request and is_made_by_route != {False} and (is_made_by_route != {True} or call.spec.share < 1):
             yield call
+
+
+def _is_made_on(call: Call, route: Flow | Call) -> bool | None:
+    """Return whether the requests that come by this route make the call. None means maybe."""
+    if isinstance(route, Flow):
+        return request_makes(call, route)
+    # The requests of another call may be of any flow.
+    return None if restriction_of(call) else True
 
 
 def _ejection_remedy(balancer: Balancer, call: Call, analyses: Analyses) -> Remedy:
