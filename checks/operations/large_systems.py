@@ -13,8 +13,6 @@ from archlint.analysis.formulas.thresholds import NEAR, at_most, exceeds, round_
 from archlint.analysis.load.consumers import group_of
 from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.rate_limits import rate_limit
-from archlint.analysis.operations.allowances import allowance_of
-from archlint.analysis.operations.rollout_targets import takes
 from archlint.analysis.replication.recovery import restore_time
 from archlint.analysis.technology import behaves, runs, served_at
 from archlint.analysis.timing.retry_policy import try_limit
@@ -123,6 +121,8 @@ def schema_change_at_scale(store: Datastore, analyses: Analyses) -> Iterator[Fin
     element: Element = store
     if store_strategy is None:
         element = Element(store.system, offline[0], ("changes", offline[0]), store.system.manifest.changes[offline[0]])
+    from archlint.analysis.operations.allowances import allowance_of
+
     promise = analyses.objectives.availability(store)
     budget = None if promise is None else allowance_of(promise.flow)
     time, records = restore_time(store), store.spec.records
@@ -165,6 +165,8 @@ def _migrates(spec: ChangeSpec, store: Datastore) -> bool:
     # Object stores have no schema.
     if store.spec.model == "object" or runs(store, "s3", "gcs", "azure-blob", "minio"):
         return False
+    from archlint.analysis.operations.rollout_targets import takes
+
     names_stores = any(name in store.system.datastores for name in spec.consumers or ())
     callers = [] if names_stores else [call.caller for call in store.incoming_calls]
     return any(takes(spec, store.system, component) for component in (store, *callers))

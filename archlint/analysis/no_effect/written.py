@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.manifest.origins import imported_from
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.system.elements import Path, System
 
@@ -34,4 +33,6 @@ def is_handwritten(system: System, path: Path) -> bool:
     if document.layers is not None:
         # The export of a live manifest no longer tells which of its values the files gave.
         return not document.layers.is_exported and path not in document.layers.drafted
+    from archlint.manifest.origins import imported_from
+
     return imported_from(document, path) is None

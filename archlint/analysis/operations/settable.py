@@ -38,11 +38,14 @@ def can_be_set(element: Element, field: str) -> bool:
     if component is None:
         return True
     technology = known_technology(component)
-    if technology is not None and any(_is_within(field, missing) for missing in technology.no_setting_for):
+    fields = _with_outer_fields(field)
+    if technology is not None and not set(fields).isdisjoint(technology.no_setting_for):
         return False
-    needs = (need for name, need in _NEEDS.items() if _is_within(field, name))
-    return not isinstance(element, Component) or offers(element, next(needs, None))
+    need = next(filter(None, map(_NEEDS.get, fields)), None)
+    return not isinstance(element, Component) or offers(element, need)
 
 
-def _is_within(field: str, outer: str) -> bool:
-    return field == outer or field.startswith(f"{outer}.")
+def _with_outer_fields(field: str) -> list[str]:
+    """Return the fields that hold this one, and the field itself: `disk` and `disk.size`."""
+    steps = field.split(".")
+    return [".".join(steps[: depth + 1]) for depth in range(len(steps))]

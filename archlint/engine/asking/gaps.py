@@ -15,7 +15,6 @@ from archlint.analysis.technology import runs
 from archlint.engine.asking.answered import is_worth_asking
 from archlint.engine.asking.capacities import needed_capacity
 from archlint.engine.asking.open_loads import open_loads
-from archlint.engine.asking.plans import questions_on_plans
 from archlint.engine.asking.specific import elements_pointing_to_risk
 from archlint.engine.asking.unlikely import needs_no_objective
 from archlint.engine.asking.wording import question_at, route_pattern, stated_at
@@ -360,7 +359,11 @@ class GapFinder:
         """Return the questions for the plans that a check of limits has missed."""
         missed_codes = {code for code, fields in self._unknown if any(name.startswith("settings.") for name in fields)}
         checks = [check for check in self._checks if check.code in missed_codes]
-        return tuple(questions_on_plans(self._system, self._analyses, checks)) if checks else ()
+        if not checks:
+            return ()
+        from archlint.engine.asking.plans import questions_on_plans
+
+        return tuple(questions_on_plans(self._system, self._analyses, checks))
 
     def _questions_on_deadlines(self) -> tuple[Question, ...]:
         codes = [check.code for check in self._checks if check.asks == "slo.completion"]

@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import TriedFix
-from archlint.engine.fixes.second_changes import TryValues, complete_fix
 from archlint.engine.fixes.trials import FixTrials
 from archlint.engine.linting import load_and_link
 from archlint.engine.request import settings_finder
@@ -22,6 +21,7 @@ from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import AdvisedValue, Report, ReportedAlternative, ReportedFinding
+    from archlint.engine.fixes.second_changes import TryValues
     from archlint.engine.known_checks.registry import Registry
     from archlint.engine.request import Request
     from archlint.files.discovery import Source
@@ -107,7 +107,11 @@ def _try_alone(finding: ReportedFinding, alternative: ReportedAlternative, run: 
     added = run(alternative.values)
     if added is None:
         return _skipped(finding)
-    return TriedFix(finding.fingerprint, complete_fix(finding, alternative, added, run)) if added else None
+    if not added:
+        return None
+    from archlint.engine.fixes.second_changes import complete_fix
+
+    return TriedFix(finding.fingerprint, complete_fix(finding, alternative, added, run))
 
 
 def _skipped(finding: ReportedFinding) -> TriedFix:

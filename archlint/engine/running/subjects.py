@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from functools import cache
 from itertools import chain
 
@@ -115,8 +115,10 @@ def _collect_keys(parent: str, value: object, keys_by_parent: defaultdict[str, s
         _collect_keys(parent, {key: inner for key, inner in vars(value).items() if inner is not None}, keys_by_parent)
 
 
-def mentioned_near(systems: Iterable[System], words: set[str]) -> dict[System, set[str]]:
+def mentioned_near(systems: Collection[System], words: set[str]) -> dict[System, set[str]]:
     """Return for each system the words that it mentions, or that a system which it calls or is called by mentions."""
+    if len(systems) == 1:
+        return {system: mentioned_in(system) & words for system in systems}
     words_of = cache(lambda system: mentioned_in(system) & words)
     words_by_system = {}
     for system in systems:

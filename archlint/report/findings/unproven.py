@@ -6,7 +6,6 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from archlint.engine.acceptance.suppression import recount_findings
 from archlint.engine.findings.results import MissingFields
 from archlint.records import replace
 from archlint.report.findings.not_checked import outermost
@@ -29,6 +28,8 @@ def with_unproven_joined(report: Report) -> Report:
             others.append(finding)
     if not by_owner:
         return report
+    from archlint.engine.acceptance.suppression import recount_findings
+
     joined = [_join_findings(system, owner, findings) for (system, owner), findings in by_owner.items()]
     findings = tuple(sorted([*others, *joined], key=lambda finding: finding.order))
     return replace(report, findings=findings, summary=recount_findings(report.summary, findings))

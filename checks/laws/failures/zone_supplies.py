@@ -9,7 +9,6 @@ from archlint.analysis.cascades.supplies import Supply, supplies
 from archlint.analysis.formulas.thresholds import NEAR, at_least
 from archlint.analysis.load.consumers import sharing
 from archlint.analysis.load.instances import possible_zones
-from archlint.checks.laws.failures.instance_loss import severity_of_shortage
 from archlint.checks.laws.load.connections import Ports
 from archlint.checks.replica_counts import count_that_leaves, edit_instances, run_consumers
 from archlint.plugin import (
@@ -109,6 +108,8 @@ def resource_short_after_zone_loss(component: Component, analyses: Analyses, opt
 
 
 def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) -> Finding:
+    from archlint.checks.laws.failures.instance_loss import severity_of_shortage
+
     utilisation, capacity_left = supply.used(without_a_zone=True), supply.left * supply.each
     writes_note = f", and writes use {show(supply.taken, 'fraction')} of each node" if supply.taken else ""
     return Finding(

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Iterator
+from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.background import may_be_late
 from archlint.analysis.cascades.held_slots import fills_its_bulkhead, holds_a_slot, is_held_apart
-from archlint.analysis.cascades.occupancy import Demand, Occupancy, occupancy_if_hanging
 from archlint.analysis.formulas.tail import slowest_healthy
 from archlint.analysis.formulas.thresholds import at_most, exceeds, round_down
 from archlint.analysis.load.breakers import FEW, largest_single_cause
@@ -55,6 +55,9 @@ from archlint.plugin import (
 )
 from archlint.records import replace
 from archlint.system.implied_calls import to_broker
+
+if TYPE_CHECKING:
+    from archlint.analysis.cascades.occupancy import Occupancy
 
 _SHORTEST_POOL_WAIT = 0.01
 _LONGEST_POOL_WAIT = 1.0
@@ -263,6 +266,8 @@ def _slow_shard_note(call: Call, waiting: float, free: float) -> str:
 
 def _occupancy_if_slow(calls: list[Call], count: int, analyses: Analyses) -> Occupancy:
     """Return how the caller's slots are used if these calls hang, as `archlint impact --slow` computes it."""
+    from archlint.analysis.cascades.occupancy import Demand, occupancy_if_hanging
+
     times = ((call, time_waited(call, analyses.retries)) for call in calls)
     waiting = {call: time.value for call, time in times if isinstance(time, Known)}
     service = calls[0].caller

@@ -6,7 +6,6 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import greatest, instances_field
 from archlint.analysis.operations.deploys import overlaps, started_together
 from archlint.analysis.operations.derived_data import has_a_source
-from archlint.analysis.operations.probes import start_of
 from archlint.analysis.orchestration import is_scheduled
 from archlint.analysis.settings.configuration import flag, setting
 from archlint.analysis.timing.proxies import standbys
@@ -287,6 +286,8 @@ def _unordered_migration_finding(service: Service) -> Finding:
 
 def _probe_kills_migration_finding(service: Service, analyses: Analyses) -> Finding | None:
     """Return a finding if a probe can restart an instance while it migrates the database at its start."""
+    from archlint.analysis.operations.probes import start_of
+
     start = start_of(service, scheduled=is_scheduled(service, analyses.knowledge))
     if not stated(service.spec, "deploy.migrates_under_probes") or not isinstance(start, Known):
         return None
