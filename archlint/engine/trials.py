@@ -4,7 +4,15 @@
     outcomes = run_named_checks(copy, checks, settings_of)
     added = new_or_worse(findings, known, is_worse)  # running/worse.py; swapped, it gives what is gone or milder
 
-Where ignores, waivers and the lines of deployment files count, `check_linked` runs the checks instead, with a `Trial`.
+The steps are three calls and not one, because each caller leaves one out or needs what lies between them:
+
+| caller | why |
+|---|---|
+| fixes/trials.py | Ignores and lines of deployment files count, so `check_linked` runs the checks, with a `Trial`. |
+| asking/trials.py | A question needs the elements and analyses of the copy, and no report. |
+| running/partial_loads.py | Another reading changes only the load, so nothing is linked again. |
+| comparing/edits/reverting.py | One copy serves the checks of many findings. |
+| queries/trials.py | Advice must act as the `--set` that a user types, so it passes all stages. |
 """
 
 from __future__ import annotations

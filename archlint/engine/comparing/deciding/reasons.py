@@ -2,7 +2,8 @@
 
 A report has the sentence of the reason, in JSON as `suppressed.reason`. Its row names the function that decided.
 
-To add a reason, write such a function, give it a row, and add that row to docs/reference/gate-rules.md.
+To add a reason, write such a function and give it a row. Add the same row, in the same place, to the table in
+docs/reference/gate-rules.md. tests/engine/comparing/deciding/test_reasons.py compares the two, and takes your case.
 
 Two rules need more than one comparison, and so have no row: a new production inherits the findings of the first
 (productions/merging.py), and a change that harms another team is new despite any reason (teams/authors.py).
@@ -107,20 +108,19 @@ def _follows_from_other_guess(finding: ReportedFinding, change: JudgedChange) ->
 def _is_left_by_repair(finding: ReportedFinding, change: JudgedChange) -> bool:
     """Return whether the finding is what remains of a worse finding on its component that the change has eased."""
     older = change.matching.old_findings_of(finding.system, finding.component) if finding.component else []
+    is_matched = finding.fingerprint in change.matching.old
+    # 1. A limit that was passed is now only near.
     if same_limit := [before for before in older if is_same_limit(finding, before)]:
-        return finding.fingerprint not in change.matching.old and all(has_more_room(finding, old) for old in same_limit)
-    if finding.fingerprint not in change.matching.old:
-        overloads = (before for before in older if is_margin_of(finding, before))
-        if any(change.repairs.is_cleared(before) or change.matching.has_eased(before) for before in overloads):
-            return True
-    elif any(is_milder_for_one_instance(finding, old) and change.repairs.is_cleared(old) for old in older):
+        return not is_matched and all(has_more_room(finding, old) for old in same_limit)
+    # 2. An overloaded component gets more capacity, and now lacks only a margin.
+    overloads = (before for before in older if is_margin_of(finding, before) and not is_matched)
+    if any(change.repairs.is_cleared(before) or change.matching.has_eased(before) for before in overloads):
         return True
-    # No risk can have hidden what is wrong with the manifest itself.
-    if (
-        finding.mistake
-        or not finding.harm
-        or (finding.exposure is not None and finding.fingerprint in change.matching.old)
-    ):
+    # 3. A second instance makes a warning of what was information for one.
+    if is_matched and any(is_milder_for_one_instance(finding, old) and change.repairs.is_cleared(old) for old in older):
+        return True
+    # 4. A fixed finding was hiding it. No risk can have hidden what is wrong with the manifest itself.
+    if finding.mistake or not finding.harm or (finding.exposure is not None and is_matched):
         return False
     return any(_was_masked_by(before, finding, change) for before in older if change.repairs.is_cleared(before))
 
