@@ -72,7 +72,7 @@ def fixes_of_copies(sources: Iterable[Source], request: Request, report: Report)
     for source in (source for source in live if source.name in drafts.of):
         written, joined = read(source.content, source.name), drafts.of[source.name].document
         assert joined.layers is not None
-        ignored = [finding for finding in (*report.findings, *report.subsumed) if finding.suppressed]
+        ignored = [finding for finding in report.with_subsumed if finding.suppressed]
         in_use = {manifest_line(joined, depth, finding) or 0 for finding in ignored for depth in (2, None)}
         text = without_copies(written, joined.layers, in_use if _is_complete_run(report) else None)
         if text != written.text:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterator, Sequence
 from functools import cache, partial
-from itertools import chain
 from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
@@ -202,7 +201,7 @@ def answer_trials(
     from archlint.engine.asking.trials import AnswerTrials
 
     link = partial(link_alone, catalogue=catalogue, today=report.today, known={})
-    return AnswerTrials(document_of, link, settings_of, chain(report.findings, report.subsumed))
+    return AnswerTrials(document_of, link, settings_of, report.with_subsumed)
 
 
 def load_catalogue(request: Request) -> Catalogue:

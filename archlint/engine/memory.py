@@ -5,7 +5,6 @@ from __future__ import annotations
 from contextlib import suppress
 
 from archlint.engine.request import Request
-from archlint.files.discovery import searched_paths
 from archlint.files.keys import program_key
 from archlint.files.memory import Memory
 from archlint.files.store import open_store
@@ -17,6 +16,6 @@ def memory_for(request: Request) -> Memory | None:
     Return None if there is no disk cache and the run has only one revision: nothing could be reused.
     """
     with suppress(OSError):
-        if request.cache and (store := open_store(searched_paths(request.paths, request.stdin_filename))):
+        if request.cache and (store := open_store(request.places)):
             return Memory(store, program_key())
     return None if request.revision is None else Memory()

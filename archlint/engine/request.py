@@ -11,7 +11,7 @@ from archlint.engine.configuration.settings import CommandLine, SettingsFinder, 
 from archlint.engine.findings.other_systems import NO_OTHERS, Others
 from archlint.engine.known_checks.selection import Layer, split_selectors
 from archlint.engine.running.time_limit import CHECK_TIMEOUT
-from archlint.files.discovery import STANDARD_INPUT, Source
+from archlint.files.discovery import STANDARD_INPUT, Source, searched_paths
 from archlint.files.tree import DISK, Tree
 from archlint.records import dataclass, field, replace
 
@@ -118,6 +118,16 @@ class Request:
     spares_productions: bool = False
     """Whether the gate may skip the draft of a production whose objects stay the same, or are those of another."""
     cores: int | None = 1
+
+    @property
+    def places(self) -> list[str]:
+        """Return the paths in which the run looks for manifests."""
+        return searched_paths(self.paths, self.stdin_filename)
+
+    @property
+    def is_what_if(self) -> bool:
+        """Return whether `--set` or `--scale-load` replaces what the manifests state."""
+        return bool(self.overrides) or self.scale_load is not None
 
 
 def with_files(request: Request, files: FromFiles) -> Request:

@@ -18,7 +18,7 @@ from archlint.engine.request import Request, settings_finder
 from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import names_of, read_sources
 from archlint.engine.trials import Linked
-from archlint.files.discovery import Note, ignore_note, is_manifest, repository_paths, searched_paths
+from archlint.files.discovery import Note, ignore_note, is_manifest, repository_paths
 from archlint.files.files import Files
 from archlint.files.live_manifests import is_live
 from archlint.files.starter import is_starter
@@ -74,7 +74,7 @@ def _check_without_others(
     Such a change cannot harm another team, so the paths of `others` are not read.
     """
     revision = request.revision
-    is_what_if = request.overrides or request.scale_load is not None or request.stdin is not None
+    is_what_if = request.is_what_if or request.stdin is not None
     if revision is None or not (revision.commit and revision.changed) or is_what_if or not _names_others(request, ()):
         return None
     if any(is_manifest(name) or name in _CONFIGURATIONS for name in map(os.path.basename, revision.changed)):
@@ -224,7 +224,7 @@ def _resolve_revision(request: Request) -> Request:
         return request
     from archlint.files.revision import revision_of
 
-    revision = revision_of(request.new_since, searched_paths(request.paths, request.stdin_filename))
+    revision = revision_of(request.new_since, request.places)
     configurations = request.configurations.at(revision) if request.configurations else None
     return replace(request, revision=revision, tree=revision.now, configurations=configurations)
 
@@ -260,9 +260,8 @@ def _apply_baselines(baselines: Sequence[Baseline], report: Report, request: Req
     from archlint.engine.acceptance.suppression import suppressed
     from archlint.engine.findings.scope import includes_folder
 
-    paths = searched_paths(request.paths, request.stdin_filename)
     matching = [
-        BaselineMatch(baseline, report, request.tree, includes_folder(paths, os.path.dirname(baseline.file)))
+        BaselineMatch(baseline, report, request.tree, includes_folder(request.places, os.path.dirname(baseline.file)))
         for baseline in baselines
     ]
     return suppressed(report, matching)

@@ -98,7 +98,7 @@ def load_sources(sources: Iterable[Source], request: Request, drafts: Drafts) ->
 
     A live manifest is joined with its deployment files, and its draft is added to `drafts`.
     """
-    if not request.overrides and request.scale_load is None:
+    if not request.is_what_if:
         return [_load_source(source, request, drafts) for source in sources], ()
     from archlint.manifest.overrides import OverrideError, parse_overrides, raise_unmatched
 

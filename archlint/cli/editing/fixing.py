@@ -66,7 +66,7 @@ def fixable_errors(request: Request) -> int:
 
 def _changes(request: Request) -> list[tuple[Source, Source]]:
     """Return each file that the fixes change, as a pair of its content before and after."""
-    if request.overrides or request.scale_load is not None:
+    if request.is_what_if:
         raise UsageError("--fix and --diff read the files as they are: leave out --set and --scale-load")
     registry = load_registry(rules=request.rules, deferred=True)
     request, manifests = read_with_others(request)

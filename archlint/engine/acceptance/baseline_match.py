@@ -33,7 +33,7 @@ class BaselineMatch:
             self._by_fingerprint.setdefault(entry.fingerprint, []).append(entry)
         self.used: set[Identity] = set()
         self._matches: dict[tuple[str, str], list[Entry]] = {}
-        findings = list(filter(self._may_accept, (*report.findings, *report.subsumed)))
+        findings = list(filter(self._may_accept, report.with_subsumed))
         # An entry is first for the finding that has its fingerprint.
         for finding in findings:
             self._record(finding, self._entries_for(finding, [finding.fingerprint]))
@@ -126,7 +126,7 @@ class BaselineMatch:
     @cached_property
     def _unused_by_route(self) -> dict[tuple[str, str], list[Entry]]:
         """Return the entries by address whose fingerprint no finding has, by code and route."""
-        findings = (*self._report.findings, *self._report.subsumed)
+        findings = self._report.with_subsumed
         in_use = {digest for finding in findings for digest in (finding.fingerprint, finding.alias, *finding.earlier)}
         by_route: dict[tuple[str, str], list[Entry]] = {}
         for entry in self.baseline.entries.values():

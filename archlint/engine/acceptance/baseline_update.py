@@ -91,7 +91,7 @@ def written(comparison: Comparison, reason: str | None = None) -> Update:
 
 def pruned(comparison: Comparison) -> Update:
     """Return the baseline without the entries whose findings are gone."""
-    findings = (*comparison.report.findings, *comparison.report.subsumed)
+    findings = comparison.report.with_subsumed
     entries = [renewed(entry, finding) for finding in findings for entry in comparison.match.entries_of(finding)]
     return _update(comparison, entries, added=0)
 

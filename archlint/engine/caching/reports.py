@@ -105,7 +105,7 @@ class ReportCache:
     ) -> None:
         self._check_side, self._sources, self._request = check_side, sources, request
         self._settings_of, self._registry = settings_of, registry
-        is_cacheable = not (registry.has_plugins or request.overrides or request.stdin) and request.scale_load is None
+        is_cacheable = not (registry.has_plugins or request.is_what_if or request.stdin)
         memory = memory_for(request) if is_cacheable and (request.revision is None or request.revision.commit) else None
         self._memory = memory if memory is not None and memory.store is not None else None
         self._key = self._key_of(sources, request)
@@ -212,7 +212,7 @@ class ReportCache:
         is_joined = len(side.drafts) == sum(map(is_live, self._sources))
         if not is_joined or report.faults or report.summary.no_verdict or not report.summary.components:
             return False
-        is_compared = any(finding.code in change_codes for finding in (*report.findings, *report.subsumed))
+        is_compared = any(finding.code in change_codes for finding in report.with_subsumed)
         is_compared |= any(group.code in change_codes for group in report.not_evaluated)
         is_repeatable = all(draft.reads.is_repeatable for draft in side.drafts.values())
         return not is_compared and is_repeatable and set(checked.standings.values()) <= {"old"}

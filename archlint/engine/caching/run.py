@@ -18,7 +18,6 @@ from archlint.engine.caching.parts import ReportPart, join_parts, parts_of
 from archlint.engine.linting import answer_trials, check_linked, check_sources, load_catalogue
 from archlint.engine.texts import read_document
 from archlint.engine.trials import link_files
-from archlint.files.discovery import searched_paths
 from archlint.files.log import debug
 from archlint.files.store import Store, digest, open_store
 from archlint.manifest.loading import Loaded, load_document
@@ -44,7 +43,7 @@ def check_in_parts(
     """Return the same report as `check_sources`, but faster, by using the cache and several processes."""
     # Check the workspace whole under assumptions, and with plug-ins: their checks may read any system, any file or a
     # server.
-    can_split = not registry.has_plugins and not request.overrides and request.scale_load is None
+    can_split = not registry.has_plugins and not request.is_what_if
     if can_split and len({source.name for source in sources}) == len(sources):
         run = _Run(sources, request, settings_of, registry, admits)
         if run.store is not None or run.processes(range(len(sources))) > 1:
@@ -67,7 +66,7 @@ class _Run:
         if request.cache:
             with suppress(OSError):
                 self._key = run_key(request)
-                self.store = open_store(searched_paths(request.paths, request.stdin_filename))
+                self.store = open_store(request.places)
 
     def report(self) -> Report:
         """Return the report of the whole run, joined from its parts, with its questions."""

@@ -78,4 +78,4 @@ def check_change(
         from archlint.engine.comparing.accounting.policy import with_policy_changes
 
         report = with_policy_changes(report, policy, default_comparison, request, settings_of)
-    return with_others_named(report, request.others, default_comparison.needed, request.fail_on_not_judged)
+    return with_others_named(report, request.others, default_comparison.needed)

@@ -19,7 +19,7 @@ from archlint.engine.comparing.deciding.new_findings import Comparison
 from archlint.engine.comparing.deciding.repeated_findings import drop_repeated_findings
 from archlint.engine.comparing.edits.edited_sides import SideChecker, SideInput, check_sides
 from archlint.engine.comparing.loading.sides import system_of
-from archlint.files.discovery import Source, searched_paths
+from archlint.files.discovery import Source
 from archlint.files.log import debug
 from archlint.files.old_manifests import old_manifests
 from archlint.records import replace
@@ -126,9 +126,8 @@ def _authors_of(comparison: Comparison, request: Request) -> Authors | None:
 def older_side_input(revision: Revision, sources: Sequence[Source], request: Request) -> SideInput:
     """Return the request and the manifests for the old side of a comparison."""
     if revision.commit and request.stand_in is None:
-        places = searched_paths(request.paths, request.stdin_filename)
         names = [source.name for source in sources if not source.is_other]
-        older = old_manifests(revision, places, request.exclude, names)
+        older = old_manifests(revision, request.places, request.exclude, names)
         sources = [*(source for source in older if source.name not in request.others.replaced), *request.others.copies]
     if further_manifests := {name for pair in request.productions if not pair.is_first for name in pair.manifests}:
         sources = [source for source in sources if source.name in further_manifests]

@@ -16,7 +16,7 @@ from archlint.engine.known_checks.plugins import find_entry_points
 from archlint.engine.registration import load_registry
 from archlint.engine.request import Request, settings_finder
 from archlint.engine.teams.paths import other_paths
-from archlint.files.discovery import is_manifest, searched_paths
+from archlint.files.discovery import is_manifest
 from archlint.files.live_manifests import is_live
 from archlint.files.log import debug
 from archlint.files.old_manifests import old_manifests
@@ -45,7 +45,7 @@ def report_of_unrelated_change(request: Request) -> Report | None:
     revision = request.revision
     if revision is None or not _is_plain_run(request) or not _is_plain_change(revision):
         return None
-    places = searched_paths(request.paths, None)
+    places = request.places
     if not all(map(revision.holds, places)):
         return None  # git ignores a path, so it has no older state
     own = old_manifests(revision, places, request.exclude, (), below_places=True)
@@ -66,8 +66,7 @@ def report_of_unrelated_change(request: Request) -> Report | None:
 
 def _is_plain_run(request: Request) -> bool:
     """Return whether the run checks the manifests of the repository as they are written."""
-    is_what_if = bool(request.overrides) or request.scale_load is not None or request.stdin is not None
-    return not is_what_if and request.stand_in is None and request.environment is None
+    return not request.is_what_if and request.stdin is None and request.stand_in is None and request.environment is None
 
 
 def _is_plain_change(revision: Revision) -> bool:

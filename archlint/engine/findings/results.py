@@ -547,6 +547,11 @@ class Report:
         return tuple(finding for finding in self.findings if finding.suppressed is None)
 
     @property
+    def with_subsumed(self) -> tuple[ReportedFinding, ...]:
+        """Return the findings, followed by those that they replace."""
+        return *self.findings, *self.subsumed
+
+    @property
     def newly_accepted(self) -> tuple[ReportedFinding, ...]:
         """Return the findings that are suppressed by an ignore or a waiver which the change adds."""
         return tuple(finding for finding in self.findings if finding.suppressed and finding.suppressed.is_new)
@@ -555,6 +560,11 @@ class Report:
     def not_judged(self) -> tuple[FileVerdict, ...]:
         """Return the changed deployment files that were not compared with their older state."""
         return tuple(verdict for verdict in self.since.files if verdict.status == "not-judged") if self.since else ()
+
+    def codes_visiting(self, *subjects: str) -> frozenset[str]:
+        """Return the codes of the checks of the run that have one of these subjects."""
+        checks = (rule.definition for rule in self.rules if isinstance(rule.definition, Check))
+        return frozenset(check.code for check in checks if check.subject in subjects)
 
     def deciding_system(self, finding: ReportedFinding) -> str:
         """Return the system that may accept a finding: its own, or the one to whose line it has moved."""

@@ -28,7 +28,7 @@ def add_address_fingerprints(
     Reports print that fingerprint, except for components that the manifest has `named`. `named` is None without a
     manifest. The system's name is then left out, because it is only the name of the checkout's folder.
     """
-    findings = [finding for finding in (*report.findings, *report.subsumed) if finding.system == system]
+    findings = [finding for finding in report.with_subsumed if finding.system == system]
     topics = {resource.address for resource in production.resources if resource.type in TOPICS}
     queues = {name for name, address in addresses.items() if address in topics}
     systems = ("",) if named is None else (system, "")  # a baseline may be older than the manifest

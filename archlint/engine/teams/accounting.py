@@ -14,9 +14,7 @@ def without_findings_in_copies(report: Report, others: Others) -> Report:
     return replace(report, findings=tuple(finding for finding in report.findings if finding.file not in copies))
 
 
-def with_others_named(
-    report: Report, others: Others, needed: Sequence[Unread] = (), fails_if_not_judged: bool = False
-) -> Report:
+def with_others_named(report: Report, others: Others, needed: Sequence[Unread] = ()) -> Report:
     """Return the report with its other systems. A change is not judged without the `needed` ones."""
     copies = {copy.name for copy in others.copies} | {system.stub.name for system in others.removed}
     sources = {name: text for name, text in report.sources.items() if name not in copies}
@@ -24,7 +22,7 @@ def with_others_named(
     since = report.since
     if since is not None and needed:
         verdicts = (FileVerdict(unread.name, "not-judged", unread.reason, unread.advice) for unread in needed)
-        since = replace(since, files=(*since.files, *verdicts), fails_if_not_judged=fails_if_not_judged)
+        since = replace(since, files=(*since.files, *verdicts))
     notes = report.notes
     if since is not None and since.other_productions and others.read:
         names = ", ".join(pair.name for pair in since.other_productions)

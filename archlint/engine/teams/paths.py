@@ -11,7 +11,7 @@ from archlint.engine.configuration.search import Configurations
 from archlint.engine.findings.other_systems import Unread
 from archlint.engine.request import Request
 from archlint.files.boundary import why_outside
-from archlint.files.discovery import Source, discover, is_manifest, read_source, searched_paths
+from archlint.files.discovery import Source, discover, is_manifest, read_source
 from archlint.files.errors import UsageError
 from archlint.files.gitignore import Rules, parse
 from archlint.files.paths import relative_path
@@ -54,7 +54,7 @@ def _configured(configurations: Configurations, manifests: Sequence[str]) -> Ite
 
 def exclusions(paths: Iterable[OtherPath], request: Request) -> Iterator[Rules]:
     """Yield a rule for each path that a search for own files must leave out: a submodule, or a folder of copies."""
-    places = [os.path.abspath(place) for place in searched_paths(request.paths, request.stdin_filename)]
+    places = [os.path.abspath(place) for place in request.places]
     if request.force_exclude:  # pre-commit has named the files, and not the user
         places = [os.getcwd()]
     for other in paths:

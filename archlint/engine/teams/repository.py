@@ -10,7 +10,7 @@ from pathlib import Path
 from archlint.engine.findings.other_systems import RemovedSystem
 from archlint.engine.request import Request
 from archlint.engine.teams.links import Described
-from archlint.files.discovery import Source, is_discovered, read_source, searched_paths
+from archlint.files.discovery import Source, is_discovered, read_source
 from archlint.files.live_manifests import is_live
 from archlint.files.paths import relative_path
 
@@ -35,7 +35,7 @@ class RepositoryManifests:
             return ()
         from archlint.files.old_manifests import old_manifests
 
-        places = searched_paths(self._request.paths, self._request.stdin_filename)
+        places = self._request.places
         return old_manifests(self._revision, places, self._request.exclude, (), below_places)
 
     @cached_property

@@ -51,7 +51,7 @@ class ChangedFileVerdicts:
         roles = _stated_roles(self._sides, request)
         self._unused = UnusedFiles(revision, self._old, self._new, roles, is_chosen=is_chosen)
         self._environments = OtherEnvironments(revision, self._old, self._new)
-        self._file = cache(lambda path: ChangedFile(path, revision.tree, revision.now))
+        self._file = cache(lambda path: ChangedFile(path, revision))
 
     def verdicts(self) -> dict[str, FileVerdict]:
         """Return the verdict on each changed deployment file, by path. Code, documents and manifests get none."""

@@ -39,7 +39,7 @@ class _Deleted:
 
 def unread_deletions(comparisons: Sequence[Compared], report: Report, revision: Revision) -> tuple[Edit, ...]:
     """Return one edit for each deleted block in a compared file that no check has evaluated."""
-    files = {name: ChangedFile(name, revision.tree, revision.now) for name in _passing_files(report)}
+    files = {name: ChangedFile(name, revision) for name in _passing_files(report)}
     candidates = list(_deleted_values(files))
     if not candidates:
         return ()
@@ -61,7 +61,7 @@ def unread_deletions(comparisons: Sequence[Compared], report: Report, revision: 
 
 def deletes_values(path: str, revision: Revision) -> bool:
     """Return whether the change deletes a value from a file, and puts no other in its place."""
-    return any(_deleted_values({path: ChangedFile(path, revision.tree, revision.now)}))
+    return any(_deleted_values({path: ChangedFile(path, revision)}))
 
 
 def _passing_files(report: Report) -> list[str]:

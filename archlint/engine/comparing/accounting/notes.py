@@ -11,7 +11,7 @@ from archlint.engine.configuration.search import Configuration
 from archlint.engine.findings.results import Report
 from archlint.engine.reporting.building import system_name_in
 from archlint.engine.request import Request
-from archlint.files.discovery import Source, searched_paths, shown_path
+from archlint.files.discovery import Source, shown_path
 from archlint.files.files import Files
 from archlint.files.old_manifests import old_manifests
 from archlint.files.revision import Revision
@@ -86,8 +86,7 @@ def vanished_manifests(
     """Yield the old manifests that are renamed, ignored by git or deleted, unless another now has their system."""
     names = {source.name for source in sources} | request.others.replaced
     described = report.scope.named or report.scope.systems
-    places = searched_paths(request.paths, request.stdin_filename)
-    for old in old_manifests(since, places, request.exclude, (), below_places=True):
+    for old in old_manifests(since, request.places, request.exclude, (), below_places=True):
         if old.name not in names and system_name_in(load(old.content, old.name).document.data) not in described:
             yield old
 

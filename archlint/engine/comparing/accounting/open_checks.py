@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
-from archlint.plugin import INFO, Check, Trait
+from archlint.plugin import INFO, Trait
 from archlint.production.findings import key_and_file
 from archlint.records import replace
 
@@ -45,8 +45,7 @@ def _lost_verdicts(report: Report) -> Iterator[FileVerdict]:
 
 def _unknown_values(report: Report) -> Iterator[FileVerdict]:
     """Yield "not judged" for each value that a check of changes needs and one side does not know."""
-    checks = (rule.definition for rule in report.rules if isinstance(rule.definition, Check))
-    codes = {check.code for check in checks if check.subject in CHANGE_SUBJECTS}
+    codes = report.codes_visiting(*CHANGE_SUBJECTS)
     for group in report.not_evaluated:
         if group.code in codes:
             for key, file in map(key_and_file, group.needs):

@@ -54,7 +54,7 @@ def with_policy_changes(
     if missing := set(dropped).difference(entry.distribution for entry in find_entry_points()):
         reason = f"it drops {listed(sorted(missing))}, which is not installed, so the checks that end are not known"
         verdict = FileVerdict(shown_path(changed[0]), "not-judged", reason, "install that for this change")
-        since = replace(since, files=(*since.files, verdict), fails_if_not_judged=request.fail_on_not_judged)
+        since = replace(since, files=(*since.files, verdict))
     return replace(with_findings(report, (*kept, *warnings)), since=since)
 
 
@@ -122,7 +122,7 @@ def _edited_line(paths: Sequence[str], check: Check, request: Request) -> tuple[
     assert request.revision is not None
     places = []
     for name in (shown_path(path) for path in paths):
-        file = ChangedFile(name, request.revision.tree, request.revision.now)
+        file = ChangedFile(name, request.revision)
         for line in sorted({*file.replaced, *file.deleted.values()}):
             text = "".join(file.new[line - 1 : line])
             places.append((check.code not in text and check.name not in text, name, line))

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.findings.scope import includes_folder
 from archlint.engine.request import Request
-from archlint.files.discovery import searched_paths, shown_path
+from archlint.files.discovery import shown_path
 from archlint.files.gitignore import TrackedExclusion
 from archlint.files.revision import Revision
 from archlint.plugin import WARNING
@@ -22,8 +22,7 @@ def add_uncompared(report: Report, revision: Revision, request: Request) -> Repo
     verdicts = tuple(_moved_submodules(revision, request) if revision.commit else _first_files(report))
     if not verdicts:
         return report
-    since = replace(report.since, files=verdicts, is_same=False, fails_if_not_judged=request.fail_on_not_judged)
-    return replace(report, since=since)
+    return replace(report, since=replace(report.since, files=verdicts, is_same=False))
 
 
 def moved_submodule_verdict(path: str) -> FileVerdict:
@@ -40,8 +39,7 @@ def _first_files(report: Report) -> Iterator[FileVerdict]:
 
 def _moved_submodules(revision: Revision, request: Request) -> Iterator[FileVerdict]:
     """Yield a verdict for each absent submodule with another commit, where the run would look for manifests."""
-    places = searched_paths(request.paths, request.stdin_filename)
     exclusion = TrackedExclusion(request.exclude)
     for path in revision.moved_submodules:
-        if includes_folder(places, path) and not exclusion.leaves_out_path_or_parent(path):
+        if includes_folder(request.places, path) and not exclusion.leaves_out_path_or_parent(path):
             yield moved_submodule_verdict(path)

@@ -19,7 +19,7 @@ from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.files.discovery import shown_path
 from archlint.manifest.text.short_forms import long_form_at
 from archlint.manifest.text.tree import value_at
-from archlint.plugin import WARNING, Check
+from archlint.plugin import WARNING
 from archlint.records import dataclass
 from archlint.version import BUILT_IN
 
@@ -70,13 +70,12 @@ class JudgedChange:
             self.matching = Matching(sides.before_with_new_facts, sides.after)
         with_entries = sides.before_with_new_entries
         self.matching_with_new_entries = Matching(with_entries, sides.after) if with_entries else None
-        self.file = cache(lambda name: ChangedFile(name, revision.tree, revision.now))
+        self.file = cache(lambda name: ChangedFile(name, revision))
         self.edit_list = EditList(sides.edits, revision, self.file)
         self.changed = [shown_path(path) for path in revision.changed]
         self.parts = cache(lambda system: LostParts(self.matching.pair(system), self.file, self.changed))
         self.edits = cache(self.find_edits)
-        checks = (rule.definition for rule in self.after.report.rules if isinstance(rule.definition, Check))
-        self.codes_of_changes = frozenset(check.code for check in checks if check.subject in CHANGE_SUBJECTS)
+        self.codes_of_changes = self.after.report.codes_visiting(*CHANGE_SUBJECTS)
         self.repairs = Repairs(sides, self.matching, self.edits, self.parts, self._weakened_in_manifests)
         had_manifests = request.others.replaced or any(not source.is_other for source in sides.before.sources)
         self.adds_first_manifest = not had_manifests and request.allow_new_ignores

@@ -14,7 +14,7 @@ from archlint.engine.comparing.matching.findings import Matching
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.running.runner import EVALUATION
-from archlint.plugin import Check, Trait
+from archlint.plugin import Trait
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.lost_parts import LostParts
@@ -68,10 +68,9 @@ class Repairs:
         return not self._may_follow_from_weakening(pair.name, pair.renamed(old.component))
 
     @cached_property
-    def _codes_of_coverage(self) -> set[str]:
+    def _codes_of_coverage(self) -> frozenset[str]:
         """Return the checks of how much is known. Their findings go when one more value is stated, even a bad one."""
-        checks = (rule.definition for rule in self._sides.before.report.rules if isinstance(rule.definition, Check))
-        return {check.code for check in checks if check.subject == EVALUATION}
+        return self._sides.before.report.codes_visiting(EVALUATION)
 
     def _was_checked_again(self, old: ReportedFinding, system: str) -> bool:
         """Return whether the finding's check could evaluate as much in the newer revision as in the older."""
@@ -128,7 +127,7 @@ class Repairs:
         if with_old_values is None or not self._matching.gone:
             return {}
         matching = Matching(self._sides.before_with_new_facts, with_old_values)
-        newer = (*with_old_values.report.findings, *with_old_values.report.subsumed)
+        newer = with_old_values.report.with_subsumed
         kept = {old.fingerprint: finding for finding in newer if (old := matching.old.get(finding.fingerprint))}
         # If the old values do not fit the new manifest, nothing shows that a finding is gone without them.
         untried = self._sides.after.report.scope.systems - with_old_values.report.scope.systems

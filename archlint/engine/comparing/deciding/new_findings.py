@@ -130,6 +130,7 @@ class Comparison(JudgedChange):
             cut_off=frozenset(self._callers_of_lost_hosts()),
             prolonged_waivers=tuple(waivers.prolonged),
             expired_waivers=tuple(waivers.expired),
+            fails_if_not_judged=self.request.fail_on_not_judged,
         )
         # A file that was broken before stops no change. Each error begins with its file.
         broken = {error.partition(":")[0] for error in self.before.report.source_errors}

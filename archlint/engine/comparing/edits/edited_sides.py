@@ -123,7 +123,7 @@ def _check_newer_side(
     overrides = [load.override for load in joined.added_loads]
     # Another list, so that no cache takes this for the report of the files alone.
     side = check_side(list(sources), replace(request, overrides=(*overrides, *request.overrides)), admits)
-    if not request.overrides and request.scale_load is None:
+    if not request.is_what_if:
         side.report = replace(side.report, assumptions=())
     return side
 

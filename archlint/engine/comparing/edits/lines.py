@@ -19,6 +19,7 @@ from archlint.manifest.text.decoding import decode_text
 from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
+    from archlint.files.revision import Difference
     from archlint.files.tree import Tree
 
 HEADING = ""
@@ -59,9 +60,9 @@ class ChangedValue:
 class ChangedFile:
     """The old and the new lines of one file. Lines count from 1. A file is empty on a side that does not have it."""
 
-    def __init__(self, name: str, before: Tree, after: Tree) -> None:
-        self.old = _read_lines(name, before)
-        self.new = _read_lines(name, after)
+    def __init__(self, name: str, revision: Difference) -> None:
+        self.old = _read_lines(name, revision.tree)
+        self.new = _read_lines(name, revision.now)
 
     @cached_property
     def replaced(self) -> dict[int, range]:

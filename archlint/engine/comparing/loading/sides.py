@@ -43,8 +43,7 @@ class Side:
         self.request = request
         self.written = sources
         # With `--set`, they are not what the manifests state.
-        is_as_stated = not request.overrides and request.scale_load is None
-        self._linked = {system.document.name: system for system in systems if is_as_stated}
+        self._linked = {system.document.name: system for system in systems if not request.is_what_if}
         self._version_of = cache(self._read_version)
 
     @cached_property

@@ -48,9 +48,9 @@ class Matching:
         self.pairing = pairing or Pairing(before, after)
         self._pair_between = cache(partial(Pair, self.pairing))
         self.old: dict[str, ReportedFinding] = {}
-        older = (*before.report.findings, *before.report.subsumed)
+        older = before.report.with_subsumed
         self._unmatched = {id(finding): (risk_of(finding, self.pair_of(finding)), finding) for finding in older}
-        newer = [(risk_of(finding), finding) for finding in (*after.report.findings, *after.report.subsumed)]
+        newer = [(risk_of(finding), finding) for finding in after.report.with_subsumed]
         for identity in _IDENTITIES:
             self._match(newer, identity)
         if self.pairing.has_renames:
@@ -100,7 +100,7 @@ class Matching:
 
     def has_eased(self, old: ReportedFinding) -> bool:
         """Return whether the newer revision has the old finding with less exposure."""
-        newer = (*self._after.report.findings, *self._after.report.subsumed)
+        newer = self._after.report.with_subsumed
         return any(self.old.get(finding.fingerprint) is old and has_less_exposure(finding, old) for finding in newer)
 
     def old_findings_of(self, system: str, component: str) -> list[ReportedFinding]:

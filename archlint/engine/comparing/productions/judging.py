@@ -167,7 +167,6 @@ def _add_file_verdicts(report: Report, default: Compared, comparisons: Sequence[
     since = replace(
         report.since,
         files=tuple(verdicts[path] for path in sorted(verdicts)),
-        fails_if_not_judged=request.fail_on_not_judged,
         is_same=report.since.is_same and not revision.moved_submodules,
     )
     notes = (*report.notes, *notes_on_private_inputs(revision, older))

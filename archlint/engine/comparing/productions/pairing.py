@@ -106,9 +106,9 @@ def _successor(name: str, added: Sequence[str], names: Sequence[str], revision: 
     for path in revision.changed:
         owner = production_of(revision.from_root(path), names) or ""
         if owner == name:
-            old_lines.update(ChangedFile(path, revision.tree, revision.now).old)
+            old_lines.update(ChangedFile(path, revision).old)
         elif owner in new_lines:
-            new_lines[owner].update(ChangedFile(path, revision.tree, revision.now).new)
+            new_lines[owner].update(ChangedFile(path, revision).new)
     shared_counts = {other: len(old_lines & lines) for other, lines in new_lines.items()}
     best = max(shared_counts, key=shared_counts.__getitem__, default=None)
     return best if best and shared_counts[best] > _RENAMED_SHARE * len(old_lines) else None
