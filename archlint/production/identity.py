@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.records import dataclass, replace
 
-if TYPE_CHECKING:
+if TYPE_CHECKING:  # each run imports this module
     from archlint.production.parts import Origin
 
 KUBERNETES, COMPOSE, TERRAFORM, CLOUDFORMATION = "kubernetes", "compose", "terraform", "cloudformation"
@@ -49,11 +49,6 @@ class Address:
         """
         steps = (replace(self, key=None) if self.key == 0 else self).steps
         return f"{self.format}:{self.scope}:{_format_steps(steps)}"
-
-    @property
-    def is_in_cluster(self) -> bool:
-        """Return whether it is an object of Kubernetes."""
-        return self.format == KUBERNETES
 
     @property
     def block(self) -> Address:

@@ -12,6 +12,7 @@ from archlint.engine.findings.scope import Scope
 from archlint.fix import join_alternatives
 from archlint.manifest.text.problems import Path, Place
 from archlint.plugin import Check, Citation, Rise, Severity, Trait
+from archlint.production.identity import Address  # at run time too: the cache reads the types of fields
 from archlint.records import dataclass, field, replace
 from archlint.traits import LimitKind
 from archlint.version import BUILT_IN
@@ -19,7 +20,6 @@ from archlint.version import BUILT_IN
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import ListedEdit
     from archlint.files.inventory import Contents, ProductionPair
-    from archlint.production.identity import Address
 
 Cause = tuple[str | int, ...]
 """A key that is equal for findings which one change removes together. For a field it is the system and the route."""

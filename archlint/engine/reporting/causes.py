@@ -15,6 +15,7 @@ from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding
 from archlint.engine.running.visiting import is_built_in
 from archlint.plugin import Broker, Call, Component, Consume, Element, Publish, Severity, Topic
+from archlint.production.identity import KUBERNETES
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -207,7 +208,7 @@ def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> 
 
     Return "" if that is also the place of the finding.
     """
-    if repeat.address is not None and not (repeat.address.is_in_cluster and repeat.component):
+    if repeat.address is not None and (repeat.address.format != KUBERNETES or not repeat.component):
         return "" if repeat.address == finding.address else str(repeat.address)
     if repeat.component != finding.component:
         return repeat.component
