@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import cache
+from itertools import filterfalse
 from operator import attrgetter, ge, gt, le, lt
 from types import FunctionType
 from typing import Any, NoReturn, TypeVar, dataclass_transform
@@ -53,6 +54,11 @@ class _LazyDataclassAttribute:
         return getattr(_real_dataclass(owner), self._name)
 
 
+_DATACLASS_ATTRIBUTES = {
+    name: _LazyDataclassAttribute(name) for name in ("__dataclass_fields__", "__dataclass_params__")
+}
+
+
 def field(*, default: Any = _MISSING, default_factory: Any = _MISSING, compare: bool = True) -> Any:
     """Declare the options of a field, like `dataclasses.field`."""
     return _Field(default, default_factory, compare)
@@ -95,14 +101,14 @@ def _build_record_class(cls: type[T], frozen: bool, kw_only: bool, order: bool, 
     """Return a new slotted class like `cls`, with the methods of a dataclass."""
     namespace = {name: value for name, value in vars(cls).items() if name not in ("__dict__", "__weakref__")}
     declared = _pop_declared_fields(namespace)
-    inherited = getattr(cls, "__record__", _Record({}, frozen, kw_only)).fields
+    parent: _Record | None = getattr(cls, "__record__", None)
+    inherited = parent.fields if parent else {}
     fields = {**inherited, **declared}
     namespace |= {
         "__qualname__": cls.__qualname__,
-        "__slots__": tuple(name for name in declared if name not in inherited),
+        "__slots__": tuple(filterfalse(inherited.__contains__, declared)),
         "__record__": _Record(fields, frozen, kw_only),
-        "__dataclass_fields__": _LazyDataclassAttribute("__dataclass_fields__"),
-        "__dataclass_params__": _LazyDataclassAttribute("__dataclass_params__"),
+        **_DATACLASS_ATTRIBUTES,
         "__match_args__": () if kw_only else tuple(fields),
         "__replace__": replace,
     }
