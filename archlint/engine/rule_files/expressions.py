@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import logging
 import re
+import sys
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from types import ModuleType
 from typing import Any
 
 from archlint.engine.rule_files.chains import Chain, Token, chains_of, tokenize, with_pulse
@@ -151,6 +154,9 @@ def _pulse() -> bool:
 
 def _import_cel() -> Any:
     """Return the module of the CEL library. Raises UsageError if it is not installed."""
+    if "cel" not in sys.modules:
+        with suppress(ImportError, AttributeError):  # the plain import below works, or says why not
+            _import_cel_without_command_line()
     try:
         import cel
     except ModuleNotFoundError as error:
@@ -163,6 +169,17 @@ def _import_cel() -> Any:
         ) from error
     logging.getLogger("cel").disabled = True  # it writes to standard error what it raises anyway
     return cel
+
+
+def _import_cel_without_command_line() -> None:
+    """Import the CEL library, but not `cel.cli`. A later `import cel.cli` still gets the real module."""
+    # The package imports its command line without using it, and so 250 modules of prompt_toolkit, rich and typer.
+    sys.modules["cel.cli"] = ModuleType("cel.cli")
+    try:
+        import cel
+    finally:
+        del sys.modules["cel.cli"]
+    vars(cel).pop("cli", None)
 
 
 def _first_sentence(error: Exception) -> str:
