@@ -8,7 +8,6 @@ import subprocess
 import tomllib
 from functools import cache
 from pathlib import Path
-from typing import Any
 
 import grimp
 import networkx
@@ -30,9 +29,10 @@ def text_of(file: Path) -> str:
     return path.read_text(encoding="utf-8", errors="replace") if path.is_file() else ""
 
 
-def setuptools_table() -> dict[str, Any]:
-    table: dict[str, Any] = tomllib.loads(text_of(Path("pyproject.toml")))["tool"]["setuptools"]
-    return table
+def folders_of_the_wheel() -> list[str]:
+    """Return where the wheel has each folder that it takes from the sources."""
+    wheel = tomllib.loads(text_of(Path("pyproject.toml")))["tool"]["hatch"]["build"]["targets"]["wheel"]
+    return [wheel["sources"].get(folder, folder) for folder in wheel["only-include"]]
 
 
 @pytest.mark.tier("ci")
@@ -49,7 +49,7 @@ def test_no_top_level_package_but_archlint() -> None:
     packages = {file.parts[0] for file in tracked() if file.name == "__init__.py"}
     tops = packages - {"examples"}  # which hold distributions of their own
     assert tops <= set(INSTALLED)
-    assert {name.split(".")[0] for name in setuptools_table()["package-dir"]} == {"archlint"}
+    assert {folder.split("/")[0] for folder in folders_of_the_wheel()} == {"archlint"}
 
 
 def test_checks_and_schemas_are_links_inside_the_package() -> None:

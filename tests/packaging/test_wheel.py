@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import shutil
 import subprocess
+import sys
 import zipfile
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -55,6 +57,17 @@ def size_of(folder: Path) -> int:
 def test_the_wheel_holds_exactly_the_files_of_the_package(wheel: Path) -> None:
     packed = {name for name in names_in(wheel) if ".dist-info/" not in name}
     assert sorted(packed) == sorted({MANUAL_PAGE, *names_to_install(wheel.parent / "sources")})
+
+
+def test_a_checkout_without_symbolic_links_gives_the_same_wheel(wheel: Path, tmp_path: Path) -> None:
+    sources = tmp_path / "sources"
+    shutil.copytree(wheel.parent / "sources", sources, symlinks=True, ignore=shutil.ignore_patterns("fixtures"))
+    for name in ("checks", "schemas"):  # as git writes a link on Windows
+        (sources / "archlint" / name).unlink()
+        (sources / "archlint" / name).write_text(f"../{name}", encoding="utf-8")
+    command = [sys.executable, "-m", "pip", "wheel", "--quiet", "--no-deps", "--wheel-dir", tmp_path, sources]
+    subprocess.run(command, check=True)
+    assert sorted(names_in(tmp_path / wheel.name)) == sorted(names_in(wheel))
 
 
 def test_the_wheel_brings_no_top_level_name_but_archlint(wheel: Path) -> None:
