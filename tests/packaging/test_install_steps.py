@@ -25,11 +25,10 @@ from threading import Thread
 
 import pip
 import pytest
-import yaml
 from packaging.requirements import Requirement
 
 from archlint.engine.rule_files.expressions import LIBRARY
-from tests.packaging.test_recipes import ACTION, BASH, RECIPES, ROOT, SH, checkout
+from tests.packaging.test_recipes import ACTION, BASH, RECIPES, ROOT, SH, TEMPLATES, checkout, gitlab_job
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -38,15 +37,14 @@ pytestmark = pytest.mark.tier("ci")
 
 
 def install_steps(gitlab_file: str) -> str:
-    (job,) = yaml.safe_load(gitlab_file).values()
-    return "\n".join(step for step in job["script"] if "install_packages" in step)
+    return "\n".join(step for step in gitlab_job(gitlab_file)["script"] if "install_packages" in step)
 
 
 GITLAB_STEPS = install_steps(RECIPES["gitlab with a comment"])
 
 
 def test_all_gitlab_jobs_install_in_the_same_way() -> None:
-    templates = [file.read_text(encoding="utf-8") for file in (ROOT / "templates").iterdir()]
+    templates = [text for name, text in TEMPLATES.items() if name != "gitlab-install.yml"]
     assert {install_steps(text) for text in (*templates, RECIPES["gitlab"])} == {GITLAB_STEPS}
 
 
@@ -59,7 +57,8 @@ def test_the_action_and_gitlab_use_the_same_uv_with_the_same_settings() -> None:
 def test_recipes_and_advice_name_all_that_the_extra_installs() -> None:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
     assert [Requirement(line).name for line in project["optional-dependencies"]["rules"]] == [LIBRARY]
-    installs = [line for recipe in RECIPES.values() for line in recipe.splitlines() if "{ARCHLINT_SOURCE" in line]
+    texts = [*RECIPES.values(), *TEMPLATES.values()]
+    installs = [line for text in texts for line in text.splitlines() if "{ARCHLINT_SOURCE" in line]
     assert installs
     assert [line for line in installs if not line.endswith(f" {LIBRARY}")] == []
 

@@ -39,6 +39,33 @@ RECIPE = re.compile(r"<!-- recipe: ([^>]*?) -->\n```(?:sh|yaml|groovy)\n(.*?)```
 RECIPES: dict[str, str] = dict(RECIPE.findall(GUIDE))
 ACTION: dict[str, Any] = yaml.safe_load((ROOT / "action.yml").read_text(encoding="utf-8"))
 
+
+class GitLabLoader(yaml.SafeLoader):
+    """Reads `!reference [job, key]` as a tuple."""
+
+
+GitLabLoader.add_constructor("!reference", lambda loader, node: tuple(loader.construct_sequence(node)))
+
+
+def gitlab_job(text: str) -> dict[str, Any]:
+    """Return the one job of a file for GitLab. Its script has the steps that it refers to in the included file."""
+    jobs = yaml.load(text, GitLabLoader)
+    (include,) = jobs.pop("include")
+    included = yaml.safe_load((ROOT / (include.get("local") or include["file"])).read_text(encoding="utf-8"))
+    assert all(name.startswith(".") for name in included)  # it adds no job
+    (job,) = jobs.values()
+    script = []
+    for step in job["script"]:
+        if isinstance(step, tuple):
+            name, key = step
+            script += included[name][key]
+        else:
+            script.append(step)
+    return job | {"script": script}
+
+
+TEMPLATES = {file.name: file.read_text(encoding="utf-8") for file in (ROOT / "templates").iterdir()}
+
 RISKY = """\
 archlint: 1
 system: {name: shop}
@@ -404,7 +431,7 @@ def test_a_pull_request_is_judged_with_the_configuration_of_the_target_branch(tm
     assert "LAW020" in job.summary
 
 
-@pytest.mark.parametrize("file", ["action.yml", *PAGES, "docs/reference/pre-commit.md"])
+@pytest.mark.parametrize("file", ["action.yml", "templates/gitlab-install.yml", *PAGES, "docs/reference/pre-commit.md"])
 def test_python_is_never_called_with_the_current_folder_on_its_path(file: str) -> None:
     text = (ROOT / file).read_text(encoding="utf-8")
     called = re.findall(r"(?:\bpython[\d.]*|\$PYTHON)\"? +(-.*)", text)
@@ -457,8 +484,9 @@ def test_a_pull_request_has_one_comment(change: Path, host: Any, machine: Machin
 
 
 def test_the_template_is_the_recipe() -> None:
-    template = (ROOT / "templates" / "gitlab.yml").read_text(encoding="utf-8")
-    assert yaml.safe_load(template) == yaml.safe_load(RECIPES["gitlab with a comment"])
+    template, recipe = TEMPLATES["gitlab.yml"], RECIPES["gitlab with a comment"]
+    assert gitlab_job(template) == gitlab_job(recipe)
+    assert yaml.load(template, GitLabLoader).keys() == yaml.load(recipe, GitLabLoader).keys()
 
 
 def test_a_fork_without_rights_fails_no_build(change: Path, host: Any, machine: Machine, tmp_path: Path) -> None:
@@ -470,8 +498,7 @@ def test_a_fork_without_rights_fails_no_build(change: Path, host: Any, machine: 
 
 
 def test_a_merge_request_has_a_comment(change: Path, host: Any, machine: Machine, tmp_path: Path) -> None:
-    template = (ROOT / "templates" / "gitlab-comment.yml").read_text(encoding="utf-8")
-    script = "\n".join(yaml.safe_load(template)["archlint-comment"]["script"])
+    script = "\n".join(gitlab_job(TEMPLATES["gitlab-comment.yml"])["script"])
     result = with_host(machine, host, tmp_path).run(SH, script, change)
     assert result.returncode == 0, result.stdout
     assert "1 new since origin/main" in host.notes[1]
@@ -483,7 +510,7 @@ def test_a_merge_request_accepts_a_risk_unless_it_is_from_a_fork(
     project: str, code: int, said: str, change: Path, host: Any, machine: Machine, tmp_path: Path
 ) -> None:
     (change / "archlint.yaml").write_text(RISKY.rstrip() + "  # archlint: ignore[LAW020] a trial\n", encoding="utf-8")
-    job, there = yaml.safe_load(RECIPES["gitlab with a comment"])["archlint"], with_host(machine, host, tmp_path)
+    job, there = gitlab_job(RECIPES["gitlab with a comment"]), with_host(machine, host, tmp_path)
     projects = {"CI_MERGE_REQUEST_PROJECT_ID": "42", "CI_MERGE_REQUEST_SOURCE_PROJECT_ID": project}
     results = [there.run(SH, "\n".join(job[part]), change, projects) for part in ("script", "after_script")]
     assert [result.returncode for result in results] == [code, 0], results[0].stdout
@@ -495,7 +522,7 @@ def test_a_merge_request_accepts_a_risk_unless_it_is_from_a_fork(
 
 
 def test_gitlab_gets_both_reports_whatever_is_found(state: str, folder: Path, machine: Machine) -> None:
-    job = yaml.safe_load(RECIPES["gitlab"])["archlint"]
+    job = gitlab_job(RECIPES["gitlab"])
     result = machine.run(SH, "\n".join(job["script"]), folder)
     assert result.returncode == EXIT_CODES[state], result.stdout
     assert job["artifacts"]["when"] == "always"
@@ -526,7 +553,7 @@ def test_jenkins_gets_both_reports_though_the_stage_fails(state: str, folder: Pa
 WORKFLOWS = ("github with the action", "github by hand", "weekly", "github with a comment")
 TEXTS_BY_SCHEMA = {
     "github-workflows": {name: RECIPES[name] for name in WORKFLOWS},
-    "gitlab-ci": {name: RECIPES[name] for name in ("gitlab with a comment", "gitlab")},
+    "gitlab-ci": {name: RECIPES[name] for name in ("gitlab with a comment", "gitlab")} | TEMPLATES,
     "github-actions": {"action": (ROOT / "action.yml").read_text(encoding="utf-8")},
 }
 
@@ -537,6 +564,8 @@ def test_files_for_ci_services_are_valid(schema: str, tmp_path: Path) -> None:
         (tmp_path / f"{name}.yml").write_text(text, encoding="utf-8")
     files = sorted(tmp_path.iterdir())
     command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", f"vendor.{schema}", *files]
+    if schema == "gitlab-ci":
+        command += ["--data-transform", "gitlab-ci"]  # for the tag `!reference`
     result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
     assert result.returncode == 0, result.stdout + result.stderr
 
@@ -553,5 +582,5 @@ def test_the_texts_name_this_version() -> None:
         name: (ROOT / name).read_text(encoding="utf-8")
         for name in ("README.md", "docs/reference/pre-commit.md", *PAGES)
     }
-    named = {version for text in texts.values() for version in re.findall(r"(?:rev: |archlint@)v([\d.]+)", text)}
+    named = {version for text in texts.values() for version in re.findall(r"(?:re[fv]: |archlint@)v([\d.]+)", text)}
     assert named == {VERSION}

@@ -102,7 +102,10 @@ def test_the_workflows_are_valid() -> None:
 @pytest.mark.parametrize("file", RECIPES, ids=lambda file: file.name)
 @pytest.mark.needs("sh")
 def test_without_a_source_a_recipe_fails_before_pip_starts(file: Path) -> None:
-    installs = set(re.findall(r"(?:pip\"? install|- install_packages) (.*)", file.read_text(encoding="utf-8")))
+    text = file.read_text(encoding="utf-8")
+    if "!reference [.install-archlint, script]" in text:
+        text += (ROOT / "templates/gitlab-install.yml").read_text(encoding="utf-8")
+    installs = set(re.findall(r"(?:pip\"? install|- install_packages) (.*)", text))
     # The function `install_packages` gets uv, and passes its own arguments on.
     installs = {arguments for arguments in installs if not re.search(r'uv==|--no-config|"\$@"', arguments)}
     assert installs
