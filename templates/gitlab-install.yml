@@ -1,6 +1,19 @@
 # Steps that install ARCHLINT_SOURCE, for the script of any job. It adds no job itself: see docs/reference/ci.md.
 .install-archlint:
   script:
+    # uv would fetch the whole history of git+URL@COMMIT. This prints a folder with that commit alone, or fails.
+    - |
+      fetch_commit() (
+        commit=${1##*@}
+        case $commit in */* | *[#:]*) return 1 ;; esac
+        case $1 in git+*@*) url=${1#git+} ;; *) return 1 ;; esac
+        folder=$(mktemp -d) && cd "$folder" &&
+          git init --quiet &&
+          git fetch --quiet --depth 1 -- "${url%@*}" "$commit" 2> /dev/null &&
+          git checkout --quiet FETCH_HEAD >&2 &&
+          test ! -e .gitmodules &&
+          echo "$folder"
+      )
     # uv is quicker than pip. It gets the settings of pip as options; if it fails, pip installs.
     - |
       install_with_uv() (
@@ -17,6 +30,7 @@
               print(f"--{name}={word}")
       ') || return
         pip install --quiet uv==0.13.15 || return
+        if folder=$(fetch_commit "$1"); then shift && set -- "$folder" "$@"; fi
         python -P -m uv pip install --quiet --no-config --no-sources --cache-dir "$(mktemp -d)" \
           --python "$(command -v python)" --system-certs --index-strategy unsafe-best-match $options "$@"
       )

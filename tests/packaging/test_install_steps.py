@@ -37,7 +37,9 @@ pytestmark = pytest.mark.tier("ci")
 
 
 def install_steps(gitlab_file: str) -> str:
-    return "\n".join(step for step in gitlab_job(gitlab_file)["script"] if "install_packages" in step)
+    return "\n".join(
+        step for step in gitlab_job(gitlab_file)["script"] if re.search("install_packages|fetch_commit", step)
+    )
 
 
 GITLAB_STEPS = install_steps(RECIPES["gitlab with a comment"])
@@ -247,6 +249,55 @@ def test_a_job_trusts_the_index_that_pip_trusts(job: str, name: str, runner: Run
         value = str(runner.folder / "ca.pem") if name == "PIP_CERT" else host
         installed = runner.install(job, {"PIP_INDEX_URL": f"https://{host}/main", name: value})
     assert installed[LIBRARY] == "1 by uv"
+
+
+BACKEND = """\
+import glob, shutil
+def build_wheel(wheel_directory, *_, **__):
+    (wheel,) = glob.glob("*.whl")
+    shutil.copy(wheel, wheel_directory)
+    return wheel
+"""
+
+
+def repository_with_two_versions(folder: Path) -> str:
+    """Commit version 1 of archlint with the tags `v1` and `old/v1`, and then version 2. Return the first hash."""
+    folder.mkdir()
+    git = ["git", "-C", str(folder), "-c", "user.name=a", "-c", "user.email=a@example.org"]
+    (folder / "backend.py").write_text(BACKEND, encoding="utf-8")
+    build_system = '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n'
+    (folder / "pyproject.toml").write_text(build_system, encoding="utf-8")
+    first_wheel = write_wheel(folder, "archlint", "1")
+    for command in ("init -q", "add .", "commit -qm one", "tag v1", "tag old/v1"):
+        subprocess.run([*git, *command.split()], check=True)
+    first_wheel.unlink()
+    write_wheel(folder, "archlint", "2")
+    for command in ("add .", "commit -qm two"):
+        subprocess.run([*git, *command.split()], check=True)
+    return subprocess.check_output([*git, "rev-parse", "v1"], text=True).strip()
+
+
+SOURCES = {
+    "a full hash": ("@{commit}", "1 by uv", False),
+    "a tag": ("@v1", "1 by uv", False),
+    "a short hash": ("@{commit:.8}", "1 by uv", True),
+    "a tag with a slash": ("@old/v1", "1 by uv", True),
+    "a fragment": ("@v1#egg=archlint", "1 by uv", True),
+    "no commit": ("", "2 by uv", True),
+}
+
+
+@pytest.mark.tier("ci", one_in=2)
+@pytest.mark.parametrize("case", SOURCES)
+def test_gitlab_fetches_the_history_only_if_it_must(case: str, runner: Runner) -> None:
+    ending, expected, with_history = SOURCES[case]
+    repository = runner.folder / "copy"
+    commit = repository_with_two_versions(repository)
+    source = f"git+{repository.as_uri()}{ending.format(commit=commit)}"
+    installed = runner.install("gitlab", {"PIP_INDEX_URL": f"{runner.url}/main", "ARCHLINT_SOURCE": source})
+    assert (installed["archlint"], installed[LIBRARY]) == (expected, "1 by uv")
+    (archlint,) = distributions(name="archlint", path=[python_path("purelib", runner.folder)])
+    assert ("vcs_info" in archlint.read_text("direct_url.json")) == with_history
 
 
 def test_the_action_installs_plugins_by_name_and_by_path(runner: Runner) -> None:
