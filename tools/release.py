@@ -63,7 +63,7 @@ def check_contents(wheel: Path, sources: Path) -> None:
         for file in filter(Path.is_file, (sources / folder).rglob("*")):
             name = f"{installed}/{file.relative_to(sources / folder).as_posix()}"
             if name not in packed:
-                raise ReleaseError(f"{wheel.name} does not have {name}: see .gitignore, and `tool.hatch` in pyproject.toml")
+                raise ReleaseError(f"{wheel.name} does not have {name}: see .gitignore and pyproject.toml")
 
 
 def install(requirement: str, folder: Path) -> Path:
