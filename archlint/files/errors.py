@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 
 class UsageError(Exception):
-    """Wrong usage or configuration. The message is for the user: one line, what is wrong and what to write."""
+    """Wrong usage or configuration. The message is for the user: what is wrong and what to write.
 
-    @property
-    def lines(self) -> tuple[str, ...]:
-        """Return the lines to print on a terminal."""
-        return (f"error: {self}",)
+    `lines` are what a terminal shows. An error with several mistakes, or with excerpts of a file, passes its own.
+    """
+
+    def __init__(self, message: str, lines: Iterable[str] = ()) -> None:
+        super().__init__(message)
+        self.lines = tuple(lines) or (f"error: {message}",)
 
 
 class NoManifestError(UsageError):

@@ -34,19 +34,6 @@ class Mistake:
     on: Literal["key", "value"] = "value"
 
 
-class ConfigurationError(UsageError):
-    """Mistakes in a configuration file. `lines` show each with its place and the line of the file."""
-
-    def __init__(self, messages: Iterable[str], lines: Iterable[str]) -> None:
-        super().__init__("\n".join(messages))
-        self._lines = tuple(lines)
-
-    @property
-    def lines(self) -> tuple[str, ...]:
-        """Return the lines to print: each mistake with its place and an excerpt of the file."""
-        return self._lines
-
-
 @dataclass(frozen=True, slots=True)
 class ConfigurationFile:
     """A parsed configuration file. `path` is absolute, and `data` is the content of the TOML table `table`.
@@ -98,7 +85,7 @@ class ConfigurationFile:
         place = self.place(path, "key")
         return f"{self.name}:{place.line}:{place.column}"
 
-    def error(self, mistakes: Iterable[Mistake]) -> ConfigurationError:
+    def error(self, mistakes: Iterable[Mistake]) -> UsageError:
         """Return one error that lists these mistakes with their places, in the order of the file."""
         placed = sorted((self.place(mistake.path, mistake.on), mistake.message) for mistake in mistakes)
         return _build_error(self.name, self.text if self.is_quoted else "", placed)
@@ -107,8 +94,8 @@ class ConfigurationFile:
 def read(path: str, root: str | None, is_extended: bool = False, files: Files = DISK) -> ConfigurationFile | None:
     """Read and parse a configuration file. Return None for a pyproject.toml without `[tool.archlint]`.
 
-    `root` is as in ConfigurationFile. Raises ConfigurationError for invalid TOML, and UsageError for a file that cannot
-    be read or is outside `root`.
+    `root` is as in ConfigurationFile. Raises UsageError for invalid TOML, and for a file that cannot be read or is
+    outside `root`.
     """
     reason = None if root is None else why_outside(path, root)
     if reason is not None:
@@ -154,8 +141,8 @@ def _parse(name: str, content: bytes, is_quoted: bool) -> tuple[str, dict[str, A
         raise _syntax_error(name, text, str(error), is_quoted) from error
 
 
-def _syntax_error(name: str, text: str, message: str, is_quoted: bool) -> ConfigurationError:
-    """Turn the error message of tomllib into a ConfigurationError with line and column."""
+def _syntax_error(name: str, text: str, message: str, is_quoted: bool) -> UsageError:
+    """Turn the error message of tomllib into a UsageError with line and column."""
     position = re.search(_TOML_POSITION, message)
     if position is not None:
         line, column = int(position["line"]), int(position["column"])
@@ -166,8 +153,8 @@ def _syntax_error(name: str, text: str, message: str, is_quoted: bool) -> Config
     return _build_error(name, text if is_quoted else "", [(place, f"is not TOML: {reason[:1].lower()}{reason[1:]}")])
 
 
-def _build_error(name: str, text: str, placed_messages: Iterable[tuple[Place, str]]) -> ConfigurationError:
-    """Return a ConfigurationError with the messages, each with its place and an excerpt of `text`."""
+def _build_error(name: str, text: str, placed_messages: Iterable[tuple[Place, str]]) -> UsageError:
+    """Return a UsageError with the messages, each with its place and an excerpt of `text`."""
     from archlint.manifest.text.slips import invisible_near
 
     messages: list[str] = []
@@ -178,7 +165,7 @@ def _build_error(name: str, text: str, placed_messages: Iterable[tuple[Place, st
         message = problem.message
         messages.append(f"{name}:{place.line}:{place.column}: {message}")
         lines += [f"error: {messages[-1]}", *_excerpt(text, place)]
-    return ConfigurationError(messages, lines)
+    return UsageError("\n".join(messages), lines)
 
 
 def _excerpt(text: str, place: Place) -> list[str]:

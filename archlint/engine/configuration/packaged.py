@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import os
 
-from archlint.engine.configuration.file import ConfigurationError, ConfigurationFile, Mistake, read
+from archlint.engine.configuration.file import ConfigurationFile, Mistake, read
 from archlint.engine.configuration.requirements import RequirementError, missing_plugins, parse_requirement
 from archlint.engine.known_checks.plugins import CONFIGURATION, configuration_of, find_entry_points
+from archlint.files.errors import UsageError
 from archlint.files.files import Files
 from archlint.files.paths import with_slashes
 from archlint.files.tree import DISK
@@ -19,7 +20,7 @@ _HOW_TO_INSTALL = "install it with pip; for pre-commit, name it under `additiona
 
 
 def base_in_plugin(file: ConfigurationFile, files: Files) -> ConfigurationFile:
-    """Return the plug-in's configuration that the file extends. Raises ConfigurationError if there is none."""
+    """Return the plug-in's configuration that the file extends. Raises UsageError if there is none."""
     text = file.data["extend"]
     if text.startswith(PREFIX):
         plugin, path = _find_configuration(text.removeprefix(PREFIX), file)
@@ -48,7 +49,7 @@ def _find_configuration(requirement: str, file: ConfigurationFile) -> tuple[str,
     raise _error(file, f"the plug-in `{name}` has no {CONFIGURATION} in its package; is it in its package data?")
 
 
-def _error(file: ConfigurationFile, message: str) -> ConfigurationError:
+def _error(file: ConfigurationFile, message: str) -> UsageError:
     return file.error([Mistake(("extend",), message)])
 
 

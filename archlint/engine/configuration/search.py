@@ -219,7 +219,7 @@ def exclusion(patterns: Sequence[str], folder: str) -> tuple[Rules, ...]:
 
 
 def _refuse_mistakes(file: ConfigurationFile) -> None:
-    """Raise ConfigurationError for an unmet required version, a wrong key or type, or a path outside the repository."""
+    """Raise UsageError for an unmet required version, a wrong key or type, or a path outside the repository."""
     from archlint.engine.configuration.keys import mistakes
     from archlint.engine.configuration.outside import places_outside
 

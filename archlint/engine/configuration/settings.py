@@ -169,7 +169,7 @@ def matching_ignores(configuration: Configuration, name: str) -> list[Stated]:
 
 
 def verify(configuration: Configuration, registry: Registry) -> None:
-    """Raise ConfigurationError for selectors and options that the checks in the registry do not know."""
+    """Raise UsageError for selectors and options that the checks in the registry do not know."""
     for file in configuration.files:
         mistakes = list(_selector_and_option_mistakes(Configuration((file,)), registry))
         if mistakes:
@@ -177,7 +177,7 @@ def verify(configuration: Configuration, registry: Registry) -> None:
 
 
 def verify_required_plugins(configuration: Configuration, registry: Registry) -> None:
-    """Raise ConfigurationError if a plug-in in `require-plugins` is missing or has a wrong version."""
+    """Raise UsageError if a plug-in in `require-plugins` is missing or has a wrong version."""
     for stated in configuration.lists("require-plugins"):
         from archlint.engine.configuration.requirements import missing_plugins
 
@@ -249,7 +249,7 @@ def _unknown_check_message(name: str, registry: Registry) -> str:
 def _merge_options(configuration: Configuration, registry: Registry) -> dict[str, Options]:
     """Return each check's options by code, merged from all files option by option.
 
-    Raises ConfigurationError if the merged options are invalid together.
+    Raises UsageError if the merged options are invalid together.
     """
     merged: dict[str, dict[str, object]] = {}
     last_table: dict[str, Stated] = {}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from archlint.engine.known_checks.plugins import EntryPoint
@@ -30,19 +30,6 @@ if TYPE_CHECKING:
 _NO_RULES = "a rule file is a mapping: `rules:` and a list"
 
 
-class RuleFileError(UsageError):
-    """All mistakes in rule files. `lines` has each with its place."""
-
-    def __init__(self, lines: Iterable[str]) -> None:
-        self._lines = tuple(lines)
-        super().__init__("\n".join(self._lines))
-
-    @property
-    def lines(self) -> tuple[str, ...]:
-        """Return the lines to print, one `error: ...` for each mistake."""
-        return tuple(f"error: {line}" for line in self._lines)
-
-
 @dataclass(frozen=True, slots=True, order=True)
 class _Mistake:
     place: Place
@@ -52,7 +39,7 @@ class _Mistake:
 def with_rules(registry: Registry, files: Sequence[str], source: Files = DISK) -> Registry:
     """Return the registry with the rules of these files as more checks. A file not in `source` is read from disk.
 
-    Raises UsageError for a file that cannot be read, and RuleFileError with the mistakes of all files.
+    Raises UsageError for a file that cannot be read, or with the mistakes of all files.
     """
     messages: list[str] = []
     for file in files:
@@ -66,7 +53,7 @@ def with_rules(registry: Registry, files: Sequence[str], source: Files = DISK) -
             owner = EntryPoint(document.name, "", "rules", file)
             registry = registry.extended(rules, owner)
     if messages:
-        raise RuleFileError(messages)
+        raise UsageError("\n".join(messages), [f"error: {message}" for message in messages])
     return registry
 
 
