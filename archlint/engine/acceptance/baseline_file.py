@@ -73,14 +73,6 @@ def read_baseline(file: str, registry: Registry, must_exist: bool = True, files:
     return _BaselineReader(file, content, name, registry).baseline()
 
 
-class _MalformedError(Exception):
-    """A mistake in a baseline file. `at` is its offset in the text."""
-
-    def __init__(self, message: str, offset: int) -> None:
-        super().__init__(message)
-        self.at = offset
-
-
 class _BaselineReader:
     """Parses a baseline with the standard JSON decoder. It computes offsets only for error messages."""
 
@@ -97,38 +89,34 @@ class _BaselineReader:
         """Parse the text into a Baseline. Raises UsageError with line and column if it is malformed."""
         try:
             document = json.loads(self.text, parse_constant=_refuse_json_constant)
-            rows = self._validate_document(document)
+            self._validate_document(document)
             release = document.get("severities", 1)
-            entries = [self._parse_entry(row, index, release) for index, row in enumerate(rows)]
+            entries = [self._parse_entry(row, index, release) for index, row in enumerate(document["findings"])]
         except json.JSONDecodeError as error:
             conflict = " (a conflict of a merge?)" if self._line_at(error.pos).startswith(("<<<", "===", ">>>")) else ""
             self._refuse(f"no JSON: {_lower_first_letter(error.msg)}{conflict}", error.pos)
-        except _MalformedError as error:
-            self._refuse(str(error), error.at)
         except (RecursionError, ValueError) as error:
             self._refuse(f"no baseline: {error}", 0)
         self._refuse_duplicates(entries)
         return baseline_of(entries, self.file)
 
-    def _validate_document(self, document: object) -> list[object]:
-        """Validate the top level of the parsed file, and return its list of `findings`."""
+    def _validate_document(self, document: object) -> None:
+        """Raise UsageError if the top level of the parsed file is malformed."""
         if not isinstance(document, dict) or not isinstance(document.get("findings"), list):
-            raise _MalformedError('no baseline: it is a mapping with "version" and "findings"', 0)
+            self._refuse('no baseline: it is a mapping with "version" and "findings"', 0)
         version = document.get("version")
         if type(version) is not int or version != VERSION:
-            raise _MalformedError(f"version {json.dumps(version)} is none that this archlint reads ({VERSION})", 0)
+            self._refuse(f"version {json.dumps(version)} is none that this archlint reads ({VERSION})", 0)
         for key in document.keys() - {"version", "severities", "findings"}:
-            raise _MalformedError(f"`{key}` is no key of a baseline", 0)
+            self._refuse(f"`{key}` is no key of a baseline", 0)
         if type(document.get("severities", 1)) is not int:
-            raise _MalformedError("`severities` is a whole number", 0)
-        rows: list[object] = document["findings"]
-        return rows
+            self._refuse("`severities` is a whole number", 0)
 
-    def _parse_entry(self, row: object, index: int, release: int) -> Entry:
+    def _parse_entry(self, row: Any, index: int, release: int) -> Entry:
         """Validate one row of `findings`, and return it as an Entry."""
         problem = _row_problem(row)
-        if problem is not None or not isinstance(row, dict):
-            raise _MalformedError(problem or "an entry is a mapping", self._entry_offset(index))
+        if problem is not None:
+            self._refuse(problem, self._entry_offset(index))
         fields: dict[str, Any] = {name: row[name] for name in _STRING_KEYS} | {"severity": _SEVERITIES[row["severity"]]}
         fields |= {name: row.get(name, "") for name in _OPTIONAL_TEXTS}
         fields |= {name: with_slashes(fields[name]) for name in ("project", "production", "file")}
