@@ -10,9 +10,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Protocol
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.findings.results import Cause, EvidenceRow, Report, ReportedFinding, Summary, Suppressed
-from archlint.engine.reporting.causes import count_by_severity
-from archlint.plugin import Severity
+from archlint.engine.findings.results import Cause, EvidenceRow, Report, ReportedFinding, Suppressed
+from archlint.engine.reporting.causes import recount_findings
 from archlint.records import replace
 
 
@@ -114,18 +113,6 @@ def _suppress_consequences(findings: Sequence[ReportedFinding]) -> tuple[Reporte
         return replace(finding, suppressed=cause.suppressed)
 
     return tuple(map(inherit_suppression, findings))
-
-
-def recount_findings(summary: Summary, findings: Sequence[ReportedFinding]) -> Summary:
-    """Return the summary with the counts of these findings: unsuppressed ones by severity, one for each cause."""
-    counts = count_by_severity(findings)
-    return replace(
-        summary,
-        error=counts[Severity.ERROR],
-        warning=counts[Severity.WARNING],
-        info=counts[Severity.INFO],
-        suppressed=sum(finding.suppressed is not None for finding in findings),
-    )
 
 
 def with_findings(report: Report, findings: Iterable[ReportedFinding]) -> Report:

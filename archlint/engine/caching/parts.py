@@ -7,7 +7,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING
 
-from archlint.engine.acceptance.suppression import recount_findings
 from archlint.engine.asking.gaps import Gaps
 from archlint.engine.asking.questions import Questions
 from archlint.engine.findings.results import Fault, MissingFields, NotEvaluated, Report, ReportedFinding, Summary
@@ -15,6 +14,7 @@ from archlint.engine.findings.scope import Scope, group_by_system, subject_route
 from archlint.engine.findings.sites import Site
 from archlint.engine.judging import all_checks
 from archlint.engine.reporting.building import quotable_text, system_name_in
+from archlint.engine.reporting.causes import recount_findings
 from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, without_limits
 from archlint.engine.running.missing_fields import missing_fields
 from archlint.manifest.text.decoding import decode
@@ -129,10 +129,6 @@ def join_parts(
         files=len(parts),
         components=sum(verdict.components for verdict in verdicts),
         checks=len(checks),
-        error=0,
-        warning=0,
-        info=0,
-        suppressed=0,
         clear=sum(verdict.clear for verdict in verdicts),
         fired=sum(verdict.fired for verdict in verdicts),
         not_evaluated=sum(group.count for group in not_evaluated),

@@ -32,9 +32,6 @@ if TYPE_CHECKING:
     from archlint.files.revision import Revision
 
 _READ_IN_ANY_FOLDER = (*NAMES, PYPROJECT, ".gitignore", ".gitattributes", ".gitmodules")
-_NO_COUNTS = Summary(
-    files=0, components=0, checks=0, error=0, warning=0, info=0, suppressed=0, clear=0, fired=0, not_evaluated=0
-)
 
 
 def report_of_unrelated_change(request: Request) -> Report | None:
@@ -61,7 +58,7 @@ def report_of_unrelated_change(request: Request) -> Report | None:
     if not _settings_load(request, revision, configurations):
         return None
     debug("no changed file is an input of this run, so no check runs")
-    return Report((), (), _NO_COUNTS, request.today, since=Since(revision.revision, has_same_systems=True))
+    return Report((), (), Summary(), request.today, since=Since(revision.revision, has_same_systems=True))
 
 
 def _is_plain_run(request: Request) -> bool:

@@ -469,16 +469,16 @@ class Summary:
     `clear`, `fired` and `not_evaluated` count pairs of a check and a subject that it applies to.
     """
 
-    files: int
-    components: int
-    checks: int
-    error: int
-    warning: int
-    info: int
-    suppressed: int
-    clear: int
-    fired: int
-    not_evaluated: int
+    files: int = 0
+    components: int = 0
+    checks: int = 0
+    error: int = 0
+    warning: int = 0
+    info: int = 0
+    suppressed: int = 0
+    clear: int = 0
+    fired: int = 0
+    not_evaluated: int = 0
     read_share: float = 1.0
     """The share of the system that was read, from 0 to 1."""
     no_verdict: str = ""

@@ -7,7 +7,6 @@ from contextlib import suppress
 from functools import cached_property
 from typing import Any
 
-from archlint.engine.acceptance.suppression import recount_findings
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.lazy_rows import LazyRows
@@ -25,7 +24,7 @@ from archlint.engine.known_checks.registry import Registry
 from archlint.engine.live.doubts import Doubts, doubt_notes, lower_if_guessed
 from archlint.engine.live.module_calls import ignorable_at_calls, moved_to_call
 from archlint.engine.live.remedies import Remedies, Subject, describe_key
-from archlint.engine.reporting.causes import source_line_cause
+from archlint.engine.reporting.causes import recount_findings, source_line_cause
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.importers.drafting.data import Finished
 from archlint.importers.importing import Imported

@@ -28,7 +28,7 @@ from archlint.engine.findings.scope import Scope
 from archlint.engine.findings.sites import Site
 from archlint.engine.known_checks.registry import MANIFEST_ERRORS, ManifestError
 from archlint.engine.reporting.alternatives import alternatives_of, has_built_in_fixes
-from archlint.engine.reporting.causes import causes_of, count_by_severity, source_line_cause
+from archlint.engine.reporting.causes import causes_of, recount_findings, source_line_cause
 from archlint.engine.reporting.redaction import hiding_secrets_of, may_quote_credentials, redact_finding, redact_texts
 from archlint.engine.running.missing_fields import missing_fields, missing_fields_of
 from archlint.engine.running.outcomes import Outcomes, Raised
@@ -36,7 +36,7 @@ from archlint.fix import as_fix
 from archlint.manifest.loading import Loaded
 from archlint.manifest.routes import Ordinals, format_route
 from archlint.manifest.text.problems import Place, Problem
-from archlint.plugin import Call, Check, Component, Consume, Element, Finding, Publish, Related, Severity, System
+from archlint.plugin import Call, Check, Component, Consume, Element, Finding, Publish, Related, System
 from archlint.records import dataclass, replace
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import Workspace
@@ -95,7 +95,7 @@ def build_report(checked: Checked, outcomes: Outcomes, faults: Iterable[Fault] =
     return Report(
         findings=findings,
         not_evaluated=tuple(_not_evaluated(outcomes, {check.code: check.name for check in checked.checks})),
-        summary=_count_results(checked, outcomes, findings),
+        summary=recount_findings(_count_work(checked, outcomes), findings),
         today=checked.today,
         assumptions=assumptions,
         faults=(*faults, *outcomes.faults),
@@ -139,18 +139,13 @@ def quotable_text(text: str) -> str:
     return text if _MANIFEST_KEY.search(text) is not None else ""
 
 
-def _count_results(checked: Checked, outcomes: Outcomes, findings: tuple[ReportedFinding, ...]) -> Summary:
-    """Return the counts of files, components, checks and findings for the report."""
-    counts = count_by_severity(findings)
+def _count_work(checked: Checked, outcomes: Outcomes) -> Summary:
+    """Return the counts of files, components, checks and their outcomes, without those of findings."""
     own = [system for system in checked.workspace.systems.values() if not system.is_other]
     return Summary(
         files=len(checked.files),
         components=sum(len(system.components) for system in own),
         checks=len(checked.checks),
-        error=counts[Severity.ERROR],
-        warning=counts[Severity.WARNING],
-        info=counts[Severity.INFO],
-        suppressed=sum(finding.suppressed is not None for finding in findings),
         clear=outcomes.clear,
         fired=outcomes.fired,
         not_evaluated=outcomes.not_evaluated,

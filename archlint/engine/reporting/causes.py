@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.places import Located, concrete_path, route_of
 from archlint.engine.findings.priority import by_urgency
-from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding
+from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding, Summary
 from archlint.engine.running.visiting import is_built_in
 from archlint.plugin import Broker, Call, Component, Consume, Element, Publish, Severity, Topic
 from archlint.production.identity import KUBERNETES
@@ -129,11 +129,18 @@ def distinct_findings(findings: Iterable[ReportedFinding]) -> tuple[ReportedFind
     return merge_repeats([finding for finding in findings if finding.suppressed is None])
 
 
-def count_by_severity(findings: Iterable[ReportedFinding]) -> Counter[Severity]:
-    """Return how many `distinct_findings` there are of each severity."""
+def recount_findings(summary: Summary, findings: Sequence[ReportedFinding]) -> Summary:
+    """Return the summary with the counts of these findings: the `distinct_findings` by severity, and the suppressed."""
     unsuppressed = [finding for finding in findings if finding.suppressed is None]
     distinct = _without_repeats(unsuppressed, _repeats_by_main_finding(unsuppressed))
-    return Counter(finding.severity for finding in distinct)
+    counts = Counter(finding.severity for finding in distinct)
+    return replace(
+        summary,
+        error=counts[Severity.ERROR],
+        warning=counts[Severity.WARNING],
+        info=counts[Severity.INFO],
+        suppressed=len(findings) - len(unsuppressed),
+    )
 
 
 def _repeats_by_main_finding(findings: Sequence[ReportedFinding]) -> _Repeats:

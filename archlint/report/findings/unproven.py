@@ -28,7 +28,7 @@ def with_unproven_joined(report: Report) -> Report:
             others.append(finding)
     if not by_owner:
         return report
-    from archlint.engine.acceptance.suppression import recount_findings
+    from archlint.engine.reporting.causes import recount_findings
 
     joined = [_join_findings(system, owner, findings) for (system, owner), findings in by_owner.items()]
     findings = tuple(sorted([*others, *joined], key=lambda finding: finding.order))
