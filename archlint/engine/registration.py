@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from types import ModuleType
 
+from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.engine.findings.results import Fault
 from archlint.engine.known_checks.plugins import (
     EntryPoint,
@@ -14,7 +15,7 @@ from archlint.engine.known_checks.plugins import (
     find_entry_points,
     load_modules,
 )
-from archlint.engine.known_checks.registry import Registry, reserved
+from archlint.engine.known_checks.registry import Registry
 from archlint.engine.running.deferral import deferred_checks
 from archlint.extension import Extension
 from archlint.files.files import Files
@@ -147,7 +148,7 @@ def _collect_definitions(
 def _refuse_clash(entry: EntryPoint, key: str, owner: EntryPoint | None, is_duplicate: bool) -> None:
     """Raise PluginError if the key is reserved, belongs to another plug-in, or is used twice in this plug-in."""
     kind = "block" if key.startswith("x-") else "check"
-    if reserved(key):
+    if key in MANIFEST_ERROR_NAMES:
         raise PluginError(entry, f"`{key}` belongs to archlint itself")
     if owner is not None:
         raise PluginError(entry, f"`{key}` is already a {kind} of {owner.label}")

@@ -7,8 +7,9 @@ import re
 from archlint.engine.acceptance.undecided import UnevaluatedPlaces
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.between_systems import may_affect_other_systems
+from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.engine.findings.results import Report, ReportedFinding
-from archlint.engine.known_checks.registry import MANIFEST_ERRORS, Registry
+from archlint.engine.known_checks.registry import Registry
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS, CHANGE_SUBJECTS
 from archlint.knowledge.catalogue import Catalogue
 from archlint.plugin import Check, Trait
@@ -18,7 +19,6 @@ from archlint.system.suppressions import Mistake
 
 _PREFIX = re.compile(r"[A-Z]{1,3}[0-9]{0,2}|ALL|.*\*.*")
 _LIMIT = re.compile(r"(?:([a-z0-9]+(?:-[a-z0-9]+)*)/)?([a-z0-9]+(?:_[a-z0-9]+)*)")
-_MANIFEST_ERROR_NAMES = frozenset(key for error in MANIFEST_ERRORS.values() for key in (error.code, error.name))
 _DOCUMENTED_LIMITS = ("hard", "quota", "recommended")
 _MAX_TEXT_LENGTH = 60
 
@@ -62,7 +62,7 @@ class Targets:
         """
         target = self._resolve(name)
         check = self._registry.find(target.code) if isinstance(target, Target) else None
-        if name in _MANIFEST_ERROR_NAMES or (check is not None and not _can_be_ignored(check)):
+        if name in MANIFEST_ERROR_NAMES or (check is not None and not _can_be_ignored(check)):
             waivable = check is not None and check.subject not in ACCEPTANCE_SUBJECTS
             remedy = f"Fix what `{name}` reports." + (" Or use a waiver." if waivable else "")
             return Mistake(f"`{name}` cannot be ignored", remedy, name)
@@ -75,7 +75,7 @@ class Targets:
         """
         target = self._resolve(name)
         check = self._registry.find(target.code) if isinstance(target, Target) else None
-        if name in _MANIFEST_ERROR_NAMES or (check is not None and check.subject in ACCEPTANCE_SUBJECTS):
+        if name in MANIFEST_ERROR_NAMES or (check is not None and check.subject in ACCEPTANCE_SUBJECTS):
             return Mistake(
                 f"`{name}` cannot be waived", f"Fix what `{name}` reports, and remove the waiver.", name, "check"
             )

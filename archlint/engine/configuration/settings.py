@@ -7,7 +7,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from archlint.engine.configuration.file import Mistake
 from archlint.engine.configuration.search import NO_CONFIGURATION, Configuration, Configurations, Stated
-from archlint.engine.known_checks.registry import MANIFEST_ERRORS, Registry
+from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
+from archlint.engine.known_checks.registry import Registry
 from archlint.engine.known_checks.selection import (
     ALL,
     Layer,
@@ -240,7 +241,7 @@ def _option_mistakes(configuration: Configuration, registry: Registry) -> Iterat
 
 def _unknown_check_message(name: str, registry: Registry) -> str:
     """Return the message for a name in the `checks` table that is no check."""
-    if any(name in (error.code, error.name) for error in MANIFEST_ERRORS.values()):
+    if name in MANIFEST_ERROR_NAMES:
         return f"`{name}` has no options"
     suggestion = registry.suggest(name)
     return f"no check `{name}`" + (f"; did you mean `{suggestion}`?" if suggestion else "")

@@ -205,3 +205,5 @@ Safe:
 MANIFEST_ERRORS: dict[str, ManifestError] = {
     code: ManifestError(code, name, page) for (code, name), page in _PAGES.items()
 }
+MANIFEST_ERROR_NAMES = tuple(key for error in MANIFEST_ERRORS.values() for key in (error.code, error.name))
+"""Their codes and slugs. No check may take one."""

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import partial
 
 from archlint.engine.findings.lazy_rows import LazyRows
-from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, ManifestError
+from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES, MANIFEST_ERRORS, ManifestError
 from archlint.engine.findings.results import Fault, Rule
 from archlint.engine.known_checks.plugins import EntryPoint
 from archlint.extension import Extension
@@ -85,17 +85,9 @@ class Registry:
             return f"{check.code}/{matches[0]}" if matches else check.code
         if owner := next((check for check in self.checks if key in check.rules), None):
             return f"{owner.code}/{key}"
-        names = [*self._by_key, *_RESERVED]
+        names = [*self._by_key, *MANIFEST_ERROR_NAMES]
         matches = get_close_matches(key, names, n=1) or get_close_matches(key.upper(), names, n=1)
         return matches[0] if matches else None
 
 
-def reserved(key: str) -> bool:
-    """Return whether a code or a slug belongs to one of the manifest errors (MAN001 to MAN006)."""
-    return key in _RESERVED
-
-
-_RESERVED = tuple(key for error in MANIFEST_ERRORS.values() for key in (error.code, error.name))
-
-
-__all__ = ["MANIFEST_ERRORS", "ManifestError", "Registry", "reserved"]
+__all__ = ["MANIFEST_ERRORS", "ManifestError", "Registry"]

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
+from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.engine.known_checks.registry import MANIFEST_ERRORS, Registry
 from archlint.files.errors import UsageError
 from archlint.plugin import Check
@@ -117,7 +118,7 @@ def selector_problem(selector: str, registry: Registry) -> str | None:
     codes = (*(check.code for check in registry.checks), *MANIFEST_ERRORS)
     if re.match(_PREFIX, selector) and any(code.startswith(selector) for code in codes):
         return None
-    if any(selector in (error.code, error.name) for error in MANIFEST_ERRORS.values()):
+    if selector in MANIFEST_ERROR_NAMES:
         return None  # known, and always on whatever is selected or ignored
     if registry.faults:
         failures = (

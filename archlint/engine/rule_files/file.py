@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.engine.known_checks.plugins import EntryPoint
-from archlint.engine.known_checks.registry import Registry, reserved
+from archlint.engine.known_checks.registry import Registry
 from archlint.engine.known_checks.schema_problems import JsonSchemaValidator
 from archlint.engine.rule_files.check import Template, check_of
 from archlint.engine.rule_files.expressions import Expression, ExpressionError, compile_expression
@@ -117,7 +118,7 @@ class _RuleReader:
         for key in ("code", "name"):
             value = rule[key]
             owner = self._registry.owners.get(value)
-            if reserved(value):
+            if value in MANIFEST_ERROR_NAMES:
                 self._note((*path, key), f"`{value}` belongs to archlint itself")
             elif value in self._seen:
                 line = self.document.spans.place_of(self._seen[value]).line
