@@ -46,9 +46,13 @@ def write_all(folder: Path) -> None:
     manifest.write_schemas(folder)
     report.write_schemas(folder)
     answers.write_schemas(folder)
-    rules.write_schemas(folder)
     # Of the checks that archlint brings: what else is installed here is no part of it.
-    configuration.write_schemas(folder, built_in_checks())
+    checks = built_in_checks()
+    endings: dict[manifest.Draft, str] = {"2020-12": "schema.json", "7": "draft-07.schema.json"}
+    for draft, ending in endings.items():
+        schemas = {"rules": rules.rules_schema(draft), "config": configuration.config_schema(checks, draft)}
+        for name, schema in schemas.items():
+            (folder / f"{name}.{ending}").write_text(report.as_text(schema), encoding="utf-8")
     others = {"technology": technology_schema(), "prices": prices_schema(), "requirements": requirements_schema()}
     others["libraries"] = libraries_schema()
     for name, schema in others.items():

@@ -17,7 +17,7 @@ Schema = dict[str, Any]
 Draft = Literal["2020-12", "7"]
 
 FILES: dict[Draft, str] = {"2020-12": "manifest.schema.json", "7": "manifest.draft-07.schema.json"}
-_METASCHEMA: dict[Draft, str] = {
+METASCHEMA: dict[Draft, str] = {
     "2020-12": "https://json-schema.org/draft/2020-12/schema",
     "7": "http://json-schema.org/draft-07/schema#",
 }
@@ -82,7 +82,7 @@ def _value_types() -> Iterator[tuple[str, Any]]:
 def _root_schema(sections: dict[str, Schema]) -> Schema:
     described = {key: {**schema, "description": SECTIONS[key].description} for key, schema in sections.items()}
     return {
-        "$schema": _METASCHEMA["2020-12"],
+        "$schema": METASCHEMA["2020-12"],
         "$id": "urn:archlint:manifest:1",
         "title": "archlint manifest",
         "description": "The architecture of one system: its components, what they promise and what was tested.",
@@ -237,7 +237,7 @@ def each_subschema(schema: Schema, change: Callable[[Schema], Schema]) -> Schema
 def as_draft_07(schema: Schema) -> Schema:
     """Return the schema in the keywords of draft-07, which most editors still use."""
     older = _with_draft_07_keywords(schema)
-    return {**older, "$schema": _METASCHEMA["7"], "$id": "urn:archlint:manifest:1:draft-07"}
+    return {**older, "$schema": METASCHEMA["7"], "$id": "urn:archlint:manifest:1:draft-07"}
 
 
 def _with_draft_07_keywords(schema: Schema) -> Schema:

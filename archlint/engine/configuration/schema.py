@@ -5,45 +5,31 @@ Only keywords that mean the same in draft 7 and in 2020-12 are used: the two fil
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterable
-from pathlib import Path
 from types import NoneType, UnionType
 from typing import Any, Literal, Union, get_args, get_origin
 
 from archlint.engine.configuration.keys import KEYS, Key, Schema
 from archlint.engine.configuration.options import SCALARS, default_of, option_name, option_types
+from archlint.manifest.schema import METASCHEMA, Draft
 from archlint.plugin import Check
 
-FILES = {"2020-12": "config.schema.json", "7": "config.draft-07.schema.json"}
-_METASCHEMA = {
-    "2020-12": "https://json-schema.org/draft/2020-12/schema",
-    "7": "http://json-schema.org/draft-07/schema#",
-}
 _JSON_TYPES = {bool: "boolean", int: "integer", float: "number", str: "string"}
 
 
-def config_schema(checks: Iterable[Check], draft: str = "2020-12") -> Schema:
+def config_schema(checks: Iterable[Check], draft: Draft = "2020-12") -> Schema:
     """Return the JSON Schema of archlint.toml, which is also that of `[tool.archlint]` in pyproject.toml.
 
     It describes the options of `checks` only. Plug-ins describe the options of their checks.
     """
     return {
-        "$schema": _METASCHEMA[draft],
+        "$schema": METASCHEMA[draft],
         "$id": "urn:archlint:config:1",
         "title": "archlint configuration",
         "type": "object",
         "additionalProperties": False,
         "properties": {key.name: _key_schema(key, checks) for key in KEYS},
     }
-
-
-def write_schemas(folder: Path, checks: Iterable[Check]) -> None:
-    """Write the configuration's JSON Schema into the folder, one file for each draft of JSON Schema."""
-    checks = tuple(checks)
-    for draft, name in FILES.items():
-        text = json.dumps(config_schema(checks, draft), indent=1, ensure_ascii=False) + "\n"
-        (folder / name).write_text(text, encoding="utf-8")
 
 
 def _key_schema(key: Key, checks: Iterable[Check]) -> Schema:

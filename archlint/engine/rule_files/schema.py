@@ -5,14 +5,11 @@ Only keywords that mean the same in draft 7 and in 2020-12 are used: the two fil
 
 from __future__ import annotations
 
-import json
-from pathlib import Path
 from typing import Any
 
 from archlint.engine.known_checks.documentation import EXAMPLES, SECTIONS
 from archlint.engine.rule_files.fields import SELECTABLE
 
-FILES = {"2020-12": "rules.schema.json", "7": "rules.draft-07.schema.json"}
 _METASCHEMA = {
     "2020-12": "https://json-schema.org/draft/2020-12/schema",
     "7": "http://json-schema.org/draft-07/schema#",
@@ -31,13 +28,6 @@ def rules_schema(draft: str = "2020-12") -> dict[str, Any]:
         "description": "Rules of an organisation, written without Python: `archlint check --rules FILE`.",
         **_object_schema({"rules": {"type": "array", "items": _RULE}}, "rules"),
     }
-
-
-def write_schemas(folder: Path) -> None:
-    """Write the JSON Schema of rule files into the folder, one file for each draft of JSON Schema."""
-    for draft, name in FILES.items():
-        text = json.dumps(rules_schema(draft), indent=1, ensure_ascii=False) + "\n"
-        (folder / name).write_text(text, encoding="utf-8")
 
 
 def _object_schema(properties: dict[str, Any], *required: str) -> dict[str, Any]:
