@@ -16,10 +16,11 @@ from archlint.engine.known_checks.selection import (
     rules_left_out,
     selected,
     selector_problem,
+    selector_weight,
 )
 from archlint.engine.running.profiles import PROFILES
 from archlint.files.errors import UsageError
-from archlint.plugin import Check, Options, Severity
+from archlint.plugin import Check, Options, Severity, given
 from archlint.records import dataclass, field
 
 DEFAULT_PROFILE = "standard"
@@ -106,7 +107,8 @@ class SettingsFinder:
         if id(configuration) not in self._verified:
             self._verified[id(configuration)] = configuration  # held, so that its id stays its own
             verify(configuration, self._registry)
-        ignored = ignores_of(configuration, self._settings_from.get(name, name))
+        entries = matching_ignores(configuration, self._settings_from.get(name, name))
+        ignored = tuple(selector for stated in entries for selector in stated.value)
         key = (id(configuration), ignored)
         if key not in self._cached_settings:
             self._cached_settings[key] = self._build_settings(configuration, ignored)
@@ -121,10 +123,8 @@ class SettingsFinder:
             checks=checks,
             left_out=rules_left_out(checks, layers),
             profile=self.command_line.profile or (profile.value if profile else DEFAULT_PROFILE),
-            options={} if configuration is NO_CONFIGURATION else _merge_options(configuration, self._registry),
-            severities={}
-            if configuration is NO_CONFIGURATION
-            else _configured_severities(configuration, self._registry),
+            options=_merge_options(configuration, self._registry),
+            severities=_configured_severities(configuration, self._registry),
         )
 
 
@@ -146,11 +146,6 @@ def layers_of(configuration: Configuration) -> list[Layer]:
             layer = Layer(extend_select=(*layer.select, *layer.extend_select), ignore=layer.ignore)
         layers.append(layer)
     return layers
-
-
-def ignores_of(configuration: Configuration, name: str) -> tuple[str, ...]:
-    """Return the selectors of all `per-file-ignores` whose pattern matches the named manifest."""
-    return tuple(selector for stated in matching_ignores(configuration, name) for selector in stated.value)
 
 
 def matching_ignores(configuration: Configuration, name: str) -> list[Stated]:
@@ -212,7 +207,7 @@ def _unknown_selectors(stated: Stated, registry: Registry) -> Iterator[Mistake]:
 
 def _fixed_severity_problem(selector: str, registry: Registry) -> str | None:
     """Return an error message if the selector matches only manifest errors, whose severity is fixed; else None."""
-    matches_check = any(best_selector_weight(check, (selector,)) is not None for check in registry.checks)
+    matches_check = any(selector_weight(check, selector) is not None for check in registry.checks)
     if matches_check or selector == ALL or registry.find_rule(selector):
         return None
     return f"`{selector}` is an error in the manifest itself, which has one severity"
@@ -248,7 +243,7 @@ def _unknown_check_message(name: str, registry: Registry) -> str:
 
 
 def _merge_options(configuration: Configuration, registry: Registry) -> dict[str, Options]:
-    """Return each check's options by code, merged from all files option by option.
+    """Return each check's options by code, merged from all files option by option. `verify` must have passed.
 
     Raises UsageError if the merged options are invalid together.
     """
@@ -256,7 +251,7 @@ def _merge_options(configuration: Configuration, registry: Registry) -> dict[str
     last_table: dict[str, Stated] = {}
     for file in configuration.files:
         for name, stated in Configuration((file,)).entries("checks").items():
-            code = _code_of(name, registry)
+            code = given(registry.find(name)).code
             values = {option.replace("-", "_"): value for option, value in stated.value.items()}
             merged[code] = {**merged.get(code, {}), **values}
             last_table[code] = stated
@@ -266,18 +261,11 @@ def _merge_options(configuration: Configuration, registry: Registry) -> dict[str
 
     options_by_code: dict[str, Options] = {}
     for code, values in merged.items():
-        check = registry.find(code)
-        options, mistakes = (None, []) if check is None else options_of(check, values)
+        options, mistakes = options_of(given(registry.find(code)), values)
         if options is None:
             raise last_table[code].error("; ".join(mistake.message for mistake in mistakes))
         options_by_code[code] = options
     return options_by_code
-
-
-def _code_of(name: str, registry: Registry) -> str:
-    """Return the code of the check with this code or slug, or the name itself if there is no such check."""
-    check = registry.find(name)
-    return check.code if check is not None else name
 
 
 def _configured_severities(configuration: Configuration, registry: Registry) -> dict[tuple[str, str], Severity]:
@@ -289,10 +277,8 @@ def _configured_severities(configuration: Configuration, registry: Registry) -> 
     severities: dict[tuple[str, str], Severity] = {}
     rules = ((check, rule) for check in registry.checks for rule in ("", *check.rules))
     for check, rule in rules if entries else ():
-        matching = [(weight, selector) for selector in entries
-                    if (weight := best_selector_weight(check, (selector,), rule)) is not None]  # fmt: skip
-        if matching:
-            longest = max(length for length, _ in matching)
-            selector = [selector for length, selector in matching if length == longest][-1]
-            severities[check.code, rule] = Severity[entries[selector].value.upper()]
+        longest = best_selector_weight(check, entries, rule)
+        for selector, stated in entries.items():
+            if longest is not None and selector_weight(check, selector, rule) == longest:
+                severities[check.code, rule] = Severity[stated.value.upper()]
     return severities

@@ -6,13 +6,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from archlint.engine.configuration.search import Configuration, Stated
-from archlint.engine.configuration.settings import (
-    DEFAULT_PROFILE,
-    CommandLine,
-    Settings,
-    SettingsFinder,
-    matching_ignores,
-)
+from archlint.engine.configuration.settings import DEFAULT_PROFILE, CommandLine, SettingsFinder, matching_ignores
 from archlint.engine.known_checks.selection import Layer
 
 Row = tuple[str, Any, str]
@@ -24,28 +18,21 @@ DEFAULT = "default"
 
 def settings_rows(names: Iterable[str], finder: SettingsFinder) -> list[tuple[list[str], list[Row]]]:
     """Return the named manifests in groups with the same settings and origins, each group with its rows."""
-    groups: list[tuple[list[str], list[Row]]] = []
-    by_settings: dict[tuple[int, int], list[str]] = {}
+    # The finder makes each Settings from one configuration, so the same object has the same origins.
+    groups: dict[int, list[str]] = {}
     for name in names:
-        settings, configuration = finder(name), finder.configuration_of(name)
-        key = id(settings), id(configuration)
-        if key not in by_settings:
-            by_settings[key] = []
-            groups.append(
-                (by_settings[key], list(_rows_for_manifest(name, settings, configuration, finder.command_line)))
-            )
-        by_settings[key].append(name)
-    return groups
+        groups.setdefault(id(finder(name)), []).append(name)
+    return [(group, list(_rows_for_manifest(group[0], finder))) for group in groups.values()]
 
 
-def _rows_for_manifest(
-    name: str, settings: Settings, configuration: Configuration, command_line: CommandLine
-) -> Iterator[Row]:
+def _rows_for_manifest(name: str, finder: SettingsFinder) -> Iterator[Row]:
     """Yield the key, value and origin of each setting of one manifest, then the checks that run."""
-    yield from _selection_rows(configuration, command_line.layer)
+    settings = finder(name)
+    configuration = finder.configuration_of(name)
+    yield from _selection_rows(configuration, finder.command_line.layer)
     for stated in matching_ignores(configuration, name):
         yield _row(stated)
-    yield _profile_row(configuration, command_line)
+    yield _profile_row(configuration, finder.command_line)
     for key in ("severity", "checks"):
         for stated in configuration.entries(key).values():
             yield from _leaf_rows(stated)

@@ -89,13 +89,13 @@ def best_selector_weight(check: Check, selectors: Iterable[str], rule: str = "")
     """Return the weight of the most specific selector that matches the check or rule, or None if none matches."""
     best: int | None = None
     for selector in selectors:
-        weight = _selector_weight(check, selector, rule)
+        weight = selector_weight(check, selector, rule)
         if weight is not None and (best is None or weight > best):
             best = weight
     return best
 
 
-def _selector_weight(check: Check, selector: str, rule: str) -> int | None:
+def selector_weight(check: Check, selector: str, rule: str = "") -> int | None:
     """Return how specific a matching selector is, or None if it does not match the check or the rule.
 
     `ALL` weighs 0, a prefix its length, a full code or slug more, and a rule the most.

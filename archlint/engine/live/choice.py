@@ -24,14 +24,9 @@ def configured_choice(configuration: Configuration) -> Choice:
         StatedRole(pattern, stated.value, configured_rules(os.path.realpath(stated.file.folder), [pattern]))
         for pattern, stated in configuration.entries("roles").items()
     )
-    names = _environments(env.value) if env else ()
+    # A name may be that of a folder: `shop/prod-us`.
+    names = tuple(dict.fromkeys(map(with_slashes, env.texts))) if env else ()
     environment = names[0] if names else None
     return Choice(
         environment, folders=located, roles=roles, configured_environment=environment, further_environments=names[1:]
     )
-
-
-def _environments(env: str | list[str]) -> tuple[str, ...]:
-    """Return the names in `env`, which is one string or a list, each once."""
-    names = [env] if isinstance(env, str) else env
-    return tuple(dict.fromkeys(map(with_slashes, names)))  # a name may be that of a folder: `shop/prod-us`
