@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from archlint.analysis.requests.graph import RequestGraph
 from archlint.engine.live.drafted_system import DraftedSystem
+from archlint.engine.live.joining import Joined
 from archlint.engine.live.links.revision import DraftedLinks
-from archlint.importers.importing import Imported
-from archlint.manifest.text.reader import Document
 from archlint.production.identity import Address
 from archlint.production.model import Impact
 from archlint.records import replace
@@ -14,13 +13,11 @@ from archlint.system.elements import NONE
 
 
 class Deployed:
-    """The production and the drafted system of one revision. `document` is the draft, joined with its manifest."""
+    """The production and the drafted system of one revision."""
 
-    def __init__(self, imported: Imported, document: Document) -> None:
-        self.data = document.data or {}
-        self.system = str(self.data["system"]["name"])
-        self.drafted = DraftedSystem(imported, document, self.system)
-        self.production = replace(imported.production, impact=self._impact, links=DraftedLinks(self.drafted))
+    def __init__(self, draft: Joined) -> None:
+        self.drafted = DraftedSystem(draft)
+        self.production = replace(draft.production, impact=self._impact, links=DraftedLinks(self.drafted))
 
     def _impact(self, address: Address) -> Impact:
         """Return the flows and components that depend on the resource at this address, and whether it has a backup."""

@@ -33,7 +33,7 @@ class Drafts:
 
         sites = dict(report.scope.sites)
         for draft in self.of.values():
-            sites[draft.finished.data["system"]["name"]] = site_of(draft)
+            sites[draft.system_name] = site_of(draft)
         return replace(report, scope=replace(report.scope, sites=sites))
 
     def add_coverage(self, report: Report, allow_empty: bool = False) -> Report:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import partial
 
 from archlint.analysis.analyses import Analyses
 from archlint.engine.acceptance.admission import Admits
@@ -17,7 +18,6 @@ from archlint.engine.live.joining import Joined
 from archlint.engine.live.module_calls import places_of_calls
 from archlint.engine.reporting.building import Checked
 from archlint.engine.request import Request
-from archlint.importers.drafting.data import Finished
 from archlint.importers.expanders.hcl import comments as of_hcl
 from archlint.importers.reading.comments import comments_of
 from archlint.knowledge.catalogue import Catalogue
@@ -76,13 +76,13 @@ class FileIgnores:
     ) -> Report:
         """Return the report with one file's ignore comments applied, and with the findings about these comments."""
         request, settings_of = self.request, self.settings_of
-        workspace = empty_system(self.draft.finished.data["system"]["name"], file.name)
+        workspace = empty_system(self.draft.system_name, file.name)
         systems = workspace.systems.values()
         catalogue = Catalogue(request.technologies)
         checks = all_checks([settings_of(file.name)])
         analyses = Analyses(workspace.systems, catalogue, request.today)
         checker = SystemChecker(systems, settings_of, analyses, request.check_timeout, self.registry.distributions)
-        line_of = _component_line_finder(file, self.draft.finished)
+        line_of = partial(_component_line, file, self.draft)
         texts = [CommentedText(system, file.text, file.lines, comments, paths.get, line_of) for system in systems]
         checked = Checked([], workspace, checks, request.today, settings_of=settings_of)
         targets = Targets(self.registry, catalogue, settings_of, self.system)
@@ -96,21 +96,16 @@ def comments_in(file: SourceFile) -> list[Comment]:
     return of_hcl.comments_of(file) if file.name.endswith(of_hcl.ENDINGS) else comments_of(file)
 
 
-def _component_line_finder(file: SourceFile, joined: Finished) -> Callable[[ReportedFinding], int | None]:
-    """Return a function that gives the line of this file that declares a finding's component, or None."""
-
-    def line_of(finding: ReportedFinding) -> int | None:
-        """Return the line that declares the finding's component, or None if it is not in this file."""
-        if finding.system != joined.data["system"]["name"]:
-            return None
-        try:
-            path = resolve(parse_route(finding.path)[:2], joined.data, absent=True)
-        except RouteError:
-            return None
-        origin = joined.origins.get(path) if len(path) > 1 else None
-        return origin.place.line if origin is not None and origin.file.name == file.name else None
-
-    return line_of
+def _component_line(file: SourceFile, draft: Joined, finding: ReportedFinding) -> int | None:
+    """Return the line that declares the finding's component, or None if it is not in this file."""
+    if finding.system != draft.system_name:
+        return None
+    try:
+        path = resolve(parse_route(finding.path)[:2], draft.finished.data, absent=True)
+    except RouteError:
+        return None
+    origin = draft.finished.origins.get(path) if len(path) > 1 else None
+    return origin.place.line if origin is not None and origin.file.name == file.name else None
 
 
 def _paths_by_line(file: SourceFile, places: Iterable[tuple[Path, Origin]]) -> dict[int, Path]:

@@ -44,6 +44,7 @@ class Joined:
         file_origins, assumed = imported.finished.origins, origins_of(draft)
         origins = {path: file_origins[source] for path, source in layers.drafted.items() if source in file_origins}
         self.finished = Finished(data, origins)
+        self.system_name: str = data["system"]["name"]
         drafted = {
             str(path[1]): str(draft_path[1])
             for path, draft_path in layers.drafted.items()

@@ -22,16 +22,14 @@ from archlint.engine.findings.results import (
 )
 from archlint.engine.known_checks.registry import Registry
 from archlint.engine.live.doubts import Doubts, doubt_notes, lower_if_guessed
+from archlint.engine.live.joining import Joined
 from archlint.engine.live.module_calls import ignorable_at_calls, moved_to_call
 from archlint.engine.live.remedies import Remedies, Subject, describe_key
 from archlint.engine.reporting.causes import recount_findings, source_line_cause
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
-from archlint.importers.drafting.data import Finished
-from archlint.importers.importing import Imported
 from archlint.importers.reading.excerpts import excerpt_of, excerpt_with_figure
 from archlint.manifest.routes import RouteError, format_route, parse_route, resolve
 from archlint.manifest.text.problems import Path, Place
-from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.plugin import Trait
 from archlint.production.identity import KUBERNETES, NOWHERE, Address
@@ -45,24 +43,17 @@ _NOWHERE = Place(1, 1, 1, 1)
 
 
 class Relocation:
-    """Moves findings from a joined document to the deployment files. Findings on a manifest's fields stay there.
+    """Moves findings from a joined document to the deployment files. Findings on a manifest's fields stay there."""
 
-    `joined` has the document's tree, and the origins of the parts that come from the files.
-    """
-
-    def __init__(
-        self,
-        imported: Imported,
-        document: Document,
-        joined: Finished,
-        is_written: bool,
-        registry: Registry,
-        settings_of: SettingsOf,
-    ) -> None:
-        assert document.layers is not None
-        self._imported, self._joined, self._is_written = imported, joined, is_written
-        self._name, self._data, self._in_draft = document.name, joined.data, document.layers.drafted
-        self._spans = document.spans
+    def __init__(self, draft: Joined, registry: Registry, settings_of: SettingsOf) -> None:
+        imported = draft.imported
+        self._imported = imported
+        self._joined = draft.finished
+        self._is_written = draft.is_written
+        self._name = draft.document.name
+        self._data = draft.finished.data
+        self._in_draft = draft.layers.drafted
+        self._spans = draft.document.spans
         self._codes = frozenset(check.code for check in registry.checks)
         self._settings_of = settings_of
         self._remedies = Remedies(imported.sources)

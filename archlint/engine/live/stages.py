@@ -35,11 +35,11 @@ class LiveSystem:
         self._settings_of = settings_of
         self._settings = settings_of(draft.document.name)
         self._registry = registry
-        self._now = Deployed(draft.imported, draft.document)
+        self._now = Deployed(draft)
 
     def check_files(self) -> Outcomes:
         """Run the checks of objects and resources, and in a comparison also the checks of changes."""
-        (system,) = empty_system(self._now.system, self._draft.document.name).systems.values()
+        (system,) = empty_system(self._draft.system_name, self._draft.document.name).systems.values()
         subjects = SubjectFinder(system, self._now, self._settings.checks)
         distributions = self._registry.distributions
         outcomes = Outcomes()
@@ -56,16 +56,14 @@ class LiveSystem:
         """Return the report with fingerprints by address for the findings of this system."""
         draft = self._draft
         named = draft.named if draft.is_written else None
-        return add_address_fingerprints(report, self._now.system, draft.addresses, named, draft.production)
+        return add_address_fingerprints(report, draft.system_name, draft.addresses, named, draft.production)
 
     def place(self, report: Report, file_outcomes: Outcomes) -> Report:
         """Return the report with each finding moved to the file that states its value, plus those of `check_files`."""
         draft = self._draft
         if draft.refusal and not file_outcomes.raised:
             raise UsageError(draft.refusal)
-        relocation = Relocation(
-            draft.imported, draft.document, draft.finished, draft.is_written, self._registry, self._settings_of
-        )
+        relocation = Relocation(draft, self._registry, self._settings_of)
         file_findings = _report_file_findings(file_outcomes.raised, relocation)
         report = add_outcomes(report, file_outcomes, self._settings.checks)
         report = relocation.report(self._without_subsumed(report, file_findings), file_findings)
@@ -80,8 +78,8 @@ class LiveSystem:
         The comments are added to `ignores`, under the name of the system.
         """
         draft = self._draft
-        system = systems.get(self._now.system)
-        seen = ignores[self._now.system] = []
+        system = systems.get(draft.system_name)
+        seen = ignores[draft.system_name] = []
         comments = FileIgnores(draft, self._request, self._registry, self._settings_of, admits, system, seen)
         return comments.applied(report)
 
@@ -95,7 +93,7 @@ class LiveSystem:
             older = draft_for(self._draft.manifest, replace(request, tree=request.before, allow_empty=True))
         except JoinError:
             return None
-        return Deployed(older.imported, older.document)
+        return Deployed(older)
 
     def _without_subsumed(self, report: Report, file_findings: Iterable[ReportedFinding]) -> Report:
         """Return the report with each finding hidden that a file finding on the same component subsumes."""
