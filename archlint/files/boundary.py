@@ -35,7 +35,7 @@ def repository_of(folder: str, tree: Tree = DISK) -> str | None:
         ancestor, child = os.path.dirname(ancestor), ancestor
         if ancestor == child:
             current_folder = os.path.realpath(os.getcwd())
-            return current_folder if _contains(current_folder, real) and not _contains_home(current_folder) else None
+            return current_folder if contains(current_folder, real) and not _contains_home(current_folder) else None
     return ancestor
 
 
@@ -72,8 +72,8 @@ def why_outside(path: str, root: str, tree: Tree = DISK) -> str | None:
         real = tree.real(path)
     except ValueError:  # a character that no name can have
         return "is no path"
-    if not _contains(root, real):
-        is_link = _contains(root, os.path.abspath(path)) or _contains(root, _location(path, tree))
+    if not contains(root, real):
+        is_link = contains(root, os.path.abspath(path)) or contains(root, _location(path, tree))
         return f"{'is a link that leads' if is_link else 'lies'} outside of {root}"
     if GIT in real[len(root) :].lower().split(os.sep):
         return f"lies in `{GIT}`, which is for git alone"
@@ -107,7 +107,7 @@ def repository_with(file: str, places: Iterable[str]) -> str | None:
     for place in places:
         root = root_of(place if os.path.isdir(place) else os.path.dirname(place))
         is_repository = os.path.exists(os.path.join(root, GIT)) or not _contains_home(root)
-        if is_repository and (_contains(root, _location(file)) or _contains(root, os.path.realpath(file))):
+        if is_repository and (contains(root, _location(file)) or contains(root, os.path.realpath(file))):
             return root
     return None
 
@@ -116,7 +116,7 @@ def _contains_home(folder: str) -> bool:
     """Return whether the folder is, or contains, the user's home folder."""
     # Such a folder is not a repository of strangers, unless it has a `.git`.
     home = os.path.expanduser("~")
-    return os.path.isabs(home) and _contains(folder, os.path.realpath(home))
+    return os.path.isabs(home) and contains(folder, os.path.realpath(home))
 
 
 def _location(path: str, tree: Tree = DISK) -> str:
@@ -125,6 +125,6 @@ def _location(path: str, tree: Tree = DISK) -> str:
     return os.path.join(tree.real(folder), name)
 
 
-def _contains(folder: str, path: str) -> bool:
+def contains(folder: str, path: str) -> bool:
     """Return whether `path` is `folder` or lies below it. Only the names are compared."""
     return path == folder or path.startswith(os.path.join(folder, ""))

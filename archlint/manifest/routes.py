@@ -294,7 +294,7 @@ def _are_all_keys(parts: Sequence[RouteStep]) -> bool:
     return all(part.name is not None and part.twin == 1 for part in parts)
 
 
-def _route_text(parts: Sequence[RouteStep]) -> str:
+def route_text(parts: Sequence[RouteStep]) -> str:
     text = ""
     for part in parts:
         text += f".{part}" if text and not part.bracketed else str(part)
@@ -303,7 +303,7 @@ def _route_text(parts: Sequence[RouteStep]) -> str:
 
 def _route_in_words(parts: Sequence[RouteStep], top: str = TOP_LEVEL) -> str:
     """Return the route in backticks, or `top` for an empty route."""
-    return f"`{_route_text(parts)}`" if parts else top
+    return f"`{route_text(parts)}`" if parts else top
 
 
 def _after_route_in_words(parts: Sequence[RouteStep]) -> str:

@@ -20,7 +20,7 @@ from archlint.engine.findings.results import EvidenceRow, Report, ReportedFindin
 from archlint.engine.findings.sites import Site
 from archlint.engine.running.worse import has_worsened
 from archlint.files.paths import with_slashes
-from archlint.manifest.routes import RouteError, RouteStep, parse_route
+from archlint.manifest.routes import RouteError, RouteStep, parse_route, route_text
 from archlint.records import dataclass
 from archlint.system.elements import System
 from archlint.system.suppressions import Mistake, Waiver
@@ -173,7 +173,4 @@ def _part_matches(part: RouteStep, step: RouteStep) -> bool:
 
 def _prefix_before_wildcard(route: Sequence[RouteStep]) -> str:
     """Return the route as text, up to its first `*`."""
-    text = ""
-    for part in takewhile(lambda part: not part.any, route):
-        text += f".{part}" if text and not part.bracketed else str(part)
-    return text
+    return route_text(list(takewhile(lambda part: not part.any, route)))

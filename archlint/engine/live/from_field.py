@@ -11,7 +11,7 @@ from archlint.engine.findings.manifest_errors import UNKNOWN_REFERENCE
 from archlint.engine.live.choice import configured_choice
 from archlint.engine.live.errors import JoinError
 from archlint.engine.request import Request
-from archlint.files.boundary import root_of, why_outside
+from archlint.files.boundary import contains, root_of, why_outside
 from archlint.files.discovery import STANDARD_INPUT
 from archlint.files.paths import with_slashes
 from archlint.files.tree import Tree
@@ -125,9 +125,9 @@ def empty_folder_problems(sources: Sequence[Asked], imported: Imported, tree: Tr
     ]  # that has no verdict, and says why
     for source in () if is_one_search else sources:
         names = imported.sources.values() if source.source == AUTO else [imported.sources.get(source.source, ())]
-        files = [os.path.join(tree.real(name), "") for name in chain(seen_files, *names)]
+        files = [tree.real(name) for name in chain(seen_files, *names)]
         for path in source.paths:
-            if tree.is_folder(path) and not any(file.startswith(os.path.join(tree.real(path), "")) for file in files):
+            if tree.is_folder(path) and not any(contains(tree.real(path), file) for file in files):
                 message = f"`{path}` of `from` has nothing for the source `{source.source}`"
                 yield Problem(
                     UNKNOWN_REFERENCE,

@@ -181,13 +181,10 @@ def _collapse_whitespace(text: str) -> str:
     return " ".join(text.split())
 
 
-_TYPE_NAMES: Mapping[type, str] = {bool: "bool", int: "int", float: "float", str: "str"}
-
-
 def _options_class(defaults: Mapping[str, Any]) -> type[Options]:
     """Return a dataclass with the rule's options and their defaults, like the one that any check declares."""
     if not defaults:
         return Options
-    annotations = {name: _TYPE_NAMES[type(value)] for name, value in defaults.items()}
+    annotations = {name: type(value).__name__ for name, value in defaults.items()}
     namespace = {"__annotations__": annotations, "__module__": __name__, **defaults}
     return dataclass(frozen=True, slots=True)(type("RuleOptions", (Options,), namespace))

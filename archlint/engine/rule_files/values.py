@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Any
 
 from archlint.analysis.load.instances import fewest, greatest, zones
-from archlint.analysis.values import Known, Unknown
+from archlint.analysis.values import Unknown, require
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.system.elements import Call, Component, Consume, Element, Flow, Outside, Publish, Topic
 
@@ -131,16 +131,9 @@ def _related_element(name: str, element: Element) -> Element | tuple[Component, 
     return element.entry if isinstance(element, Flow) else None
 
 
-def _value_or_raise(value: Known[Any] | Unknown) -> Any:
-    """Return the value inside a Known, or raise the Unknown."""
-    if isinstance(value, Unknown):
-        raise value
-    return value.value
-
-
 def _instances(component: Component, analyses: Analyses) -> Values:
     """Return the least and the most instances of a component. Raises Unknown if they are not known."""
-    return {"least": int(_value_or_raise(fewest(component))), "most": int(_value_or_raise(greatest(component)))}
+    return {"least": int(require(fewest(component))), "most": int(require(greatest(component)))}
 
 
 def _zones(component: Component, analyses: Analyses) -> list[str]:
@@ -153,7 +146,7 @@ def _zones(component: Component, analyses: Analyses) -> list[str]:
 
 def _peak(component: Component, analyses: Analyses) -> float:
     """Return the component's peak load in requests per second. Raises Unknown if it is not known."""
-    return float(_value_or_raise(analyses.load.requests(component)))
+    return float(require(analyses.load.requests(component)))
 
 
 _COMPUTED: dict[str, Callable[[Component, Analyses], Any]] = {

@@ -20,6 +20,7 @@ from archlint.manifest.origins import FigureOrigin, imported_origin, origins_of
 from archlint.manifest.routes import format_route
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import value_at
+from archlint.phrases import listed
 from archlint.plugin import ERROR, INFO, WARNING, Element, Evaluation, Finding, Related
 from archlint.records import replace
 
@@ -298,4 +299,4 @@ def _describe_assumptions(assumed: list[Figure], finding: Finding) -> str:
     ]
     if len(assumed) > _MAX_NAMED_FIGURES:
         phrases.append(f"{len(assumed) - _MAX_NAMED_FIGURES} more")
-    return " and ".join(filter(None, (", ".join(phrases[:-1]), phrases[-1])))
+    return listed(phrases)

@@ -13,6 +13,7 @@ from typing import Any
 from archlint.manifest.fast_path.specs import Spec
 from archlint.manifest.manifest import Manifest
 from archlint.manifest.text.reader import Document
+from archlint.manifest.text.tree import ABSENT
 from archlint.production.model import Production
 from archlint.production.objects import Object, Objects
 from archlint.production.parts import Part
@@ -133,8 +134,5 @@ def _describe_change(saved: _Saved) -> str:
 
 def _describe_changed_keys(before: dict[Any, Any], after: dict[Any, Any]) -> str:
     """Return the keys whose values differ, in backticks, or "its order" if only the order differs."""
-    names = [key for key in {**before, **after} if before.get(key, _ABSENT) is not after.get(key, _ABSENT)]
+    names = [key for key in {**before, **after} if before.get(key, ABSENT) is not after.get(key, ABSENT)]
     return ", ".join(f"`{name}`" for name in names) or "its order"
-
-
-_ABSENT = object()

@@ -10,7 +10,7 @@ from pathlib import Path
 from archlint.engine.configuration.search import Configurations
 from archlint.engine.findings.other_systems import Unread
 from archlint.engine.request import Request
-from archlint.files.boundary import why_outside
+from archlint.files.boundary import contains, why_outside
 from archlint.files.discovery import Source, discover, is_manifest, read_source
 from archlint.files.errors import UsageError
 from archlint.files.gitignore import Rules, parse
@@ -58,14 +58,10 @@ def exclusions(paths: Iterable[OtherPath], request: Request) -> Iterator[Rules]:
     if request.force_exclude:  # pre-commit has named the files, and not the user
         places = [os.getcwd()]
     for other in paths:
-        if _contains(other.named_in, other.path) and not any(_contains(other.path, place) for place in places):
+        if contains(other.named_in, other.path) and not any(contains(other.path, place) for place in places):
             folder, name = os.path.split(other.path)
             if other.path != other.named_in:
                 yield Rules(folder, parse(["/" + re.sub(r"([\\*?\[ ])", r"\\\1", name)]))
-
-
-def _contains(folder: str, path: str) -> bool:
-    return os.path.join(path, "").startswith(os.path.join(folder, ""))
 
 
 def manifests_in(other: OtherPath) -> list[Source] | Unread:
