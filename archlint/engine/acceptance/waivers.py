@@ -34,11 +34,8 @@ class _WaiverScope:
     target: Target
     standing: Standing
     site: Site
-    route: tuple[RouteStep, ...] = ()
-
-    @property
-    def reach(self) -> Reach:
-        return _reach_of(self.waiver)
+    reach: Reach
+    route: tuple[RouteStep, ...]
 
     @property
     def is_shared(self) -> bool:
@@ -124,7 +121,7 @@ class Waivers:
         waiver.mistake = next((parsed for parsed in (target, route) if isinstance(parsed, Mistake)), None)
         spec, system = waiver.spec, waiver.system
         site = self._sites[system.name]
-        reach = _reach_of(waiver)
+        reach = Reach(productions=tuple(map(with_slashes, spec.productions or ())))
         waiver.unknown_productions = tuple(name for name in reach.productions if is_unknown_production(name, site))
         if isinstance(target, Target) and not isinstance(route, Mistake):
             exact = EXACT if len(route) > 1 and not any(part.any for part in route) else ""
@@ -132,7 +129,7 @@ class Waivers:
             is_here = reach.covers(site)
             terms = (spec.path, target, spec.until, spec.at, is_here, bool(spec.productions))
             standing = self._admits(("waiver", system.name, *map(str, terms), exact))
-            self._scopes.setdefault(system.name, []).append(_WaiverScope(waiver, target, standing, site, route))
+            self._scopes.setdefault(system.name, []).append(_WaiverScope(waiver, target, standing, site, reach, route))
         return waiver
 
 
@@ -140,10 +137,6 @@ def waiver_as_suppression(waiver: Waiver, *, is_new: bool = False, shared_in: st
     """Return how a waiver that holds suppresses a finding."""
     spec = waiver.spec
     return Suppressed("waiver", spec.reason, str(spec.until), is_new, spec.at, shared_in, spec.owner or "")
-
-
-def _reach_of(waiver: Waiver) -> Reach:
-    return Reach(productions=tuple(map(with_slashes, waiver.spec.productions or ())))
 
 
 def _parse_waiver_route(waiver: Waiver) -> tuple[RouteStep, ...] | Mistake:

@@ -27,11 +27,12 @@ def stake_of(answer: OrdinaryAnswer, finding: Finding, path: Path, analyses: Ana
     system = finding.at.system
     name = label_at(system, path)
     target = target_at(system, path)
+    threshold = threshold_of(answer, finding) if "{threshold}" in answer.stake else None
     words = {
         "name": name,
         "target": target,
         "subject": _subject_label(finding.at),
-        "threshold": _threshold_text(answer, finding) if "{threshold}" in answer.stake else "",
+        "threshold": "" if threshold is None else show(threshold, unit_of(answer.value)),
         "flows": _stopped_flows(finding, path, analyses) if "{flows}" in answer.stake else "",
     }
     if any(f"{{{key}}}" in answer.stake and not text for key, text in words.items()):
@@ -41,11 +42,9 @@ def stake_of(answer: OrdinaryAnswer, finding: Finding, path: Path, analyses: Ana
     if finding.unstated == "idempotency" != answer.field:
         # Else a true answer alone would give a warning for a write that is safe.
         sentence += " If that write is safe to repeat, state its `idempotency` too."
-    if not words["threshold"]:
-        return Stake(sentence)
     if answer.stake.startswith("Below"):
-        return Stake(sentence, least=threshold_of(answer, finding))
-    return Stake(sentence, most=threshold_of(answer, finding))
+        return Stake(sentence, least=threshold)
+    return Stake(sentence, most=threshold)
 
 
 def threshold_of(answer: OrdinaryAnswer, finding: Finding) -> float | None:
@@ -63,13 +62,6 @@ def threshold_of(answer: OrdinaryAnswer, finding: Finding) -> float | None:
 
 def _is_duration(value: str) -> bool:
     return value[0].isdigit() and unit_of(value) == "s"
-
-
-def _threshold_text(answer: OrdinaryAnswer, finding: Finding) -> str:
-    threshold = threshold_of(answer, finding)
-    if threshold is None:
-        return ""
-    return show(threshold, unit_of(answer.value))
 
 
 def _subject_label(element: Element) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, overload
 
@@ -24,7 +24,7 @@ from archlint.engine.findings.results import (
     Rule,
     Summary,
 )
-from archlint.engine.findings.scope import Scope
+from archlint.engine.findings.scope import Scope, Unevaluated
 from archlint.engine.findings.sites import Site
 from archlint.engine.known_checks.registry import MANIFEST_ERRORS, ManifestError
 from archlint.engine.reporting.alternatives import alternatives_of, has_built_in_fixes
@@ -94,7 +94,7 @@ def build_report(checked: Checked, outcomes: Outcomes, faults: Iterable[Fault] =
     )
     return Report(
         findings=findings,
-        not_evaluated=tuple(_not_evaluated(outcomes, {check.code: check.name for check in checked.checks})),
+        not_evaluated=tuple(_not_evaluated(outcomes.unknown, checked.checks)),
         summary=recount_findings(_count_work(checked, outcomes), findings),
         today=checked.today,
         assumptions=assumptions,
@@ -391,14 +391,12 @@ def _with_file_identity(finding: ReportedFinding, subject: FileSubject, ordinal:
 
 def add_outcomes(report: Report, outcomes: Outcomes, checks: Iterable[Check]) -> Report:
     """Add the counts, faults and unevaluated subjects of a later run of checks to the report, but not its findings."""
-    unevaluated = dict(report.scope.unevaluated)
-    later = Outcomes()
-    for group, elements in outcomes.unknown.items():
-        later.unknown[group] = [*unevaluated.get(group, ()), *elements]
-    groups = [group for group in report.not_evaluated if (group.code, group.needs) not in later.unknown]
-    groups += _not_evaluated(later, {check.code: check.name for check in checks})
+    earlier = report.scope.unevaluated
+    grown = {group: [*earlier.get(group, ()), *elements] for group, elements in outcomes.unknown.items()}
+    unevaluated = {**earlier, **grown}
+    groups = [group for group in report.not_evaluated if (group.code, group.needs) not in grown]
+    groups += _not_evaluated(grown, checks)
     summary = report.summary
-    unevaluated.update(later.unknown)
     return replace(
         report,
         not_evaluated=tuple(sorted(groups, key=lambda group: (group.code, group.needs))),
@@ -454,13 +452,11 @@ def _with_subject(related: Related) -> str:
     return f"{element.label if isinstance(element, Call) else name}: {related.message}"
 
 
-def _not_evaluated(outcomes: Outcomes, names: Mapping[str, str]) -> list[NotEvaluated]:
-    """Return one entry for each check and set of missing fields, sorted. `names` gives a check's slug by its code."""
-    groups = [
-        NotEvaluated(code, names[code], fields, len(elements), _LazyRoutes(elements))
-        for (code, fields), elements in outcomes.unknown.items()
-    ]
-    return sorted(groups, key=lambda group: (group.code, group.needs))
+def _not_evaluated(unevaluated: Unevaluated, checks: Iterable[Check]) -> Iterator[NotEvaluated]:
+    """Yield one entry for each check and set of missing fields, sorted by these."""
+    names = {check.code: check.name for check in checks}
+    for (code, fields), elements in sorted(unevaluated.items()):
+        yield NotEvaluated(code, names[code], fields, len(elements), _LazyRoutes(elements))
 
 
 class _LazyRoutes(Sequence[str]):
