@@ -114,8 +114,7 @@ def _build_registry(
 @cache
 def _load_built_in_checks(entry: EntryPoint, deferred: bool) -> PluginContents:
     """Return the built-in checks. They are cached, because the test kit asks for a registry for each manifest."""
-    checks = deferred_checks(entry) if deferred else None
-    return PluginContents(checks) if checks else _load_plugin(entry, _NO_OWNERS)
+    return PluginContents(deferred_checks()) if deferred else _load_plugin(entry, _NO_OWNERS)
 
 
 def _load_plugin(entry: EntryPoint, owners: Mapping[str, EntryPoint]) -> PluginContents:

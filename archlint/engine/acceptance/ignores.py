@@ -16,7 +16,6 @@ from archlint.engine.acceptance.admission import (
     PLACEHOLDER,
     Admits,
     Standing,
-    admit_all,
     not_counted_row,
 )
 from archlint.engine.acceptance.reach import is_shared
@@ -108,7 +107,7 @@ class Ignores:
     """The ignores of a run, as a Suppressor. Only those that `admits` allows count."""
 
     def __init__(
-        self, texts: Iterable[CommentedText], targets: Targets, sites: Mapping[str, Site], admits: Admits = admit_all
+        self, texts: Iterable[CommentedText], targets: Targets, sites: Mapping[str, Site], admits: Admits
     ) -> None:
         """Parse the comments of each text, and store them as the `ignores` of its system."""
         self._sites = sites

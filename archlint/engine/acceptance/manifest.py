@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
-from archlint.engine.acceptance.admission import Admits, admit_all
+from archlint.engine.acceptance.admission import Admits
 from archlint.engine.acceptance.ignores import CommentedText, Ignores, commented_manifest
 from archlint.engine.acceptance.suppression import suppressed, with_findings
 from archlint.engine.acceptance.targets import Targets
@@ -20,7 +20,7 @@ RunChecks = Callable[[Sequence[Check]], Outcomes]
 
 
 def apply_ignores_and_waivers(
-    report: Report, checked: Checked, targets: Targets, run_checks: RunChecks, admits: Admits = admit_all
+    report: Report, checked: Checked, targets: Targets, run_checks: RunChecks, admits: Admits
 ) -> Report:
     """Return the report with the manifests' ignores and waivers applied, and with the findings about them.
 

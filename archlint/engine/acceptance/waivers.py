@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile
 
 from archlint.engine.acceptance.accepted import exposure_text
-from archlint.engine.acceptance.admission import COUNTING_STANDINGS, EXACT, Admits, Standing, admit_all, not_counted_row
+from archlint.engine.acceptance.admission import COUNTING_STANDINGS, EXACT, Admits, Standing, not_counted_row
 from archlint.engine.acceptance.reach import Reach, is_unknown_production
 from archlint.engine.acceptance.suppression import deciding_suppression
 from archlint.engine.acceptance.targets import Target, Targets
@@ -65,7 +65,7 @@ class Waivers:
         targets: Targets,
         today: datetime.date,
         sites: Mapping[str, Site],
-        admits: Admits = admit_all,
+        admits: Admits,
     ) -> None:
         """Read the waivers of each manifest, and store them as the `waivers` of its system."""
         self._targets = targets

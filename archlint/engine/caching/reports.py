@@ -325,12 +325,10 @@ def _file_reads(drafts: Mapping[str, Joined]) -> dict[Read, object]:
 
 
 def _texts_in(entry: object) -> Iterator[str]:
-    """Yield all strings in nested lists, tuples and dicts, including the keys."""
+    """Yield all strings in the nested lists that `to_json_data` returns."""
     pending = [entry]
     for value in pending:
         if isinstance(value, str):
             yield value
-        elif isinstance(value, list | tuple):
+        elif isinstance(value, list):
             pending += value
-        elif isinstance(value, dict):
-            pending += value.items()

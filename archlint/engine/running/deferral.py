@@ -8,9 +8,7 @@ from __future__ import annotations
 from importlib import import_module
 from typing import Any
 
-from archlint.engine.known_checks.plugins import EntryPoint
 from archlint.plugin import Check, Rise, Severity, Trait
-from archlint.version import BUILT_IN
 
 INDEX = "archlint.checks.index"
 
@@ -44,10 +42,8 @@ def load_check(check: Check) -> Check:
     return check.function.check() if isinstance(check.function, Deferred) else check
 
 
-def deferred_checks(entry: EntryPoint) -> dict[str, Check]:
-    """Return the built-in checks by code, without importing their modules. Return {} for a plug-in."""
-    if entry.distribution != BUILT_IN:
-        return {}
+def deferred_checks() -> dict[str, Check]:
+    """Return the built-in checks by code, without importing their modules."""
     return {check.code: check for check in map(_check_from_index_row, import_module(INDEX).CHECKS)}
 
 
