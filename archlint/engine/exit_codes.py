@@ -20,7 +20,8 @@ def exit_code(report: Report, fail_on: str = "error") -> int:
     It is 2 for a failed plug-in or no verdict, 3 for a failed check, 1 for a broken file or failing findings, else 0.
     Objects without any component, such as Services alone, can fail by their findings. They cannot pass.
     """
-    fault_kinds, fails = {fault.kind for fault in report.faults}, _has_failing_finding(report, fail_on)
+    fault_kinds = {fault.kind for fault in report.faults}
+    fails = any(fails_run(finding, fail_on) for finding in report.findings)
     has_only_objects = report.drafted and not (report.inventory and report.inventory.is_unread)
     if "plug-in" in fault_kinds or (report.gaps and not (fails and has_only_objects)):
         return USAGE
@@ -32,10 +33,6 @@ def exit_code(report: Report, fail_on: str = "error") -> int:
 def fails_as_not_judged(report: Report, fail_on: str) -> bool:
     """Return whether the run must fail because changed deployment files were not compared with their old state."""
     return bool(report.since and report.since.fails_if_not_judged and report.not_judged) and fail_on != "never"
-
-
-def _has_failing_finding(report: Report, fail_on: str) -> bool:
-    return any(fails_run(finding, fail_on) for finding in report.findings)
 
 
 def fails_run(finding: ReportedFinding, fail_on: str) -> bool:

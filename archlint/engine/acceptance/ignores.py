@@ -75,18 +75,19 @@ class CommentedText:
     lines: Lines
     comments: Sequence[Comment]
     path_on: Callable[[int], Path | None]
-    component_line: Callable[[ReportedFinding], int | None] | None = None
-    """Returns the line that declares the component of a finding in another file. An ignore there acts on it too."""
-    field_line: Callable[[ReportedFinding], int | None] | None = None
-    """The same for the line on which a live manifest states the finding's field, or the call that has the field."""
+    line_finders: Sequence[Callable[[ReportedFinding], int | None]]
+    """Each returns a line of this text at which an ignore also acts on a finding in another file.
+
+    That is the line of the finding's component, or the one on which a live manifest states its field or its call.
+    """
 
 
 def commented_manifest(system: System) -> CommentedText:
     """Return the text of a system's manifest with its archlint comments."""
     document = system.document
-    line_finders = (partial(manifest_line, document, depth) for depth in (2, None)) if system.drafted else ()
+    line_finders = [partial(manifest_line, document, depth) for depth in (2, None)] if system.drafted else []
     return CommentedText(
-        system, document.text, document.spans.lines, directives(document), document.spans.path_on, *line_finders
+        system, document.text, document.spans.lines, directives(document), document.spans.path_on, line_finders
     )
 
 
@@ -114,10 +115,9 @@ class Ignores:
         self._targets = targets
         self._admits = admits
         self._names_by_line: dict[tuple[str, int | None], list[_IgnoredName]] = {}
-        self._component_lines: list[tuple[str, Callable[[ReportedFinding], int | None]]] = []
+        self._line_finders: list[tuple[str, Callable[[ReportedFinding], int | None]]] = []
         for text in texts:
-            line_finders = filter(None, (text.component_line, text.field_line))
-            self._component_lines += [(text.system.document.name, find_line) for find_line in line_finders]
+            self._line_finders += [(text.system.document.name, find_line) for find_line in text.line_finders]
             text.system.ignores = [self._register_comment(text, comment) for comment in text.comments]
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
@@ -147,7 +147,7 @@ class Ignores:
         """Return the ignored names that match the finding, on its line or on another line that acts on it."""
         places = [
             (finding.file, finding.place.line),
-            *((file, find_line(finding)) for file, find_line in self._component_lines),
+            *((file, find_line(finding)) for file, find_line in self._line_finders),
         ]
         places += [place for place in finding.ignorable_at if place not in places]
         acting = (acting for place in places if place[1] is not None for acting in self._names_by_line.get(place, ()))

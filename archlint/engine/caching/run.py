@@ -231,9 +231,8 @@ class _Run:
         if self._request.rules:  # a rule can follow any chain of callers and targets
             return [full_neighbourhood(count)] * count
         outlines = [self.store and self.store.get(key) for key in self._file_keys]
-        files = {
-            index: self._load_file(index) for index, data in enumerate(outlines) if data is None
-        }  # workers pass no texts back
+        # Loaded here, because workers pass no texts back.
+        files = {index: self._load_file(index) for index, data in enumerate(outlines) if data is None}
         if files:
             new_outlines = workers.spread(
                 lambda share: [self._outline(index) for index in share], self.shares(list(files))

@@ -83,7 +83,7 @@ class FileIgnores:
         analyses = Analyses(workspace.systems, catalogue, request.today)
         checker = SystemChecker(systems, settings_of, analyses, request.check_timeout, self.registry.distributions)
         line_of = partial(_component_line, file, self.draft)
-        texts = [CommentedText(system, file.text, file.lines, comments, paths.get, line_of) for system in systems]
+        texts = [CommentedText(system, file.text, file.lines, comments, paths.get, [line_of]) for system in systems]
         checked = Checked([], workspace, checks, request.today, settings_of=settings_of)
         targets = Targets(self.registry, catalogue, settings_of, self.system)
         report = apply_ignores(report, checked, texts, targets, checker.run, self.admits)
