@@ -79,13 +79,9 @@ class Targets:
             return Mistake(
                 f"`{name}` cannot be waived", f"Fix what `{name}` reports, and remove the waiver.", name, "check"
             )
-        return (
-            target._replace(field="check")
-            if isinstance(target, Mistake)
-            else None
-            if _is_check_of_changes(check)
-            else target
-        )
+        if isinstance(target, Mistake):
+            return target._replace(field="check")
+        return None if _is_check_of_changes(check) else target
 
     def decided(self, target: Target, system: System, route: str, report: Report) -> bool:
         """Return whether the run would have reported the target's finding at or below the route, if there were one.

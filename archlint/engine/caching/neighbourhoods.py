@@ -288,9 +288,8 @@ class _SharedFacts:
         seen_systems: set[str | None] = set()
         for index, outline in enumerate(outlines):
             for name, fact in outline.facts:
-                if (
-                    outline.system not in seen_systems or fact == CREDENTIALS
-                ):  # a second system of one name is not linked
+                # A second system of one name is not linked.
+                if outline.system not in seen_systems or fact == CREDENTIALS:
                     self._stated[name].append((fact, index))
             seen_systems.add(outline.system)
         self._cached_witnesses = cache(self._witnesses_and_digest)

@@ -207,10 +207,8 @@ def _links(system: System, sound: bool) -> Iterator[Link]:
             )
             yield Link(_qualified_name(flow.entry), tuple(map(_qualified_name, flow.through)), False)
     if not sound or system.manifest.shadow or any(name in system.outside for name in _named_without_edge(system)):
-        whole_system, members = (
-            f"{system.name}/{WHOLE_SYSTEM}",
-            (*map(_qualified_name, system.components.values()), *system.outside),
-        )
+        whole_system = f"{system.name}/{WHOLE_SYSTEM}"
+        members = (*map(_qualified_name, system.components.values()), *system.outside)
         yield Link(whole_system, members, False)
         yield from (Link(member, (whole_system,), False) for member in members)
 
@@ -224,11 +222,9 @@ def _message_links(system: System) -> Iterator[Link]:
         publisher, topic = _qualified_name(publish.publisher), _qualified_topic(publish)
         yield from (Link(publisher, (topic,), True), Link(publisher, (_broker_of_topic(topic),), False))
     for consume in system.consumes:
-        consumer, topic, group = (
-            _qualified_name(consume.consumer),
-            _qualified_topic(consume),
-            _consumer_group_name(consume),
-        )
+        consumer = _qualified_name(consume.consumer)
+        topic = _qualified_topic(consume)
+        group = _consumer_group_name(consume)
         yield from (Link(topic, (consumer,), True), Link(consumer, (_broker_of_topic(topic), group), True))
         yield Link(group, (consumer,), True)
         if (dead_letter := consume.spec.dead_letter) is not None and dead_letter in system.outside:

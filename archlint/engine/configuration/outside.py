@@ -24,13 +24,11 @@ def places_outside(file: ConfigurationFile) -> Iterator[Mistake]:
         return
     for key in KEYS:
         for path, key_or_value, text in _strings_in(key, file.data.get(key.name)) if key.names else ():
-            place = (
-                _escaping_path(text)
-                if key.names == "pattern"
-                else _report_file(text)
-                if key.names == "report"
-                else text
-            )
+            place: str | None = text
+            if key.names == "pattern":
+                place = _escaping_path(text)
+            elif key.names == "report":
+                place = _report_file(text)
             reason = None if place is None else why_outside(file.located(place), file.root)
             if reason is not None:
                 yield Mistake(path, f"`{key.name}` names `{text}`, which {reason}; {_HINT}", key_or_value)

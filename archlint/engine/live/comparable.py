@@ -99,10 +99,8 @@ def _path_at_revision(path: str, revision: Revision) -> str | None:
     if revision.holds(path):
         return path
     # A folder that has moved: most deleted files have the same place in it as the new ones have in this one.
-    folder, deleted = (
-        revision.now.real(path),
-        [changed for changed in revision.changed if not revision.now.has(changed)],
-    )
+    folder = revision.now.real(path)
+    deleted = [changed for changed in revision.changed if not revision.now.has(changed)]
     inner_paths = {
         changed[len(folder) :] for changed in revision.changed if changed.startswith(os.path.join(folder, ""))
     }

@@ -345,11 +345,10 @@ class Relocation:
         """Return the route with the names of the draft in place of the manifest's, or "" if it is not drafted."""
         path = self._path_of(route)
         drafted_prefix = next((path[:end] for end in range(len(path), 0, -1) if path[:end] in self._in_draft), ())
-        return (
-            format_route((*self._in_draft[drafted_prefix], *path[len(drafted_prefix) :]), self._imported.finished.data)
-            if drafted_prefix
-            else ""
-        )
+        if not drafted_prefix:
+            return ""
+        drafted_path = (*self._in_draft[drafted_prefix], *path[len(drafted_prefix) :])
+        return format_route(drafted_path, self._imported.finished.data)
 
     def _relocate_related_places(self, finding: ReportedFinding) -> ReportedFinding:
         return replace(finding, related=tuple(filter(None, map(self._relocate_related, finding.related))))

@@ -42,10 +42,8 @@ class DraftValues:
 
     def is_same(self, written: Path, source: Path) -> bool:
         """Return whether the manifest's value at `written` means the same as the draft's value at `source`."""
-        manifest_value, drafted = (
-            _validated_value_at(self._manifests[0], written),
-            _validated_value_at(self._manifests[1], source),
-        )
+        manifest_value = _validated_value_at(self._manifests[0], written)
+        drafted = _validated_value_at(self._manifests[1], source)
         if manifest_value is None or drafted is None:
             return False
         return equal(manifest_value, drafted, str(written[-1])) or (

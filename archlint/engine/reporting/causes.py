@@ -232,8 +232,6 @@ def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> 
 def _join_first_few(texts: list[str], separator: str) -> str:
     """Join the texts. If there are many, join the first few and add "and N more"."""
     omitted_count = len(texts) - MAX_NAMED_REPEATS
-    return (
-        separator.join(texts)
-        if omitted_count <= 1
-        else f"{separator.join(texts[:MAX_NAMED_REPEATS])}{separator.strip(', ')} and {omitted_count:,} more"
-    )
+    if omitted_count <= 1:
+        return separator.join(texts)
+    return f"{separator.join(texts[:MAX_NAMED_REPEATS])}{separator.strip(', ')} and {omitted_count:,} more"

@@ -78,13 +78,9 @@ def _cap_at_warning(raised: Raised) -> Raised:
 def _weigh_draft_finding(raised: Raised, analyses: Analyses) -> Raised:
     """Return a draft's finding with a lower severity if it is about an unstated setting or control."""
     unstated = raised.finding.unstated
-    return (
-        _assume_default_setting(raised)
-        if unstated.startswith("settings.")
-        else _weigh_unstated_control(raised, analyses)
-        if unstated
-        else raised
-    )
+    if unstated.startswith("settings."):
+        return _assume_default_setting(raised)
+    return _weigh_unstated_control(raised, analyses) if unstated else raised
 
 
 def _assume_default_setting(raised: Raised) -> Raised:

@@ -182,12 +182,10 @@ class Visit:
             self._note_failure(applicable.failure)
             subjects = applicable.subjects
             if irrelevant:
-                irrelevant_subjects, uncounted = (
-                    [subject for subject in subjects if subject.system in irrelevant],
-                    Outcomes(),
-                )
+                irrelevant_subjects = [subject for subject in subjects if subject.system in irrelevant]
                 subjects = [subject for subject in subjects if subject.system not in irrelevant]
                 if irrelevant_subjects and not missing:
+                    uncounted = Outcomes()
                     self._call_on_subjects(irrelevant_subjects, uncounted)
                     self.outcomes.raised.extend(uncounted.raised)
             if missing and subjects:
