@@ -129,6 +129,11 @@ class Request:
         """Return whether `--set` or `--scale-load` replaces what the manifests state."""
         return bool(self.overrides) or self.scale_load is not None
 
+    @property
+    def is_older_side(self) -> bool:
+        """Return whether the request reads the older revision of a comparison."""
+        return self.revision is not None and self.tree is self.revision.tree
+
 
 def with_files(request: Request, files: FromFiles) -> Request:
     """Return the request changed to read these deployment files in place of manifests."""

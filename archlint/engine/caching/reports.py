@@ -169,7 +169,7 @@ class ReportCache:
         checked = _CheckedSide(
             self._check_side(settings_of, self._registry, sources, request, record_admission), names, standings
         )
-        if self._key and _is_older(request) and self._key_of(sources, request) == self._key:
+        if self._key and request.is_older_side and self._key_of(sources, request) == self._key:
             self._older = checked
         return checked
 
@@ -272,7 +272,7 @@ class ReportCache:
         The run that let that revision pass has cached it. The side is still drafted, because the checks of changes need
         the drafts.
         """
-        if not _is_older(request) or not (key := self._key_of(sources, request)):
+        if not request.is_older_side or not (key := self._key_of(sources, request)):
             return None
         drafts, reads = _draft_live_manifests(sources, request), Recording(request.tree)
         reads.answers = _file_reads(drafts)
@@ -306,11 +306,6 @@ class ReportCache:
             source_errors=cached.source_errors,
             uncompared_ceilings=cached.uncompared_ceilings, missing_fields=cached.missing_fields,
         )  # fmt: skip
-
-
-def _is_older(request: Request) -> bool:
-    """Return whether the request is for the older side of a comparison."""
-    return request.revision is not None and request.tree is request.revision.tree
 
 
 def _draft_live_manifests(sources: Sequence[Source], request: Request) -> dict[str, Joined]:

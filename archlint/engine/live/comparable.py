@@ -46,7 +46,7 @@ def import_comparable(
     revision = request.revision
     if revision is None or not revision.commit:
         return read(sources, choice)
-    if request.tree is revision.tree:
+    if request.is_older_side:
         values, var_files = (tuple(filter(revision.tree.has, files)) for files in (choice.values, choice.var_files))
         sources = [
             Asked(source.source, tuple(filter(None, (_path_at_revision(path, revision) for path in source.paths))))

@@ -78,8 +78,7 @@ def _files_of_production(manifest: Document, request: Request) -> FromFiles:
     pair = _pair_of(manifest, request)
     if pair is None:
         return request.from_files or _files_named_by_from(manifest, request)
-    is_older = request.revision is not None and request.tree is request.revision.tree
-    name = pair.before if is_older else pair.after
+    name = pair.before if request.is_older_side else pair.after
     if name is None:
         return FromFiles((), None, Choice())
     files = request.from_files or _files_named_by_from(manifest, request)
