@@ -59,12 +59,12 @@ def find_neighbourhoods(outlines: Sequence[Outline]) -> list[Neighbourhood]:
     graph, all_files = _WorkspaceGraph(outlines), full_neighbourhood(len(outlines))
     if graph.is_ambiguous:
         return [all_files] * len(outlines)
-    file_sets = graph.near()
+    file_sets = graph.files_needed_by_each()
     files_by_quota: dict[str, FileSet] = defaultdict(int)
     for outline, files in zip(outlines, file_sets, strict=True):
         for quota in outline.quotas:
             files_by_quota[quota] |= files
-    neighbourhood_of = cache(_SharedFacts(outlines).around)
+    neighbourhood_of = cache(_SharedFacts(outlines).neighbourhood_of)
     return [
         neighbourhood_of(files | _union(files_by_quota[quota] for quota in outline.quotas))
         if graph.is_sound(outline)
@@ -133,7 +133,7 @@ class _WorkspaceGraph:
         unresolved = (*unknown_targets, *(name for name in outline.named_topics if name not in self._topics))
         return outline.sound and self._system_counts[outline.system] == 1 and not _union(map(self._file_of, unresolved))
 
-    def near(self) -> list[FileSet]:
+    def files_needed_by_each(self) -> list[FileSet]:
         """Return for each file the set of files that its results depend on, except through shared quotas."""
         file_sets = [1 << index for index in range(len(self._outlines))]
         for index, components in self._components_by_file.items():
@@ -294,7 +294,7 @@ class _SharedFacts:
             seen_systems.add(outline.system)
         self._cached_witnesses = cache(self._witnesses_and_digest)
 
-    def around(self, file_set: FileSet) -> Neighbourhood:
+    def neighbourhood_of(self, file_set: FileSet) -> Neighbourhood:
         """Return the neighbourhood of these files, with the shared facts that they use and the witnesses of these."""
         files = chosen(range(len(self._names)), file_set)
         names = sorted({ALL_SYSTEMS}.union(*(self._names[index] for index in files)))

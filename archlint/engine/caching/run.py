@@ -97,7 +97,7 @@ class _Run:
         batches = [set(parts), *map(set, shares)]
         fresh = self._check_in_parallel(shares)
         parts |= {index: from_json_data(ReportPart, data) for index, data in fresh.items()}
-        groups = self._tied(parts)
+        groups = self._tied_groups(parts)
         if split_files := [
             index for index, group in sorted(groups.items()) if not any(group <= batch for batch in batches)
         ]:
@@ -150,7 +150,7 @@ class _Run:
         admitted = part.verdict.admitted if part.verdict else ()
         return all(self._admits(identity) == standing for identity, standing in admitted)
 
-    def _tied(self, parts: Mapping[int, ReportPart]) -> dict[int, set[int]]:
+    def _tied_groups(self, parts: Mapping[int, ReportPart]) -> dict[int, set[int]]:
         """Return for each file the set of files that findings tie it to, directly or not, including itself."""
         groups = {index: {index} for index in parts}
         for index, part in parts.items():
@@ -166,10 +166,10 @@ class _Run:
             return {}
         for share in shares:
             self._files_for(share)  # read once, before the workers part
-        answers = workers.spread(self._judge, shares)
+        answers = workers.spread(self._check_batch, shares)
         return dict(zip(chain(*shares), chain(*answers), strict=True))
 
-    def _judge(self, files: Sequence[int]) -> list[Any]:
+    def _check_batch(self, files: Sequence[int]) -> list[Any]:
         """Check these files with only their neighbourhoods linked, and return their parts as JSON data."""
         linked = link_files(self._files_for(files), self._request, self._catalogue)
         names = {self._sources[index].name for index in files}

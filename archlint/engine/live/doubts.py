@@ -23,7 +23,7 @@ class Doubts:
         self._repositories = [repository for repository in repositories if repository.chooses]
         self._reasons: dict[SourceFile, str | None] = {}
 
-    def weighed(
+    def lower_if_doubted(
         self, finding: ReportedFinding, place: Origin, component: Origin | None, address: Address | None
     ) -> ReportedFinding:
         """Return the finding as info, with the reason, if its file or root module may not be production.

@@ -46,7 +46,7 @@ class FileIgnores:
     system: System | None
     seen: list[Element]
 
-    def applied(self, report: Report) -> Report:
+    def apply(self, report: Report) -> Report:
         """Return the report with the ignore comments of the deployment files applied to the findings in them."""
         # A folder holds other files too, manifests among them: their comments are about findings of other runs.
         places = list(self._places())

@@ -62,7 +62,7 @@ class Relocation:
         self._ways = imported.production.ways_through_calls()
         self._codes_of_changes = {check.code for check in registry.checks if check.subject in CHANGE_SUBJECTS}
 
-    def report(self, report: Report, file_findings: Iterable[ReportedFinding]) -> Report:
+    def relocate(self, report: Report, file_findings: Iterable[ReportedFinding]) -> Report:
         """Return the report with this system's findings and questions moved to the deployment files.
 
         `file_findings` are added. They come from the checks of files, and already have their places.
@@ -70,7 +70,7 @@ class Relocation:
         system_findings = [self._relocate_finding(finding) for finding in report.findings if finding.file == self._name]
         system_findings += [_with_causes_of(system_findings, finding) for finding in file_findings]
         # `per-file-ignores` may name the module or the call.
-        at_calls = map(self.at_call, filter(self._is_wanted, system_findings))
+        at_calls = map(self.tie_to_module_calls, filter(self._is_wanted, system_findings))
         system_findings = list(filter(self._is_wanted, at_calls))
         others = (self._relocate_related_places(finding) for finding in report.findings if finding.file != self._name)
         findings = sorted((*system_findings, *others), key=lambda finding: (*finding.order, finding.key))
@@ -84,7 +84,7 @@ class Relocation:
             report,
             findings=tuple(findings),
             subsumed=tuple(
-                self.at_call(self._relocate_finding(hidden)) if hidden.file == self._name else hidden
+                self.tie_to_module_calls(self._relocate_finding(hidden)) if hidden.file == self._name else hidden
                 for hidden in report.subsumed
             ),
             questions=LazyRows(lambda: map(self._relocate_question, report.questions)),
@@ -94,14 +94,14 @@ class Relocation:
             notes=tuple(dict.fromkeys((*report.notes, *doubt_notes(system_findings), *notes))),
         )
 
-    def weighed(self, finding: ReportedFinding, origin: Origin, *, is_stated: bool = True) -> ReportedFinding:
+    def lower_if_doubtful(self, finding: ReportedFinding, origin: Origin, *, is_stated: bool = True) -> ReportedFinding:
         """Return the finding with a lower severity if production may not get its file, or its component is a guess."""
         component = self._path_of(finding.path)[:2]
         address = self._address_of(finding)
-        finding = self._doubts.weighed(finding, origin, self._joined.origins.get(component), address)
+        finding = self._doubts.lower_if_doubted(finding, origin, self._joined.origins.get(component), address)
         return lower_if_guessed(finding, self._guesses.get(address) if address else None, is_stated=is_stated)
 
-    def at_call(self, finding: ReportedFinding) -> ReportedFinding:
+    def tie_to_module_calls(self, finding: ReportedFinding) -> ReportedFinding:
         """Return a placed finding tied to the calls of its module, and moved to the one that decides it."""
         if not self._ways or finding.code in self._codes_of_changes:  # a finding on a change stands at its edit
             return finding
@@ -169,7 +169,7 @@ class Relocation:
         if origin is None:
             return replace(finding, file=min(self._drawn_from, default=finding.file), place=_NOWHERE, excerpt="")
         subject = self._remedy_subject(finding, path, origin)
-        finding = self.weighed(finding, origin, is_stated=subject.is_stated)
+        finding = self.lower_if_doubtful(finding, origin, is_stated=subject.is_stated)
         template = source_line_cause(finding.code, finding.key, origin.file.name, origin.place)
         finding = replace(
             finding,

@@ -66,8 +66,8 @@ class LiveSystem:
         relocation = Relocation(draft, self._registry, self._settings_of)
         file_findings = _report_file_findings(file_outcomes.raised, relocation)
         report = add_outcomes(report, file_outcomes, self._settings.checks)
-        report = relocation.report(self._without_subsumed(report, file_findings), file_findings)
-        subsumed = map(relocation.at_call, _report_file_findings(file_outcomes.subsumed, relocation))
+        report = relocation.relocate(self._without_subsumed(report, file_findings), file_findings)
+        subsumed = map(relocation.tie_to_module_calls, _report_file_findings(file_outcomes.subsumed, relocation))
         return replace(report, subsumed=(*report.subsumed, *subsumed))
 
     def ignore(
@@ -81,7 +81,7 @@ class LiveSystem:
         system = systems.get(draft.system_name)
         seen = ignores[draft.system_name] = []
         comments = FileIgnores(draft, self._request, self._registry, self._settings_of, admits, system, seen)
-        return comments.applied(report)
+        return comments.apply(report)
 
     def _older_files(self) -> Deployed | None:
         """Return what the older revision deploys, or None if there is no such revision or it cannot be joined."""
@@ -124,7 +124,7 @@ def _report_file_findings(findings: Iterable[Raised], relocation: Relocation) ->
         finding = report_file_finding(raised)
         subject = raised.finding.at
         if isinstance(subject, FileSubject) and subject.origin is not None:
-            finding = relocation.weighed(finding, subject.origin)
+            finding = relocation.lower_if_doubtful(finding, subject.origin)
         # An object may be deployed to several clusters.
         by_fingerprint.setdefault(finding.fingerprint, finding)
     return list(by_fingerprint.values())

@@ -26,7 +26,7 @@ class Template:
         """Return the `{{ }}` expressions of the message."""
         return (part for part in self.parts if isinstance(part, Expression))
 
-    def filled(self, environment: Environment, subject: str) -> tuple[str, tuple[Evidence, ...]]:
+    def render(self, environment: Environment, subject: str) -> tuple[str, tuple[Evidence, ...]]:
         """Return the message with the values of its expressions, and the numbers among them as evidence."""
         text = ""
         evidence: dict[str, Evidence] = {}
@@ -85,7 +85,7 @@ def check_of(
         environment = Environment(element, select, sorted(used_variables), analyses, options)
         try:
             absent = _find_violation(where, condition, environment, subject)
-            text, evidence = message.filled(environment, subject)
+            text, evidence = message.render(environment, subject)
         except RuleFailed as failure:
             raise RuleFailed(f"{place}: {failure}") from None
         if absent is None:

@@ -131,11 +131,11 @@ def differing(sources: list[Source]) -> list[str]:
     request, registry = Request(today=TODAY), load_registry(deferred=True)
     run, whole = (_Run(sources, request, settings_finder(request, registry), registry, bool) for _ in range(2))
     whole._neighbourhoods = [full_neighbourhood(len(sources))] * len(sources)
-    expected = whole._judge(range(len(sources)))
-    tied = whole._tied({at: from_json_data(ReportPart, part) for at, part in enumerate(expected)})
+    expected = whole._check_batch(range(len(sources)))
+    tied = whole._tied_groups({at: from_json_data(ReportPart, part) for at, part in enumerate(expected)})
     groups = {tuple(sorted(tied[at])) for at in range(1, len(sources) - 1)}
     smaller = [group for group in sorted(groups) if len(run._files_for(group)) < len(sources)]
-    found = ((at, part) for group in smaller for at, part in zip(group, run._judge(group), strict=True))
+    found = ((at, part) for group in smaller for at, part in zip(group, run._check_batch(group), strict=True))
     return [sources[at].name for at, part in found if json.dumps(part) != json.dumps(expected[at])]
 
 
