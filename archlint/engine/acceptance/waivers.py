@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile
 
 from archlint.engine.acceptance.accepted import exposure_text
-from archlint.engine.acceptance.admission import COUNTING_STANDINGS, EXACT, Admits, Standing, admit_all, not_counted_row
+from archlint.engine.acceptance.admission import COUNTING_STANDINGS, EXACT, Admits, Standing, not_counted_row
 from archlint.engine.acceptance.reach import Reach, is_unknown_production
 from archlint.engine.acceptance.suppression import deciding_suppression
 from archlint.engine.acceptance.targets import Target, Targets
@@ -20,7 +20,7 @@ from archlint.engine.findings.results import EvidenceRow, Report, ReportedFindin
 from archlint.engine.findings.sites import Site
 from archlint.engine.running.worse import has_worsened
 from archlint.files.paths import with_slashes
-from archlint.manifest.routes import RouteError, RouteStep, parse_route
+from archlint.manifest.routes import RouteError, RouteStep, parse_route, route_text
 from archlint.records import dataclass
 from archlint.system.elements import System
 from archlint.system.suppressions import Mistake, Waiver
@@ -34,11 +34,8 @@ class _WaiverScope:
     target: Target
     standing: Standing
     site: Site
-    route: tuple[RouteStep, ...] = ()
-
-    @property
-    def reach(self) -> Reach:
-        return _reach_of(self.waiver)
+    reach: Reach
+    route: tuple[RouteStep, ...]
 
     @property
     def is_shared(self) -> bool:
@@ -68,7 +65,7 @@ class Waivers:
         targets: Targets,
         today: datetime.date,
         sites: Mapping[str, Site],
-        admits: Admits = admit_all,
+        admits: Admits,
     ) -> None:
         """Read the waivers of each manifest, and store them as the `waivers` of its system."""
         self._targets = targets
@@ -124,7 +121,7 @@ class Waivers:
         waiver.mistake = next((parsed for parsed in (target, route) if isinstance(parsed, Mistake)), None)
         spec, system = waiver.spec, waiver.system
         site = self._sites[system.name]
-        reach = _reach_of(waiver)
+        reach = Reach(productions=tuple(map(with_slashes, spec.productions or ())))
         waiver.unknown_productions = tuple(name for name in reach.productions if is_unknown_production(name, site))
         if isinstance(target, Target) and not isinstance(route, Mistake):
             exact = EXACT if len(route) > 1 and not any(part.any for part in route) else ""
@@ -132,7 +129,7 @@ class Waivers:
             is_here = reach.covers(site)
             terms = (spec.path, target, spec.until, spec.at, is_here, bool(spec.productions))
             standing = self._admits(("waiver", system.name, *map(str, terms), exact))
-            self._scopes.setdefault(system.name, []).append(_WaiverScope(waiver, target, standing, site, route))
+            self._scopes.setdefault(system.name, []).append(_WaiverScope(waiver, target, standing, site, reach, route))
         return waiver
 
 
@@ -140,10 +137,6 @@ def waiver_as_suppression(waiver: Waiver, *, is_new: bool = False, shared_in: st
     """Return how a waiver that holds suppresses a finding."""
     spec = waiver.spec
     return Suppressed("waiver", spec.reason, str(spec.until), is_new, spec.at, shared_in, spec.owner or "")
-
-
-def _reach_of(waiver: Waiver) -> Reach:
-    return Reach(productions=tuple(map(with_slashes, waiver.spec.productions or ())))
 
 
 def _parse_waiver_route(waiver: Waiver) -> tuple[RouteStep, ...] | Mistake:
@@ -173,7 +166,4 @@ def _part_matches(part: RouteStep, step: RouteStep) -> bool:
 
 def _prefix_before_wildcard(route: Sequence[RouteStep]) -> str:
     """Return the route as text, up to its first `*`."""
-    text = ""
-    for part in takewhile(lambda part: not part.any, route):
-        text += f".{part}" if text and not part.bracketed else str(part)
-    return text
+    return route_text(list(takewhile(lambda part: not part.any, route)))

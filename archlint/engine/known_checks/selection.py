@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
+from archlint.engine.findings.manifest_errors import MANIFEST_ERROR_NAMES
 from archlint.engine.known_checks.registry import MANIFEST_ERRORS, Registry
 from archlint.files.errors import UsageError
 from archlint.plugin import Check
@@ -88,13 +89,13 @@ def best_selector_weight(check: Check, selectors: Iterable[str], rule: str = "")
     """Return the weight of the most specific selector that matches the check or rule, or None if none matches."""
     best: int | None = None
     for selector in selectors:
-        weight = _selector_weight(check, selector, rule)
+        weight = selector_weight(check, selector, rule)
         if weight is not None and (best is None or weight > best):
             best = weight
     return best
 
 
-def _selector_weight(check: Check, selector: str, rule: str) -> int | None:
+def selector_weight(check: Check, selector: str, rule: str = "") -> int | None:
     """Return how specific a matching selector is, or None if it does not match the check or the rule.
 
     `ALL` weighs 0, a prefix its length, a full code or slug more, and a rule the most.
@@ -117,7 +118,7 @@ def selector_problem(selector: str, registry: Registry) -> str | None:
     codes = (*(check.code for check in registry.checks), *MANIFEST_ERRORS)
     if re.match(_PREFIX, selector) and any(code.startswith(selector) for code in codes):
         return None
-    if any(selector in (error.code, error.name) for error in MANIFEST_ERRORS.values()):
+    if selector in MANIFEST_ERROR_NAMES:
         return None  # known, and always on whatever is selected or ignored
     if registry.faults:
         failures = (

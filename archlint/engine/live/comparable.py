@@ -46,7 +46,7 @@ def import_comparable(
     revision = request.revision
     if revision is None or not revision.commit:
         return read(sources, choice)
-    if request.tree is revision.tree:
+    if request.is_older_side:
         values, var_files = (tuple(filter(revision.tree.has, files)) for files in (choice.values, choice.var_files))
         sources = [
             Asked(source.source, tuple(filter(None, (_path_at_revision(path, revision) for path in source.paths))))
@@ -99,10 +99,8 @@ def _path_at_revision(path: str, revision: Revision) -> str | None:
     if revision.holds(path):
         return path
     # A folder that has moved: most deleted files have the same place in it as the new ones have in this one.
-    folder, deleted = (
-        revision.now.real(path),
-        [changed for changed in revision.changed if not revision.now.has(changed)],
-    )
+    folder = revision.now.real(path)
+    deleted = [changed for changed in revision.changed if not revision.now.has(changed)]
     inner_paths = {
         changed[len(folder) :] for changed in revision.changed if changed.startswith(os.path.join(folder, ""))
     }

@@ -7,7 +7,6 @@ from contextlib import suppress
 from functools import cached_property
 from typing import Any
 
-from archlint.engine.acceptance.suppression import recount_findings
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.lazy_rows import LazyRows
@@ -23,16 +22,14 @@ from archlint.engine.findings.results import (
 )
 from archlint.engine.known_checks.registry import Registry
 from archlint.engine.live.doubts import Doubts, doubt_notes, lower_if_guessed
+from archlint.engine.live.joining import Joined
 from archlint.engine.live.module_calls import ignorable_at_calls, moved_to_call
 from archlint.engine.live.remedies import Remedies, Subject, describe_key
-from archlint.engine.reporting.causes import source_line_cause
+from archlint.engine.reporting.causes import recount_findings, source_line_cause
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
-from archlint.importers.drafting.data import Finished
-from archlint.importers.importing import Imported
 from archlint.importers.reading.excerpts import excerpt_of, excerpt_with_figure
 from archlint.manifest.routes import RouteError, format_route, parse_route, resolve
 from archlint.manifest.text.problems import Path, Place
-from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.plugin import Trait
 from archlint.production.identity import KUBERNETES, NOWHERE, Address
@@ -46,24 +43,17 @@ _NOWHERE = Place(1, 1, 1, 1)
 
 
 class Relocation:
-    """Moves findings from a joined document to the deployment files. Findings on a manifest's fields stay there.
+    """Moves findings from a joined document to the deployment files. Findings on a manifest's fields stay there."""
 
-    `joined` has the document's tree, and the origins of the parts that come from the files.
-    """
-
-    def __init__(
-        self,
-        imported: Imported,
-        document: Document,
-        joined: Finished,
-        is_written: bool,
-        registry: Registry,
-        settings_of: SettingsOf,
-    ) -> None:
-        assert document.layers is not None
-        self._imported, self._joined, self._is_written = imported, joined, is_written
-        self._name, self._data, self._in_draft = document.name, joined.data, document.layers.drafted
-        self._spans = document.spans
+    def __init__(self, draft: Joined, registry: Registry, settings_of: SettingsOf) -> None:
+        imported = draft.imported
+        self._imported = imported
+        self._joined = draft.finished
+        self._is_written = draft.is_written
+        self._name = draft.document.name
+        self._data = draft.finished.data
+        self._in_draft = draft.layers.drafted
+        self._spans = draft.document.spans
         self._codes = frozenset(check.code for check in registry.checks)
         self._settings_of = settings_of
         self._remedies = Remedies(imported.sources)
@@ -72,7 +62,7 @@ class Relocation:
         self._ways = imported.production.ways_through_calls()
         self._codes_of_changes = {check.code for check in registry.checks if check.subject in CHANGE_SUBJECTS}
 
-    def report(self, report: Report, file_findings: Iterable[ReportedFinding]) -> Report:
+    def relocate(self, report: Report, file_findings: Iterable[ReportedFinding]) -> Report:
         """Return the report with this system's findings and questions moved to the deployment files.
 
         `file_findings` are added. They come from the checks of files, and already have their places.
@@ -80,7 +70,7 @@ class Relocation:
         system_findings = [self._relocate_finding(finding) for finding in report.findings if finding.file == self._name]
         system_findings += [_with_causes_of(system_findings, finding) for finding in file_findings]
         # `per-file-ignores` may name the module or the call.
-        at_calls = map(self.at_call, filter(self._is_wanted, system_findings))
+        at_calls = map(self.tie_to_module_calls, filter(self._is_wanted, system_findings))
         system_findings = list(filter(self._is_wanted, at_calls))
         others = (self._relocate_related_places(finding) for finding in report.findings if finding.file != self._name)
         findings = sorted((*system_findings, *others), key=lambda finding: (*finding.order, finding.key))
@@ -94,7 +84,7 @@ class Relocation:
             report,
             findings=tuple(findings),
             subsumed=tuple(
-                self.at_call(self._relocate_finding(hidden)) if hidden.file == self._name else hidden
+                self.tie_to_module_calls(self._relocate_finding(hidden)) if hidden.file == self._name else hidden
                 for hidden in report.subsumed
             ),
             questions=LazyRows(lambda: map(self._relocate_question, report.questions)),
@@ -104,14 +94,14 @@ class Relocation:
             notes=tuple(dict.fromkeys((*report.notes, *doubt_notes(system_findings), *notes))),
         )
 
-    def weighed(self, finding: ReportedFinding, origin: Origin, *, is_stated: bool = True) -> ReportedFinding:
+    def lower_if_doubtful(self, finding: ReportedFinding, origin: Origin, *, is_stated: bool = True) -> ReportedFinding:
         """Return the finding with a lower severity if production may not get its file, or its component is a guess."""
         component = self._path_of(finding.path)[:2]
         address = self._address_of(finding)
-        finding = self._doubts.weighed(finding, origin, self._joined.origins.get(component), address)
+        finding = self._doubts.lower_if_doubted(finding, origin, self._joined.origins.get(component), address)
         return lower_if_guessed(finding, self._guesses.get(address) if address else None, is_stated=is_stated)
 
-    def at_call(self, finding: ReportedFinding) -> ReportedFinding:
+    def tie_to_module_calls(self, finding: ReportedFinding) -> ReportedFinding:
         """Return a placed finding tied to the calls of its module, and moved to the one that decides it."""
         if not self._ways or finding.code in self._codes_of_changes:  # a finding on a change stands at its edit
             return finding
@@ -179,7 +169,7 @@ class Relocation:
         if origin is None:
             return replace(finding, file=min(self._drawn_from, default=finding.file), place=_NOWHERE, excerpt="")
         subject = self._remedy_subject(finding, path, origin)
-        finding = self.weighed(finding, origin, is_stated=subject.is_stated)
+        finding = self.lower_if_doubtful(finding, origin, is_stated=subject.is_stated)
         template = source_line_cause(finding.code, finding.key, origin.file.name, origin.place)
         finding = replace(
             finding,
@@ -355,11 +345,10 @@ class Relocation:
         """Return the route with the names of the draft in place of the manifest's, or "" if it is not drafted."""
         path = self._path_of(route)
         drafted_prefix = next((path[:end] for end in range(len(path), 0, -1) if path[:end] in self._in_draft), ())
-        return (
-            format_route((*self._in_draft[drafted_prefix], *path[len(drafted_prefix) :]), self._imported.finished.data)
-            if drafted_prefix
-            else ""
-        )
+        if not drafted_prefix:
+            return ""
+        drafted_path = (*self._in_draft[drafted_prefix], *path[len(drafted_prefix) :])
+        return format_route(drafted_path, self._imported.finished.data)
 
     def _relocate_related_places(self, finding: ReportedFinding) -> ReportedFinding:
         return replace(finding, related=tuple(filter(None, map(self._relocate_related, finding.related))))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, overload
 
@@ -24,11 +24,11 @@ from archlint.engine.findings.results import (
     Rule,
     Summary,
 )
-from archlint.engine.findings.scope import Scope
+from archlint.engine.findings.scope import Scope, Unevaluated
 from archlint.engine.findings.sites import Site
 from archlint.engine.known_checks.registry import MANIFEST_ERRORS, ManifestError
 from archlint.engine.reporting.alternatives import alternatives_of, has_built_in_fixes
-from archlint.engine.reporting.causes import causes_of, count_by_severity, source_line_cause
+from archlint.engine.reporting.causes import causes_of, recount_findings, source_line_cause
 from archlint.engine.reporting.redaction import hiding_secrets_of, may_quote_credentials, redact_finding, redact_texts
 from archlint.engine.running.missing_fields import missing_fields, missing_fields_of
 from archlint.engine.running.outcomes import Outcomes, Raised
@@ -36,7 +36,7 @@ from archlint.fix import as_fix
 from archlint.manifest.loading import Loaded
 from archlint.manifest.routes import Ordinals, format_route
 from archlint.manifest.text.problems import Place, Problem
-from archlint.plugin import Call, Check, Component, Consume, Element, Finding, Publish, Related, Severity, System
+from archlint.plugin import Call, Check, Component, Consume, Element, Finding, Publish, Related, System
 from archlint.records import dataclass, replace
 from archlint.system.build import COMPONENT_SECTIONS
 from archlint.system.workspace import Workspace
@@ -94,8 +94,8 @@ def build_report(checked: Checked, outcomes: Outcomes, faults: Iterable[Fault] =
     )
     return Report(
         findings=findings,
-        not_evaluated=tuple(_not_evaluated(outcomes, {check.code: check.name for check in checked.checks})),
-        summary=_count_results(checked, outcomes, findings),
+        not_evaluated=tuple(_not_evaluated(outcomes.unknown, checked.checks)),
+        summary=recount_findings(_count_work(checked, outcomes), findings),
         today=checked.today,
         assumptions=assumptions,
         faults=(*faults, *outcomes.faults),
@@ -139,18 +139,13 @@ def quotable_text(text: str) -> str:
     return text if _MANIFEST_KEY.search(text) is not None else ""
 
 
-def _count_results(checked: Checked, outcomes: Outcomes, findings: tuple[ReportedFinding, ...]) -> Summary:
-    """Return the counts of files, components, checks and findings for the report."""
-    counts = count_by_severity(findings)
+def _count_work(checked: Checked, outcomes: Outcomes) -> Summary:
+    """Return the counts of files, components, checks and their outcomes, without those of findings."""
     own = [system for system in checked.workspace.systems.values() if not system.is_other]
     return Summary(
         files=len(checked.files),
         components=sum(len(system.components) for system in own),
         checks=len(checked.checks),
-        error=counts[Severity.ERROR],
-        warning=counts[Severity.WARNING],
-        info=counts[Severity.INFO],
-        suppressed=sum(finding.suppressed is not None for finding in findings),
         clear=outcomes.clear,
         fired=outcomes.fired,
         not_evaluated=outcomes.not_evaluated,
@@ -396,14 +391,12 @@ def _with_file_identity(finding: ReportedFinding, subject: FileSubject, ordinal:
 
 def add_outcomes(report: Report, outcomes: Outcomes, checks: Iterable[Check]) -> Report:
     """Add the counts, faults and unevaluated subjects of a later run of checks to the report, but not its findings."""
-    unevaluated = dict(report.scope.unevaluated)
-    later = Outcomes()
-    for group, elements in outcomes.unknown.items():
-        later.unknown[group] = [*unevaluated.get(group, ()), *elements]
-    groups = [group for group in report.not_evaluated if (group.code, group.needs) not in later.unknown]
-    groups += _not_evaluated(later, {check.code: check.name for check in checks})
+    earlier = report.scope.unevaluated
+    grown = {group: [*earlier.get(group, ()), *elements] for group, elements in outcomes.unknown.items()}
+    unevaluated = {**earlier, **grown}
+    groups = [group for group in report.not_evaluated if (group.code, group.needs) not in grown]
+    groups += _not_evaluated(grown, checks)
     summary = report.summary
-    unevaluated.update(later.unknown)
     return replace(
         report,
         not_evaluated=tuple(sorted(groups, key=lambda group: (group.code, group.needs))),
@@ -459,13 +452,11 @@ def _with_subject(related: Related) -> str:
     return f"{element.label if isinstance(element, Call) else name}: {related.message}"
 
 
-def _not_evaluated(outcomes: Outcomes, names: Mapping[str, str]) -> list[NotEvaluated]:
-    """Return one entry for each check and set of missing fields, sorted. `names` gives a check's slug by its code."""
-    groups = [
-        NotEvaluated(code, names[code], fields, len(elements), _LazyRoutes(elements))
-        for (code, fields), elements in outcomes.unknown.items()
-    ]
-    return sorted(groups, key=lambda group: (group.code, group.needs))
+def _not_evaluated(unevaluated: Unevaluated, checks: Iterable[Check]) -> Iterator[NotEvaluated]:
+    """Yield one entry for each check and set of missing fields, sorted by these."""
+    names = {check.code: check.name for check in checks}
+    for (code, fields), elements in sorted(unevaluated.items()):
+        yield NotEvaluated(code, names[code], fields, len(elements), _LazyRoutes(elements))
 
 
 class _LazyRoutes(Sequence[str]):

@@ -26,7 +26,7 @@ class Template:
         """Return the `{{ }}` expressions of the message."""
         return (part for part in self.parts if isinstance(part, Expression))
 
-    def filled(self, environment: Environment, subject: str) -> tuple[str, tuple[Evidence, ...]]:
+    def render(self, environment: Environment, subject: str) -> tuple[str, tuple[Evidence, ...]]:
         """Return the message with the values of its expressions, and the numbers among them as evidence."""
         text = ""
         evidence: dict[str, Evidence] = {}
@@ -85,7 +85,7 @@ def check_of(
         environment = Environment(element, select, sorted(used_variables), analyses, options)
         try:
             absent = _find_violation(where, condition, environment, subject)
-            text, evidence = message.filled(environment, subject)
+            text, evidence = message.render(environment, subject)
         except RuleFailed as failure:
             raise RuleFailed(f"{place}: {failure}") from None
         if absent is None:
@@ -181,13 +181,10 @@ def _collapse_whitespace(text: str) -> str:
     return " ".join(text.split())
 
 
-_TYPE_NAMES: Mapping[type, str] = {bool: "bool", int: "int", float: "float", str: "str"}
-
-
 def _options_class(defaults: Mapping[str, Any]) -> type[Options]:
     """Return a dataclass with the rule's options and their defaults, like the one that any check declares."""
     if not defaults:
         return Options
-    annotations = {name: _TYPE_NAMES[type(value)] for name, value in defaults.items()}
+    annotations = {name: type(value).__name__ for name, value in defaults.items()}
     namespace = {"__annotations__": annotations, "__module__": __name__, **defaults}
     return dataclass(frozen=True, slots=True)(type("RuleOptions", (Options,), namespace))
