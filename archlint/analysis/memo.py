@@ -11,7 +11,10 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import wraps
-from typing import Any, ParamSpec, TypeVar
+from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
+
+if TYPE_CHECKING:
+    from archlint.system.elements import System
 
 P = ParamSpec("P")
 K = TypeVar("K")
@@ -63,6 +66,11 @@ def once(function: Callable[P, T]) -> Callable[P, T]:
         return result
 
     return remembered
+
+
+def first_system_of(system: System) -> System:
+    """Return the system under which the facts of a whole workspace are cached."""
+    return next(iter(system.workspace.values()), system)
 
 
 class LazyMapping(Mapping[K, T]):

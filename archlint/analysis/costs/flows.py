@@ -12,8 +12,7 @@ from archlint.analysis.load.known_load import AssumedLoad, AssumedTraffic, with_
 from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.pace import periodic_rate
 from archlint.analysis.load.propagation import SETTLED, WRITE, Amount, Inflow, Traffic, solve
-from archlint.analysis.load.traffic import access_at, entering_flows
-from archlint.analysis.requests.units import causes_of, request_makes, restriction_of
+from archlint.analysis.requests.units import access_at, causes_of, request_makes, restriction_of
 from archlint.analysis.technology import server_of
 from archlint.system.elements import (
     Broker,
@@ -80,7 +79,7 @@ class _SingleFlowTraffic(AssumedTraffic):
         """Return the flows whose rates decide the rate of the call or publish."""
         # The stated share of an operation says how much load it causes, not for which flow.
         if restriction_of(item) and causes_of(item).operations and self._only_flows_enter(item.owner):
-            return entering_flows(item)
+            return causes_of(item).entering_flows
         return super()._flows_of(item)
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from archlint.analysis.duplicates.causes import ResentRequest
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
-from archlint.analysis.memo import once
+from archlint.analysis.memo import first_system_of, once
 from archlint.analysis.primitives.guards import guards_of, verdict_of_guards
 from archlint.analysis.primitives.idempotency import skips_resent_messages, unsafe_write_behind
 from archlint.analysis.primitives.message_ids import is_deduplicated, verdict_of_publish
@@ -40,8 +40,7 @@ _Arrival = tuple[_End, ResentRequest]
 
 def resent_requests(edge: _End) -> list[ResentRequest]:
     """Return a cause for each flow whose repeated request gets to this write, consumer or deduplicated publish."""
-    first_system = next(iter(edge.system.workspace.values()), edge.system)
-    return _requests_by_edge(first_system).get(edge, [])
+    return _requests_by_edge(first_system_of(edge.system)).get(edge, [])
 
 
 @once

@@ -7,7 +7,7 @@ from collections.abc import Container, Iterator
 from archlint.analysis.load.key_names import name_of_key, without_spelling
 from archlint.analysis.load.offered_load import Load, load_of
 from archlint.analysis.load.propagation import Terms, solve_sums
-from archlint.analysis.memo import once
+from archlint.analysis.memo import first_system_of, once
 from archlint.analysis.requests.units import ANY_ORIGIN, Step, Unit, causes_of, starts_of, units_of
 from archlint.analysis.values import Known
 from archlint.records import NamedTuple
@@ -33,7 +33,7 @@ class _Work(NamedTuple):
 
 def topics_with_key(component: Component, name: str) -> list[Topic]:
     """Return the other topics of the run that state how a key of this name is skewed."""
-    topics = _skewed_topics(_first_system(component)).get(without_spelling(name), [])
+    topics = _skewed_topics(first_system_of(component.system)).get(without_spelling(name), [])
     return [topic for topic in topics if topic is not component]
 
 
@@ -122,8 +122,3 @@ def _rate(step: Step, load: Load) -> float:
     is_shared = step.source.via != "timer" and any(loads.values())
     part = loads.get(step.source.consume, 0.0) / sum(loads.values()) if is_shared else 1.0
     return rate.value * part / len(link.targets) if isinstance(rate, Known) else 0.0
-
-
-def _first_system(component: Component) -> System:
-    """Return the system under which the facts of the whole run are cached."""
-    return next(iter(component.system.workspace.values()), component.system)

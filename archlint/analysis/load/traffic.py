@@ -25,7 +25,7 @@ from archlint.analysis.load.pace import (
 )
 from archlint.analysis.load.propagation import MISSING, READ, WRITE, Inflow, RunningSum, Sender, Traffic
 from archlint.analysis.requests.links import Link, RequestLinks, stated_links_from
-from archlint.analysis.requests.units import NO_FLOW, Unit, causes_of, restriction_of, units_of
+from archlint.analysis.requests.units import NO_FLOW, Unit, access_at, causes_of, restriction_of, units_of
 from archlint.analysis.technology import does, server_of
 from archlint.analysis.values import Known, Unknown
 from archlint.records import replace
@@ -174,13 +174,12 @@ class TrafficMap:
         """Return the rate that flows are known to cause for a restricted item, beyond what its other terms count."""
         if not restriction_of(item) or periodic_rate(item) is not None:
             return 0.0
-        total = self.constant_rate(item)
-        if isinstance(total, Known):
+        by_flows = self._rate_of_own_flows(item)
+        if not by_flows or isinstance(total := self.constant_rate(item), Known):
             return 0.0
         factor = self.factor(item) if total is None else None
-        by_flows = self._rate_of_own_flows(item)
         # A flow that names its operation sends its whole rate there, whatever the `share` of that operation is.
-        by_share = factor * self._entering_rate(item.owner) if factor and by_flows else 0.0
+        by_share = factor * self._entering_rate(item.owner) if factor else 0.0
         return by_flows - by_share if exceeds(by_flows, by_share) else 0.0
 
     def known_rate_of_requests(self, item: Call | Publish, requests: float) -> float:
@@ -192,7 +191,8 @@ class TrafficMap:
 
     def _rate_of_own_flows(self, item: Call | Publish) -> float:
         """Return the known rate that the flows cause which a restricted item is made for."""
-        flows = dict.fromkeys((*causes_of(item).flows, *entering_flows(item)))
+        causes = causes_of(item)
+        flows = dict.fromkeys((*causes.flows, *causes.entering_flows))
         rates = ((self._of_flow(flow) or 0.0) * self.visits(flow, item).value for flow in flows)
         return sum(rates) * (self.per_request(item) or 0.0)
 
@@ -316,7 +316,7 @@ class TrafficMap:
         own_rate = self.own_rate(item)
         if own_rate is not None or not restriction_of(item):
             return own_rate
-        if _is_only_for_messages(item):
+        if causes_of(item).are_only_messages:
             return Known(0.0, "derived")  # `for_messages` has all of it
         flows = self._flows_of(item)
         if flows is None:
@@ -342,16 +342,16 @@ class TrafficMap:
 
     def factor(self, item: Call | Publish) -> float | None:
         """Return the calls or messages per request of the owner; None if that or an operation's share is unknown."""
-        is_restricted = bool(restriction_of(item))
-        if is_restricted and _is_only_for_messages(item):
+        causes = causes_of(item) if restriction_of(item) else None
+        if causes is not None and causes.are_only_messages:
             return 0.0
         if self.may_be_for_batch(item) and not gets_requests(item.owner):
             return None
-        factor, names = self.per_request(item), causes_of(item).operations if is_restricted else ()
-        if factor is None or not names:
+        factor = self.per_request(item)
+        if factor is None or causes is None or not causes.operations:
             return factor
         operations = item.owner.operations
-        shares = [operations[name].share for name in names]
+        shares = [operations[name].share for name in causes.operations]
         if len(operations) == 1 and shares[0] is None:
             return factor
         return None if any(share is None for share in shares) else factor * sum(map(given, shares))
@@ -367,7 +367,7 @@ class TrafficMap:
             return []
         if self.factor(item) is not None or not self._only_flows_enter(item.owner):
             return None
-        return entering_flows(item) or None
+        return causes.entering_flows or None
 
     def serving(self, component: Component) -> float:
         """Return the share of its requests that a component works on: all, unless a subclass says otherwise."""
@@ -429,22 +429,6 @@ class TrafficMap:
             and all(flow.spec.operation is not None for flow in flows)
             and all(map(is_rate_of_clients, component.incoming_calls))
         )
-
-
-def access_at(entry: Component) -> str | None:
-    """Return what the requests of a flow are for its entry: reads for a cache, and else not known."""
-    return READ if isinstance(entry, Cache) else None
-
-
-def entering_flows(item: Call | Publish) -> list[Flow]:
-    """Return the flows that enter at the owner of a call or publish, and surely make it."""
-    flows = units_of(item.system).flows_in(causes_of(item).sure.get(None, 0))
-    return [flow for flow in flows if flow.entry is item.owner]
-
-
-def _is_only_for_messages(item: Call | Publish) -> bool:
-    causes = causes_of(item)
-    return bool(causes.consumes) and not causes.flows and not causes.operations
 
 
 def _add_logical_store(store: Component, of_store: Traffic, of_server: Traffic) -> None:

@@ -8,9 +8,9 @@ from typing import Protocol
 from archlint.analysis.load.instances import copies_read
 from archlint.analysis.load.propagation import MISSING, RunningSum, Terms, solve_sums
 from archlint.analysis.requests.links import Link, assumed_links_from
-from archlint.analysis.requests.units import Step, Unit, causes_of, starts_of, units_of
+from archlint.analysis.requests.units import Step, Unit, causes_of, first_unit, units_of
 from archlint.analysis.values import Known, Unknown
-from archlint.system.elements import Call, Component, Consume, Flow, Publish
+from archlint.system.elements import Call, Component, Consume, Flow, Publish, given
 
 MOST_BRANCHES = 200
 """The most side ways that are followed between an entry and a unit. A chain has none, however long it is.
@@ -38,7 +38,7 @@ def visits_per_request(flow: Flow, unit: Unit, traffic: LinkRates) -> tuple[Runn
     """Return how often the unit works on one request of the flow, and the links on the way that need a default."""
     units = units_of(flow.system)
     bit = units.origins.of(flow)
-    _, first = starts_of([flow])[0]
+    first = first_unit(given(flow.entry))
     terms: Terms[Unit] = {first: [(None, traffic.serving(first.component))]}
     open_links: list[Link] = []
     with_rate: set[tuple[Link, Unit]] = set()

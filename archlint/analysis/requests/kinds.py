@@ -113,7 +113,7 @@ def flows_brought(call: Call, target: Component) -> int:
     causes = causes_of(call)
     units = units_of(call.system)
     flows = units.origins.of(*causes.flows) | (causes.origins & ~NO_FLOW if call.trigger == "request" else 0)
-    is_foreign = flows & ~units.flows_of[call.system]
+    is_foreign = flows & ~units.flows_of_system[call.system]
     return ANY_ORIGIN if is_foreign else flows_arriving(flows or NO_FLOW, call, target)
 
 

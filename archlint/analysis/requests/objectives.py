@@ -9,7 +9,7 @@ from archlint.analysis.formulas.tail import NAMES
 from archlint.analysis.requests.graph import Reached, reach
 from archlint.analysis.requests.slo_scope import SloScope, own_flow
 from archlint.analysis.requests.started_work import work_started_by
-from archlint.analysis.requests.units import causes_of, request_makes, restriction_of
+from archlint.analysis.requests.units import causes_of, restriction_of
 from archlint.records import dataclass, replace
 from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import NONE, Call, Caller, Component, Consume, Element, Flow, given, stated
@@ -205,8 +205,8 @@ def _strictest_limits(flows: Iterable[Flow]) -> tuple[LatencyLimit, ...]:
 def flows_making(call: Call) -> Iterator[Flow]:
     """Yield the flows that enter the caller and are known to make a call that not every request makes."""
     causes = causes_of(call)
-    flows = call.caller.entered_by if causes.operations else sorted(causes.flows, key=lambda flow: flow.name)
-    return (flow for flow in flows if flow.entry is call.caller and request_makes(call, flow))
+    flows = causes.entering_flows if causes.names else ()
+    return iter(flows if causes.operations else sorted(flows, key=lambda flow: flow.name))
 
 
 def _promise_with_share(value: float, reached: Reached, flow: Flow) -> Promise:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from archlint.analysis.requests.units import ANY_ORIGIN, Step, Unit, units_at, units_of
+from archlint.analysis.requests.units import ANY_ORIGIN, Step, Unit, first_unit, units_at, units_of
 from archlint.records import NamedTuple
 from archlint.system.elements import Call, Component, Consume, Element, Flow, Topic, given
 
@@ -22,8 +22,10 @@ def work_started_by(starts: Iterable[tuple[Element, Component]]) -> dict[Element
     Each start is a cause, such as a flow, and the component that gets its requests. Timers and calls that may be left
     out are no part of the work, nor is what a best-effort component does with work that others send.
     """
-    # A component that is its own cause also needs the messages that it consumes.
-    firsts = [(cause, unit) for cause, entry in starts for unit in units_at(entry)[: None if cause is entry else 1]]
+    firsts: list[tuple[Element, Unit]] = []
+    for cause, entry in starts:
+        # A component that is its own cause also needs the messages that it consumes.
+        firsts += ((cause, unit) for unit in (units_at(entry) if cause is entry else [first_unit(entry)]))
     if not firsts:
         return {}
     units = units_of(firsts[0][1].component.system)

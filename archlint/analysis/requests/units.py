@@ -8,12 +8,13 @@ from __future__ import annotations
 
 from collections import OrderedDict, defaultdict
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
-from functools import cache, cached_property, lru_cache, reduce
+from functools import cache, cached_property, lru_cache, partial, reduce
 from operator import or_
 from typing import Literal, TypeVar
 
 from archlint.analysis.formulas.closures.bits import Bits, chosen
 from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.memo import first_system_of
 from archlint.analysis.requests.links import Link, RequestLinks, links_from
 from archlint.records import NamedTuple
 from archlint.system.elements import (
@@ -105,34 +106,111 @@ def is_only_for_users(send: Send) -> bool:
 
 
 def starts_of(entries: Iterable[Origin]) -> list[tuple[Origin, Unit]]:
-    """Return each flow or component with the unit that its requests start. At a cache that is a read."""
+    """Return each flow or component with the unit that its requests start."""
     components = ((entry, entry.entry if isinstance(entry, Flow) else entry) for entry in entries)
-    return [(entry, units_at(component)[0]) for entry, component in components if isinstance(component, Component)]
+    return [(entry, first_unit(component)) for entry, component in components if isinstance(component, Component)]
+
+
+def first_unit(component: Component) -> Unit:
+    """Return the unit of the requests that enter at the component."""
+    return Unit(component, access_at(component))
+
+
+def access_at(entry: Component) -> str | None:
+    """Return what the requests of a flow are for its entry: reads for a cache, and else not known."""
+    return "read" if isinstance(entry, Cache) else None
 
 
 def units_at(component: Component) -> list[Unit]:
     """Return the unit of the requests to the component, and then one for each of its consumes."""
-    first = Unit(component, "read" if isinstance(component, Cache) else None)
-    return [first, *(Unit(component, consume) for consume in getattr(component, "consumes", ()))]
+    return [first_unit(component), *(Unit(component, consume) for consume in getattr(component, "consumes", ()))]
 
 
-class Causes(NamedTuple):
-    """The work that makes a call or publish. `names` are those under `in`, or none if these leave out no work.
+class Causes:
+    """The work that makes a call or publish. Each part is computed on first use, because some need the whole walk.
 
-    `possible` has the origins that may make it, by their consume or None for requests, and `sure` those that do.
-    All messages of the `consumes` make it, and the work of the `flows` and `operations` besides.
+    `names` are those under `in`, or none if these leave out no work. `operations` are those among the names.
     """
 
-    possible: Mapping[Consume | None, int]
-    sure: Mapping[Consume | None, int]
-    names: tuple[str, ...] = ()
-    consumes: Sequence[Consume] = ()
-    flows: Sequence[Flow] = ()
-    operations: Sequence[str] = ()
+    def __init__(self, send: Send, units: Units) -> None:
+        self._send = send
+        self._units = units
+        self.names = () if self._names_all_work() else send.made_for
+        self.operations = send.in_operations if self.names else []
+
+    def _names_all_work(self) -> bool:
+        send = self._send
+        if not send.made_for:
+            return True
+        # An operation is sure only where a flow enters with it.
+        may_be_sure = send.owner.entered_by or send.in_consumes or send.system.flows.keys() & send.made_for
+        return bool(may_be_sure and self._work) and self.sure == self._work
+
+    @cached_property
+    def _work(self) -> Mapping[Consume | None, int]:
+        return {unit.consume: origins for unit in units_at(self._send.owner) if (origins := self._units.work_at(unit))}
+
+    @cached_property
+    def sure(self) -> Mapping[Consume | None, int]:
+        """Return the origins that surely make the send, by their consume or None for requests."""
+        if not self._send.made_for:
+            return self._work
+        return {via: origins & self._units.makers(self._send, via).sure for via, origins in self._work.items()}
+
+    @cached_property
+    def possible(self) -> Mapping[Consume | None, int]:
+        """Return the origins that may make the send, by their consume or None for requests."""
+        if not self.names:
+            return self._work
+        possible = {}
+        for via, origins in self._work.items():
+            origins &= self._units.makers(self._send, via).possible
+            if self._missing_flows or (via is not None and _may_start_a_flow(via, self._send)):
+                origins |= NO_FLOW
+            if origins:
+                possible[via] = origins
+        return possible
 
     @property
     def origins(self) -> int:
         return reduce(or_, self.possible.values(), 0)
+
+    @cached_property
+    def consumes(self) -> Sequence[Consume]:
+        """Return the consumes of which `in` names all messages, by their topic or by their flows."""
+        consumes = getattr(self._send.owner, "consumes", ()) if self.names else ()
+        return [consume for consume in consumes if consume in self._work and self.sure[consume] == self._work[consume]]
+
+    @cached_property
+    def flows(self) -> Sequence[Flow]:
+        """Return the named flows that make the send in another way than by all messages of the `consumes`."""
+        if not self.names or not (named := self._send.in_flows):
+            return []
+        elsewhere = reduce(or_, (origins for via, origins in self.sure.items() if via not in self.consumes), 0)
+        return [flow for flow in named if flow in self._missing_flows or elsewhere & self._units.origins.of(flow)]
+
+    @cached_property
+    def entering_flows(self) -> Sequence[Flow]:
+        """Return the flows that enter at the owner, and surely make the send."""
+        owner = self._send.owner
+        flows = self._units.flows_in(self.sure.get(None, 0)) if owner.entered_by else ()
+        return [flow for flow in flows if flow.entry is owner]
+
+    @cached_property
+    def are_only_messages(self) -> bool:
+        return bool(self.consumes) and not self.flows and not self.operations
+
+    @cached_property
+    def _missing_flows(self) -> set[Flow]:
+        """Return the named flows that no link brings to the owner."""
+        return {flow for flow in self._send.in_flows if not self._units.reaches(flow, self._send.owner)}
+
+
+class Makers(NamedTuple):
+    """The origins that `in` lets make a send, whether or not their work gets to its owner."""
+
+    possible: int
+    sure: int
 
 
 class Units:
@@ -142,14 +220,14 @@ class Units:
         self.links = RequestLinks(systems)
         self.origins = Bits[Element | None]()
         self.steps_from = cache(self._steps_from)
-        self.causes_of = cache(self._causes_of)
+        self.causes_of = cache(partial(Causes, units=self))
         self._systems = systems
         self._finds_returns = finds_returns
         self._flows = [None, *(flow for system in systems.values() for flow in system.flows.values())]
         self._all_flows = self.origins.of(*self._flows)
-        self.flows_of = {system: self.origins.of(None, *system.flows.values()) for system in systems.values()}
-        self._selected = cache(self._select)
-        self._asking = cache(self._flows_by_operation)
+        self.flows_of_system = {system: self.origins.of(None, *system.flows.values()) for system in systems.values()}
+        self.makers = cache(self._makers)
+        self._flows_by_operation = cache(self._group_by_operation)
 
     def walk(
         self, starts: Iterable[tuple[Element | None, Unit]], follows: Callable[[Step], bool] | None = None
@@ -191,7 +269,7 @@ class Units:
         """Return the steps that some work at the unit takes: its links, each with its fallbacks, then its needs."""
         steps: list[Step] = []
         for link in links_from(unit.component):
-            if origins := self._taking(link.item, unit, link.part):
+            if origins := self._origins_taking(link.item, unit, link.part):
                 steps += (
                     Step(unit, _end_of(link, target), "link", link.item, link, origins) for target in link.targets
                 )
@@ -201,29 +279,29 @@ class Units:
             if edge.kind == "failover_to":
                 steps += (Step(unit, Unit(standby), "fallback", edge.item, None) for standby in edge.targets)
             elif edge.phase == "runtime" and edge.kind not in ("call", "publish", "consume", "dead_letter"):
-                origins = self._taking(edge.item, unit) if isinstance(edge.item, Send) else ANY_ORIGIN
+                origins = self._origins_taking(edge.item, unit) if isinstance(edge.item, Send) else ANY_ORIGIN
                 for target in edge.targets if origins else ():
                     via = "host" if edge.kind == "runs_on" or isinstance(target, Datastore) else None
                     steps.append(Step(unit, Unit(target, via), "need", edge.item, None, origins))
         return steps
 
-    def _taking(self, item: Element | None, unit: Unit, part: str = "total") -> int:
+    def _origins_taking(self, item: Element | None, unit: Unit, part: str = "total") -> int:
         """Return the origins whose work at the unit may take a link, which passes on this part of the requests."""
         has_own_pace = isinstance(item, Call) and item.trigger != "request"
         if unit.via == "host" or has_own_pace != (unit.via == "timer"):
             return 0
         if isinstance(item, Send) and item.made_for and not has_own_pace:
-            return self._selected(item, unit.consume)[0]
+            return self.makers(item, unit.consume).possible
         return ANY_ORIGIN if part == "total" or unit.via in (None, part.removesuffix("s")) else 0
 
-    def _select(self, send: Send, consume: Consume | None) -> tuple[int, int]:
+    def _makers(self, send: Send, consume: Consume | None) -> Makers:
         """Return the origins whose requests, or messages from this consume, may make the send, and surely do."""
         named = [send.system.flows[name] for name in send.made_for if name in send.system.flows]
-        returning = self._returning(consume, named) if consume is not None and named else 0
-        asking = self._asking(send.owner) if send.in_operations else {}
+        returning = self._returning_flows(consume, named) if consume is not None and named else 0
+        asking = self._flows_by_operation(send.owner) if send.in_operations else {}
         # `makes` is asked once for each group of flows that `in` does not tell apart.
         groups = [*map(self.origins.of, named), *(asking.get(name, 0) for name in send.made_for)]
-        groups += (sum(asking.values()), self.flows_of[send.system], self._all_flows)
+        groups += (sum(asking.values()), self.flows_of_system[send.system], self._all_flows)
         possible = sure = asked = 0
         for group in groups:
             if flows := group & ~asked:
@@ -232,16 +310,16 @@ class Units:
                 sure |= flows if is_made else 0
                 asked |= flows
         # A component as an origin stands for the work of any flow.
-        return possible | ~self._all_flows if possible else 0, sure
+        return Makers(possible | ~self._all_flows if possible else 0, sure)
 
-    def _flows_by_operation(self, entry: Component) -> dict[str, int]:
+    def _group_by_operation(self, entry: Component) -> dict[str, int]:
         asking: dict[str, int] = defaultdict(int)
         for flow in entry.entered_by:
             if flow.spec.operation is not None:
                 asking[flow.spec.operation] |= self.origins.of(flow)
         return asking
 
-    def _returning(self, consume: Consume, flows: list[Flow]) -> int:
+    def _returning_flows(self, consume: Consume, flows: list[Flow]) -> int:
         """Return those of the flows whose messages get to the consume only because its consumer has caused them."""
         consumer = consume.consumer
         if not self._finds_returns or not consume.topic or not self.links.are_in_one_cycle(consume.topic, consumer):
@@ -273,12 +351,12 @@ class Units:
 
         add(starts_of(filter(None, self._flows)), None)
         components = (component for system in self._systems.values() for component in system.components.values())
-        others = [(None, unit) for component in components for unit in self._other_starts(component, work)]
+        others = [(None, unit) for component in components for unit in self._starts_without_flow(component, work)]
         # What a client sends to an entry are the requests of its flows.
         add(others, lambda step: not (isinstance(step.source.component, Client) and step.end.component.entered_by))
         return work, steps
 
-    def _other_starts(self, component: Component, flows_at: Mapping[Unit, int]) -> Iterator[Unit]:
+    def _starts_without_flow(self, component: Component, flows_at: Mapping[Unit, int]) -> Iterator[Unit]:
         """Yield the units that have work which no flow explains, because of what the component states."""
         units = units_at(component)
         arriving = reduce(or_, (flows_at.get(unit, 0) for unit in units))
@@ -289,30 +367,13 @@ class Units:
         if isinstance(component, Caller | Topic):
             yield from (unit for unit in working if not flows_at.get(unit))
         if isinstance(component, Caller):
-            yield Unit(component, "timer")
+            if any(call.trigger != "request" for call in component.calls):
+                yield Unit(component, "timer")
             named = (flow for send in (*component.calls, *component.publishes) for flow in send.in_flows)
             # A named flow that no link brings here may come in any way.
             if self.origins.of(*named) & ~arriving:
                 yield from working
                 yield from (step.end for unit in units for step in self.steps_from(unit) if step.kind == "link")
-
-    def _causes_of(self, send: Send) -> Causes:
-        work = {unit.consume: origins for unit in units_at(send.owner) if (origins := self.work_at(unit))}
-        if not send.made_for:
-            return Causes(work, work)
-        possible = {via: origins & self._selected(send, via)[0] for via, origins in work.items()}
-        sure = {via: origins & self._selected(send, via)[1] for via, origins in work.items()}
-        if work and sure == work:
-            return Causes(work, work)
-        consumes = [via for via in work if via is not None and sure[via] == work[via]]
-        missing = [flow for flow in send.in_flows if not self.reaches(flow, send.owner)]
-        elsewhere = reduce(or_, (sure[via] for via in work if via not in consumes), 0)
-        flows = [flow for flow in send.in_flows if flow in missing or elsewhere & self.origins.of(flow)]
-        for via in work:
-            if missing or (via is not None and _may_start_a_flow(via, send)):
-                possible[via] |= NO_FLOW
-        possible = {via: origins for via, origins in possible.items() if origins}
-        return Causes(possible, sure, send.made_for, consumes, flows, send.in_operations)
 
 
 def _end_of(link: Link, target: Component) -> Unit:
@@ -330,7 +391,7 @@ def _may_start_a_flow(consume: Consume, send: Send) -> bool:
 
 def units_of(system: System) -> Units:
     """Return the units of the system's workspace."""
-    return _units_of_workspace(next(iter(system.workspace.values()), system))
+    return _units_of_workspace(first_system_of(system))
 
 
 @lru_cache(maxsize=4)  # not `once`: answers ask too, and no multiple of the load changes a unit
@@ -339,7 +400,7 @@ def _units_of_workspace(first_system: System) -> Units:
 
 
 def causes_of(send: Send) -> Causes:
-    return units_of(send.system).causes_of(send)
+    return _units_of_workspace(first_system_of(send.system)).causes_of(send)
 
 
 def restriction_of(item: Element) -> tuple[str, ...]:
