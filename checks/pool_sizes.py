@@ -12,7 +12,6 @@ from archlint.analysis.load.callers import connections_in_use, is_pooler, of_pro
 from archlint.analysis.load.instances import rate_of_one, serving_nodes, surge
 from archlint.analysis.load.mitigations import limit_in_flight
 from archlint.analysis.load.offered_load import Load
-from archlint.analysis.load.poolers import keeps_sessions
 from archlint.analysis.settings.meanings import settings_for
 from archlint.analysis.technology import does, known_technology, runs
 from archlint.analysis.values import Known
@@ -110,6 +109,8 @@ def fewer_connections(server: Component, pools: Sequence[Pool], room: int, load:
 
 def _limit_pooler(pooler: Component, connections: int) -> Remedy:
     """Return the instruction to let each node of a pooler open only so many connections, without a period."""
+    from archlint.analysis.load.poolers import keeps_sessions
+
     advice = f"Let each node of {pooler.label} open at most " + edit_pooler_size(pooler, connections) + " connections"
     sessions = sum(pool.deploying for pool in lasting_pools(pooler)) if keeps_sessions(pooler) else 0
     if sessions > connections * serving_nodes(pooler):  # the other sessions would hang

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from archlint.analysis.primitives.joint_writes import is_reconciled
 from archlint.analysis.primitives.message_loss import is_stated_disposable
 from archlint.analysis.replication.counts import least_instances
 from archlint.analysis.replication.recovery import MANUAL_REPAIR
@@ -36,6 +35,8 @@ def cause_that_needs(part: Publish | Consume | Topic, analyses: Analyses) -> Ele
 
 def dropping_field(publish: Publish) -> str | None:
     """Return the field by which the publisher gives up a message that the broker does not take, or None."""
+    from archlint.analysis.primitives.joint_writes import is_reconciled
+
     if is_reconciled(publish):
         return None
     if publish.spec.acks == NONE:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from archlint.analysis.memo import once
-from archlint.analysis.orchestration import is_scheduled
 from archlint.analysis.technology import behaves, keeps_objects, known_technology, mode_of, platforms_of, served_at
 from archlint.system.elements import Component, External, Network, stated
 
@@ -44,6 +43,8 @@ def can_stop_a_node(component: Component) -> bool:
 
 def runner_of(component: Component) -> Component:
     """Return the platform of a provider on which a service or job runs, such as Heroku; else the component."""
+    from archlint.analysis.orchestration import is_scheduled
+
     if is_scheduled(component):
         return component  # also on a rented cluster, the team runs its pods
     for part in (component, *platforms_of(component)):

@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING, Literal, TypeAlias
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.catching_up import brake_of
-from archlint.analysis.duplicates.redelivery import acknowledges_late, delivery_of
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.consumers import CatchUp, active_consumers, group_of, keeps_order, parallelism
 from archlint.analysis.load.lag import allowed_lag
@@ -210,6 +209,8 @@ def end_of_deliveries(analyses: Analyses, consume: Consume, topic: Topic) -> Dea
 
 def _is_taken_once(analyses: Analyses, consume: Consume, topic: Topic) -> bool:
     """Return whether a message counts as done before its work, and no library tries it again."""
+    from archlint.analysis.duplicates.redelivery import acknowledges_late, delivery_of
+
     if worker_default(consume.consumer, "max_deliveries") is not None:
         return False
     is_late = acknowledges_late(consume)

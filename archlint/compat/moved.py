@@ -453,7 +453,7 @@ RENAMED: dict[str, dict[str, str]] = {
     },
     "archlint.analysis.replication.writes": {},
     "archlint.analysis.requests.paths": {
-        "FEW": "archlint.analysis.requests.graph.FEW",
+        "FEW": "archlint.compat.requests.FEW",
         "Reached": "archlint.analysis.requests.graph.Reached",
         "SameFlows": "archlint.analysis.requests.graph.SameFlows",
         "Ways": "archlint.analysis.requests.graph.RequestGraph",

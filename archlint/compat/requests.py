@@ -11,6 +11,9 @@ from archlint.system.elements import Call, Component
 CHAIN, CALLERS = 8, 50
 """The bounds that the way back to the entry of a flow once had. They bound nothing now."""
 
+FEW = 16
+"""The number of edges from which they were once found by an index."""
+
 
 def follows_request(call: Call) -> bool:
     """Return `call.follows_request`: whether the call is made because of a request."""

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.cascades.answers import FailureRates
-from archlint.analysis.duplicates.redelivery import acknowledges_late
 from archlint.analysis.lost_messages import dropping_field, has_one_of_several_nodes, is_in_memory
 from archlint.phrases import listed
 from archlint.records import dataclass
@@ -32,6 +31,8 @@ def lost_messages(stopped: list[Component]) -> Iterator[LostMessages]:
 
 
 def _in_progress(service: Service) -> Iterator[LostMessages]:
+    from archlint.analysis.duplicates.redelivery import acknowledges_late
+
     for consume in service.consumes:
         if consume.topic is not None and acknowledges_late(consume) is False:
             topic = consume.topic.label

@@ -12,7 +12,6 @@ from archlint.analysis.limits.connections import connection_limit, pools_at
 from archlint.analysis.limits.disks import disk_of, is_enlarged, share_of_a_node
 from archlint.analysis.load.consumers import group_of
 from archlint.analysis.load.instances import greatest, rate_of_one
-from archlint.analysis.operations.alarms import flawed_alarms
 from archlint.analysis.operations.rollout_targets import stopped_flows
 from archlint.analysis.operations.signals import shows
 from archlint.analysis.replication.failover import has_two_failovers
@@ -333,6 +332,8 @@ def alarm_never_comes(system: System, analyses: Analyses) -> Iterator[Finding]:
     """
     if not stated(system.manifest.operations, "alarms"):
         raise NotApplicable
+    from archlint.analysis.operations.alarms import flawed_alarms
+
     for alarm, flaw in flawed_alarms(system):
         failure = "reaches nobody" if flaw.field == "action" else "cannot fire"
         yield Finding(

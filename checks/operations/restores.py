@@ -10,7 +10,6 @@ from archlint.analysis.evidence import is_unchecked, of_protection, verification
 from archlint.analysis.formulas.thresholds import exceeds, round_down, round_up
 from archlint.analysis.operations.backups import backup_of, copy_time, returns_without_restore
 from archlint.analysis.operations.derived_data import has_a_source
-from archlint.analysis.operations.recovery_times import has_copy_far_away
 from archlint.analysis.replication.recovery import restore_time
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import does, runs_itself
@@ -181,6 +180,8 @@ def backup_in_the_same_failure_domain(store: Datastore | Cache | Broker, analyse
     if not analyses.geography.regions(store):
         places.append(Domain("region", ""))
     shared = [place for place in places if _holds_backup(place, location, domains)]
+    from archlint.analysis.operations.recovery_times import has_copy_far_away
+
     if has_copy_far_away(store, analyses.geography):
         shared = [place for place in shared if place.kind in ("account", "provider")]
     certain = [place for place in shared if place.kind not in WIDE or _promises_to_survive(store, place.kind)]

@@ -7,7 +7,6 @@ from archlint.analysis.duplicates.harm import Harm, harm_of_call
 from archlint.analysis.memo import once
 from archlint.analysis.primitives.effects import ends_before
 from archlint.analysis.primitives.idempotency import shortfall_of_idempotency
-from archlint.analysis.primitives.records import verdict_of_earlier_writes
 from archlint.analysis.protections.model import Protection, Shortfall, assumed_by
 from archlint.analysis.requests.kinds import made_together
 from archlint.analysis.technology import behind_pooler
@@ -179,6 +178,8 @@ def _late_record(call: Call) -> LateRecord | None:
         later = [write for write in writes if ends_before(call, write)] if call in calls else []
         if not later:
             continue
+        from archlint.analysis.primitives.records import verdict_of_earlier_writes
+
         verdict = verdict_of_earlier_writes([write for write in writes if write not in later], call, later)
         if not isinstance(verdict, Protection):
             return LateRecord(later[0], verdict)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from archlint.analysis.requests.graph import FEW, RequestGraph, reach
+from archlint.analysis.requests.graph import RequestGraph, reach
 from archlint.analysis.requests.paths import is_on_path
 from archlint.manifest.loading import load
 from archlint.system.elements import System
@@ -23,7 +23,7 @@ def gateway(edges: int) -> System:
 
 
 def test_edges_found_by_their_flow_are_those_on_its_path_in_order() -> None:
-    system = gateway(3 * FEW)
+    system = gateway(48)
     source, ways = system.services["gateway"], RequestGraph()
     for flow in (None, *system.flows.values()):
         for entered in (False, True):
@@ -33,7 +33,7 @@ def test_edges_found_by_their_flow_are_those_on_its_path_in_order() -> None:
 
 
 def test_a_flow_reaches_what_is_called_for_it_and_for_all() -> None:
-    system = gateway(5 * FEW)
+    system = gateway(80)
     reached = reach([(system.services["gateway"], system.flows["f2"])], RequestGraph())
     assert [component.name for component in reached][:5] == ["gateway", "s1", "s2", "s3", "s4"]
     assert system.services["s0"] not in reached

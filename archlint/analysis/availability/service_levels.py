@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from archlint.analysis.load.instances import zones
+from archlint.analysis.memo import once
 from archlint.analysis.replication.failover import provider_fails_over, spreads_itself
 from archlint.analysis.technology import mode_of, technology_of
 from archlint.records import NamedTuple
@@ -28,6 +29,7 @@ class ServiceLevel(NamedTuple):
     year: int = 0
 
 
+@once
 def service_level(component: Component, knowledge: Catalogue) -> ServiceLevel | None:
     """Return the SLA of the component's technology as the manifest runs it, or None if none is known to apply.
 

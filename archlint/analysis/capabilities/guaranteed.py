@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Mapping
 from typing import TYPE_CHECKING
 
-from archlint.analysis.capabilities.traits import has_trait
 from archlint.analysis.load.consumers import consumers
 from archlint.analysis.settings.configuration import Setting, flag
 from archlint.analysis.settings.protocols import HasMeasures
@@ -132,7 +131,7 @@ def answer_of(
             else guarantee
             for guarantee in technology.guarantees
             if (guarantee.gives, guarantee.to) == (capability, use) and guarantee.condition.holds(deployment)
-            if not guarantee.where or any(has_trait(component, trait, analyses) for trait in guarantee.where)
+            if not guarantee.where or _has_one_of(guarantee.where, component, analyses)
         ]
         settled_reasons = tuple(
             Reason(guarantee._replace(key=None, otherwise="")) for guarantee in guarantees if guarantee.key in settled
@@ -299,3 +298,9 @@ def _implied_mode(component: Component, technology: Technology) -> str | None:
     enabled_mode = next((mode for mode, value in flags.items() if value is True), None)
     possible_modes = [mode for mode in technology.modes if flags.get(mode) is not False]
     return enabled_mode or (possible_modes[0] if flags and len(possible_modes) == 1 else None)
+
+
+def _has_one_of(traits: Iterable[str], component: Component, analyses: HasMeasures) -> bool:
+    from archlint.analysis.capabilities.traits import has_trait
+
+    return any(has_trait(component, trait, analyses) for trait in traits)

@@ -18,10 +18,8 @@ class Graph(Generic[N]):
     __slots__ = ("_predecessors", "_successors")
 
     def __init__(self, nodes: Iterable[N] = (), edges: Iterable[tuple[N, N]] = ()) -> None:
-        self._successors: dict[N, dict[N, None]] = {}
-        self._predecessors: dict[N, dict[N, None]] = {}
-        for node in nodes:
-            self.add_node(node)
+        self._successors: dict[N, dict[N, None]] = {node: {} for node in nodes}
+        self._predecessors: dict[N, dict[N, None]] = {node: {} for node in self._successors}
         for source, target in edges:
             self.add_edge(source, target)
 

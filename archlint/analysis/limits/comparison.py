@@ -8,7 +8,6 @@ from itertools import chain, compress
 from typing import TYPE_CHECKING, Protocol
 
 from archlint.analysis.formulas.thresholds import NEAR, exceeds
-from archlint.analysis.limits.accounts import Accounts
 from archlint.analysis.limits.figures import Figure, Peers, Subject
 from archlint.analysis.limits.growth import FIXED, GROWING
 from archlint.analysis.limits.measures.table import MEASURE_FUNCTIONS
@@ -35,6 +34,7 @@ from archlint.system.elements import Component, Element, System, stated
 
 if TYPE_CHECKING:
     from archlint.analysis.geography.gravity import Geography
+    from archlint.analysis.limits.accounts import Accounts
     from archlint.analysis.load.offered_load import Load
     from archlint.knowledge.catalogue import Catalogue
     from archlint.knowledge.running import Running
@@ -302,6 +302,8 @@ class Measures:
 
     @cached_property
     def _accounts(self) -> Accounts:
+        from archlint.analysis.limits.accounts import Accounts
+
         return Accounts(self.inputs.systems, self.inputs.geography, self.subject)
 
     @once

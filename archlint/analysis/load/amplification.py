@@ -24,6 +24,7 @@ from archlint.analysis.load.capacity import Capacity
 from archlint.analysis.load.mitigations import rate_while_slow
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import flows_allowed, flows_arriving, flows_brought, may_ask_for
+from archlint.analysis.requests.links import is_cached
 from archlint.analysis.requests.units import causes_of, restriction_of
 from archlint.analysis.technology import stays_open
 from archlint.analysis.timing.balancers import ENDLESS as ENDLESS
@@ -374,7 +375,7 @@ class Amplification:
             len(causes_of(self.ways_in[flow]).flows) for flow in component.entered_by if flow in self.ways_in
         )
         is_mixed = 0 < by_balancers < len(component.entered_by)
-        if not storms or is_mixed or any(edge.kind == "backed_by" for edge in component.incoming):
+        if not storms or is_mixed or is_cached(component):
             distinct_tries.add(1.0)
         if len(distinct_tries) == 1:
             return Known(distinct_tries.pop(), "derived")

@@ -24,6 +24,7 @@ from archlint.analysis.load.plausibility import (
 from archlint.analysis.load.rising_keys import place_with_most_writes, value_with_most_writes
 from archlint.analysis.protections.ceilings import OTHER_KEY, SPLIT_TOO_SMALL
 from archlint.analysis.protections.model import Shortfall
+from archlint.analysis.requests.links import is_cached as is_cached
 from archlint.analysis.requests.links import passes_writes_on
 from archlint.analysis.technology import behaves, does, mode_of, runs, served_at
 from archlint.analysis.values import Known
@@ -234,8 +235,10 @@ def is_partitioned(component: Component) -> bool:
 
 def can_have_hot_key(component: Component) -> bool:
     """Return whether one key can overload a part of the component: a partition, a consumer, or a node."""
-    if _stated_key(component) is None or is_partitioned(component):
-        return is_partitioned(component)
+    if _stated_key(component) is None:
+        return False
+    if is_partitioned(component):
+        return True
     if partitions_of(component) is not None:  # the threads that read one partition still share its keys
         return isinstance(component, Topic) and any(map(pace_of_key, component.consumers))
     # Even without counted partitions, one consumer handles an ordered key, and one node serves a range.
@@ -263,8 +266,3 @@ def _stated_key(component: Component) -> Any:
     """Return the stated key that chooses the partition, or None."""
     stated_keys = (stated(component.spec, field) for field in ("partition_key", "key", "indexes.keys"))
     return next((key for key in stated_keys if key not in (None, NONE)), None)
-
-
-def is_cached(store: Component) -> bool:
-    """Return whether a cache answers some of the store's reads."""
-    return any(edge.kind == "backed_by" for edge in store.incoming)

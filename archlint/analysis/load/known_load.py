@@ -16,7 +16,7 @@ from archlint.analysis.load.pace import calls_per_request, has_timer_and_share, 
 from archlint.analysis.load.propagation import Amount, Inflow, RunningSum, Solution, Traffic, solve
 from archlint.analysis.load.traffic import TrafficMap
 from archlint.analysis.memo import LazyMapping
-from archlint.analysis.requests.links import Link, link_of
+from archlint.analysis.requests.links import Link, is_dead_letter, link_of
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Call, Component, Publish, Service, System, Topic
@@ -27,7 +27,7 @@ def open_publishes(load: Load) -> dict[Publish, float]:
     publishes = (publish for system in load.systems.values() for publish in system.publishes)
     unstated = [publish for publish in publishes if _has_unstated_frequency(publish, load)]
     # Dead letters are exceptions: no default fits them.
-    dead_letters = set(filter(_takes_dead_letters, {publish.topic for publish in unstated if publish.topic}))
+    dead_letters = set(filter(is_dead_letter, {publish.topic for publish in unstated if publish.topic}))
     return {publish: _default_share(publish, load) for publish in unstated if publish.topic not in dead_letters}
 
 
@@ -42,10 +42,6 @@ def _has_unstated_frequency(publish: Publish, load: Load) -> bool:
     # Messages that a worker puts back are exceptions: no default fits them.
     is_worker = isinstance(service, Service) and load.only_consumes(service)
     return not (is_worker and any(consume.topic is topic for consume in service.consumes))
-
-
-def _takes_dead_letters(topic: Topic) -> bool:
-    return any(edge.kind == "dead_letter" for edge in topic.incoming)
 
 
 def _default_share(publish: Publish, load: Load) -> float:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.load.consumers import sharing
-from archlint.analysis.memo import once
+from archlint.analysis.memo import first_system_of, once
 from archlint.analysis.requests.objectives import Objectives
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.records import dataclass
@@ -37,8 +37,7 @@ def allowed_lag(consume: Consume, objectives: Objectives) -> AllowedLag | None:
 
 def seconds_of_allowed_lag(consume: Consume) -> float | None:
     """Return the seconds of `allowed_lag`, by the objectives of all systems that the run has read."""
-    first_system = next(iter(consume.system.workspace.values()))
-    lag = allowed_lag(consume, _objectives_of_workspace(first_system))
+    lag = allowed_lag(consume, _objectives_of_workspace(first_system_of(consume.system)))
     return None if lag is None else lag.seconds
 
 

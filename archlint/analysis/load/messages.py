@@ -7,8 +7,8 @@ import math
 from archlint.analysis.load.consumers import may_batch, most_handled, stated_batch
 from archlint.analysis.load.instances import copies_read
 from archlint.analysis.load.propagation import Inflow
-from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.requests.links import RequestLinks, link_of
+from archlint.analysis.requests.units import may_be_for
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.system.elements import Call, Consume, Publish, Topic
 
@@ -34,7 +34,8 @@ def is_counted_already(topic: Topic, item: Call | Publish, links: RequestLinks) 
 
 def may_be_for_batch(call: Call) -> bool:
     """Return whether the call may be made once for a batch of messages, because nothing says how often it is made."""
-    if not any(map(may_batch, consumes_causing(call))) or call.trigger != "request":
+    batching = filter(may_batch, call.caller.consumes)
+    if not any(may_be_for(call, consume) for consume in batching) or call.trigger != "request":
         return False
     # The spec cannot tell, because it also has the defaults of the language.
     written = call.system.document.data

@@ -14,12 +14,12 @@ from collections.abc import Iterable, Mapping
 from functools import cached_property
 
 from archlint.analysis.load.instances import capacities_shared_with, copies_read
-from archlint.analysis.load.pace import is_origin, part_for_one_target, periodic_rate
+from archlint.analysis.load.pace import part_for_one_target, periodic_rate
 from archlint.analysis.load.propagation import MISSING, NOTHING, Amount, RunningSum, Solution, Traffic, solve
 from archlint.analysis.load.rate_limits import admitted
 from archlint.analysis.load.traffic import TrafficMap
 from archlint.analysis.memo import once
-from archlint.analysis.requests.links import Link
+from archlint.analysis.requests.links import Link, is_cached
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.values import Known, Unknown, lower_bound_sum
 from archlint.system.elements import (
@@ -156,7 +156,7 @@ class Load:
         return (
             bool(service.consumes)
             and not service.incoming_calls
-            and not is_origin(service)
+            and not is_cached(service)
             and not self._map.is_entry(service)
             and not self._serves_requests(service)
         )

@@ -6,6 +6,8 @@ import math
 from typing import TYPE_CHECKING, TypeVar
 
 from archlint.analysis.load.instances import scale
+from archlint.analysis.memo import once
+from archlint.analysis.requests.links import is_cached
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.values import Known, Unknown
 from archlint.records import NamedTuple
@@ -35,15 +37,11 @@ def has_timer_and_share(call: Call) -> bool:
     return isinstance(call.caller, Service) and gets_requests(call.caller)
 
 
+@once
 def gets_requests(service: Component) -> bool:
     """Return whether a flow enters the service, a cache asks it, or something calls it at peak."""
     calls = (call for call in service.incoming_calls if service in call.targets)
-    return bool(service.entered_by) or not all(map(is_off_peak, calls)) or is_origin(service)
-
-
-def is_origin(service: Component) -> bool:
-    """Return whether the service gets the misses of a cache."""
-    return any(edge.kind == "backed_by" for edge in service.incoming)
+    return bool(service.entered_by) or not all(map(is_off_peak, calls)) or is_cached(service)
 
 
 def is_started_by_requests(owner: Component) -> bool:

@@ -162,6 +162,7 @@ def keys_of(component: Component) -> dict[str, Key]:
     return {field: _build_key(component, field, key) for field, key in written.items()}
 
 
+@once
 def _keeps_keys_in_order(component: Component) -> bool:
     """Return whether the component's technology stores neighbouring keys together, unless they are hashed."""
     technology = known_technology(component)

@@ -24,7 +24,8 @@ from archlint.analysis.load.pace import (
     stated_or_default_per_request,
 )
 from archlint.analysis.load.propagation import MISSING, READ, WRITE, Inflow, RunningSum, Sender, Traffic
-from archlint.analysis.requests.links import Link, RequestLinks, stated_links_from
+from archlint.analysis.memo import once
+from archlint.analysis.requests.links import Link, RequestLinks, is_cached, stated_links_from
 from archlint.analysis.requests.units import NO_FLOW, Unit, access_at, causes_of, restriction_of, units_of
 from archlint.analysis.technology import does, server_of
 from archlint.analysis.values import Known, Unknown
@@ -34,6 +35,7 @@ from archlint.system.elements import (
     Call,
     Component,
     Consume,
+    Datastore,
     Flow,
     Job,
     Publish,
@@ -81,7 +83,7 @@ class TrafficMap:
                 self._add_link(link, traffic)
         self._add_flows(traffic)
         self._add_messages(traffic)
-        for store in list(traffic):
+        for store in [store for store in traffic if isinstance(store, Datastore | Cache)]:
             if (server := server_of(store)) is not None:
                 _add_logical_store(store, traffic[store], traffic[server])
         return dict(traffic)
@@ -459,13 +461,16 @@ def _accesses_passed_by_pooler(call: Call) -> tuple[str, ...]:
     )
 
 
+@once
 def beyond_misses(call: Call) -> float:
     """Return the share of a call's rate that a cache's `backed_by` does not already count as misses.
 
     A read with a `share`, of the store behind a cache that the same requests read, is how the caller reads what the
     cache misses. So the store gets the larger of both rates, not their sum.
     """
-    if call.spec.share == 1 or (store := call.target) is None or not _is_read_by_same_requests(call, call):
+    if call.spec.share == 1 or (store := call.target) is None or not is_cached(store):
+        return 1.0
+    if not _is_read_by_same_requests(call, call):
         return 1.0
     calls = call.caller.calls
     misses = math.fsum(
@@ -487,10 +492,11 @@ def beyond_misses(call: Call) -> float:
 
 def _is_read_by_same_requests(read: Call, call: Call) -> bool:
     """Return whether the same requests make `read` as `call`, and it reads its target itself, not a replica."""
-    has_same_trigger = (restriction_of(read), read.spec.phase, read.spec.rate, read.spec.every) == (
+    if not read.reads or read.served_by(read.targets[0]) != read.targets:
+        return False
+    return (restriction_of(read), read.spec.phase, read.spec.rate, read.spec.every) == (
         restriction_of(call),
         call.spec.phase,
         call.spec.rate,
         call.spec.every,
     )
-    return has_same_trigger and read.reads and read.served_by(read.targets[0]) == read.targets

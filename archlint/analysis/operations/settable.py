@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import cache
 from typing import TYPE_CHECKING
 
 from archlint.analysis.operations.platforms import offers
@@ -40,8 +41,12 @@ def can_be_set(element: Element, field: str) -> bool:
     technology = known_technology(component)
     if technology is not None and any(_is_within(field, missing) for missing in technology.no_setting_for):
         return False
-    needs = (need for name, need in _NEEDS.items() if _is_within(field, name))
-    return not isinstance(element, Component) or offers(element, next(needs, None))
+    return not isinstance(element, Component) or offers(element, _need_of(field))
+
+
+@cache
+def _need_of(field: str) -> Need | None:
+    return next((need for name, need in _NEEDS.items() if _is_within(field, name)), None)
 
 
 def _is_within(field: str, outer: str) -> bool:

@@ -25,9 +25,6 @@ from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Call, Caller, Component, Dependency, Element, Flow, Outside, Publish, System
 from archlint.system.implied_calls import to_broker
 
-FEW = 16
-"""Up to this many edges, testing each one is as quick as an index by flow."""
-
 
 @dataclass(frozen=True, slots=True)
 class Reached:
@@ -213,7 +210,7 @@ class RequestGraph:
         edges = component.outgoing
         if flow is None or self.are_for_all(component):
             return edges
-        if flow.system is component.system and len(edges) > FEW:
+        if flow.system is component.system:
             positions = self._positions(component)
             edges = [edges[position] for position in sorted(positions.get(None, []) + positions.get(flow.name, []))]
         return [edge for edge in edges if is_on_path(edge, flow, entered=entered)]

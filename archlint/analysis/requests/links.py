@@ -5,12 +5,13 @@ An edge of the system says who needs whom. A link says who sends work to whom: a
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import chain
 from typing import Literal
 
 from archlint.analysis.formulas.graph import Graph, cyclic_components
+from archlint.analysis.memo import once
 from archlint.analysis.technology import behaves, slug_of
 from archlint.records import NamedTuple
 from archlint.system.elements import (
@@ -73,20 +74,22 @@ def links_from(source: Component) -> list[Link]:
     return [*stated_links_from(source), *assumed_links_from(source)]
 
 
-def stated_links_from(source: Component) -> Iterator[Link]:
-    """Yield the links from the component that surely pass work on."""
+@once
+def stated_links_from(source: Component) -> Sequence[Link]:
+    """Return the links from the component that surely pass work on."""
+    links: list[Link] = []
     if isinstance(source, Caller):
-        yield from map(link_of, source.calls)
-        yield from map(link_of, source.publishes)
+        links += map(link_of, (*source.calls, *source.publishes))
     elif isinstance(source, Topic):
-        yield from (Link("consume", source, (consume.consumer,), consume) for consume in source.consumers)
+        links += (Link("consume", source, (consume.consumer,), consume) for consume in source.consumers)
     elif isinstance(source, Cache) and source.backed_by is not None:
-        yield from _links_behind_cache(source, source.backed_by)
+        links += _links_behind_cache(source, source.backed_by)
     elif isinstance(source, Network) and source.backends:
-        yield from _routes(source)
+        links += _routes(source)
     for shadow in source.system.manifest.shadow.values():
         if shadow.of == source.name and (copy := source.system.components.get(str(shadow.to))):
-            yield Link("shadow", source, (copy,), share=shadow.share)
+            links.append(Link("shadow", source, (copy,), share=shadow.share))
+    return links
 
 
 def link_of(send: Call | Publish) -> Link:
@@ -121,6 +124,16 @@ def _links_behind_cache(cache: Cache, store: Component) -> Iterator[Link]:
     yield Link("miss", cache, (store,), share=None if hit_ratio is None else 1.0 - hit_ratio)
     if passes_writes_on(cache):
         yield Link("write-through", cache, (store,))
+
+
+def is_cached(store: Component) -> bool:
+    """Return whether a cache answers some of the reads of a store or service, and sends it the misses."""
+    return any(edge.kind == "backed_by" for edge in store.incoming)
+
+
+def is_dead_letter(topic: Topic) -> bool:
+    """Return whether the topic is a dead-letter queue. Its messages are judged at the topic they came from."""
+    return any(edge.kind == "dead_letter" for edge in topic.incoming)
 
 
 def passes_writes_on(cache: Cache) -> bool:

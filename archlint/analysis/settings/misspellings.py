@@ -57,10 +57,12 @@ def _unknown_keys(component: Component) -> Iterator[tuple[str, str | None]]:
     stated = {form for forms in written.values() for form in forms}
     for key, forms in written.items():
         if known_forms.isdisjoint(forms):
+            words = words_of(key)
             close = (
                 name
                 for name in valid_names
-                if any(_is_typo(form, plain(name)) for form in forms) or _has_same_words(key, name)
+                if any(_is_typo(form, plain(name)) for form in forms)
+                or (len(name) >= SHORTEST and words_of(name) == words)
             )
             intended = next(close, None)
             yield key, None if intended is None or plain(intended) in stated else intended
@@ -99,11 +101,6 @@ def _common_prefix_length(first: str, second: str) -> int:
     return next(
         (index for index, (a, b) in enumerate(zip(first, second, strict=False)) if a != b), min(len(first), len(second))
     )
-
-
-def _has_same_words(written: str, known: str) -> bool:
-    """Return whether two keys have the same words in any order, with short forms like `max` for `maximum`."""
-    return words_of(written) == words_of(known) and len(known) >= SHORTEST
 
 
 def words_of(key: str) -> list[str]:

@@ -20,6 +20,10 @@ _PAIRS = r"(?:^|[\s,;])([A-Za-z][\w.-]*)\s*=\s*([^\s,;]+)"
 """The same without a dash, as in `database_flags: max_connections=500,lock_timeout=5s`."""
 
 
+_SEPARATOR = re.compile(r"[=\s]")
+"""Stands between the key and the value of each option."""
+
+
 class StatedSettings:
     """The settings of each element, by the keys of a technology. Each element is read once in a run."""
 
@@ -68,7 +72,7 @@ def with_options(stated: Mapping[str, Value]) -> Iterator[tuple[str, str, Value]
     """Yield each setting, and each option inside a setting's text, as (name in the manifest, key, value)."""
     for name, value in stated.items():
         yield name, name, value
-        if isinstance(value, str):
+        if isinstance(value, str) and _SEPARATOR.search(value):
             yield from ((name, key, inner) for key, inner in re.findall(_OPTIONS, value))
             yield from ((name, key, inner.strip("\"'")) for key, inner in re.findall(_PAIRS, value))
             yield from ((name, key, inner) for key, inner in _command_line_options(value))

@@ -12,12 +12,6 @@ from archlint.analysis.availability.changes import Change
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.downtime import Budget
 from archlint.analysis.availability.flow_availability import TIGHT, Contribution, FlowAvailability
-from archlint.analysis.availability.misses import (
-    SURELY_MISSED,
-    depends_on_published_slas,
-    estimate_behind_miss,
-    is_certain_miss,
-)
 from archlint.analysis.availability.parts import Own
 from archlint.analysis.formulas.blocks import Interval
 from archlint.analysis.machines import has_nodes
@@ -150,12 +144,14 @@ def availability_below_slo(system: System, analyses: Analyses) -> Iterator[Findi
         assert budget is not None
         may_be_missed = not _surely_kept(flow, budget) and not kept_in_likely_states(flow, budget)
         if may_be_missed and over(flow.at("usual").high, budget):
-            if depends_on_published_slas(flow, budget, owners, SURELY_MISSED):
+            from archlint.analysis.availability import misses
+
+            if misses.depends_on_published_slas(flow, budget, owners, misses.SURELY_MISSED):
                 missing_fields["measured.availability"] = None
             elif not owners.single_failures_explain(flow.flow):
-                severity = ERROR if is_certain_miss(flow, budget, owners) else WARNING
+                severity = ERROR if misses.is_certain_miss(flow, budget, owners) else WARNING
                 finding = _below_slo_finding(flow, budget, severity, analyses)
-                estimate = estimate_behind_miss(flow, budget, owners)
+                estimate = misses.estimate_behind_miss(flow, budget, owners)
                 if estimate == "published SLAs":
                     finding = _lower_for_published_slas(finding, flow, budget)
                 elif estimate == "default failure rates":

@@ -5,7 +5,6 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cuts import SinglePoint
 from archlint.analysis.availability.domains import Domain
-from archlint.analysis.capabilities.places import unknown_at
 from archlint.checks.laws.failures.single_points.causes import (
     Loss,
     StopsFlows,
@@ -144,6 +143,8 @@ def _ask_for_protections(component: Component, scope: str, analyses: Analyses) -
     points, missing = analyses.lapses.in_doubt(component)
     severities = (severity_of(point) for point in points if point.scope == scope)
     if any(severity is not None and severity > INFO for severity in severities):
+        from archlint.analysis.capabilities.places import unknown_at
+
         raise Unknown(*(route for field in missing for route in unknown_at(field.at, field.field).fields))
 
 

@@ -15,7 +15,6 @@ from archlint.analysis.load.callers import (
     sharing_pool,
 )
 from archlint.analysis.load.instances import serving_nodes
-from archlint.analysis.load.poolers import server_pools
 from archlint.analysis.values import lower_bound_sum
 from archlint.checks.harms import overload_harm
 from archlint.checks.pool_sizes import edit_pooler_size
@@ -157,6 +156,8 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
 
 def _pooler_findings(call: Call, pooler: Network, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if all callers together need nearly or more than the connections that the pooler opens."""
+    from archlint.analysis.load.poolers import server_pools
+
     size = opened_by(pooler)
     pooled_calls = next(
         (calls for calls, pool_size in server_pools(pooler) if pool_size == size and call in calls), None

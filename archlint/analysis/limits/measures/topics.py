@@ -20,6 +20,7 @@ from archlint.analysis.limits.retention import retention_of
 from archlint.analysis.load.busiest_units import Busiest, busiest_unit
 from archlint.analysis.load.instances import copies_read, greatest
 from archlint.analysis.load.topic_inflow import TopicInflow
+from archlint.analysis.requests.links import is_dead_letter
 from archlint.analysis.settings.configuration import flag, named_setting
 from archlint.analysis.settings.meanings import switch_for
 from archlint.analysis.technology import mode_of
@@ -329,11 +330,6 @@ def as_topic(subject: Subject) -> Topic:
     if not isinstance(subject.component, Topic):
         raise TypeError(f"{subject.component!r} is no topic")
     return subject.component
-
-
-def is_dead_letter(topic: Topic) -> bool:
-    """Return whether the topic is a dead-letter queue. Its messages are judged at the topic they came from."""
-    return any(edge.kind == "dead_letter" for edge in topic.incoming)
 
 
 def groups_of(topic: Topic) -> Mapping[str, list[Consume]]:
