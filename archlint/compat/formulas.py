@@ -6,10 +6,13 @@ import math
 import sys
 from collections.abc import Callable, Iterable, Sequence
 
+from archlint.analysis.formulas.graph import Graph, N
 from archlint.analysis.formulas.queueing import MMc, _check_count, _check_share, _checked_quantity, erlang_b
-from archlint.analysis.formulas.tail import Interval, LatencyTerm
+from archlint.analysis.formulas.scalability import Fit, Usl, _checked_instances
+from archlint.analysis.formulas.tail import LatencyTerm, share_quantile
 from archlint.analysis.formulas.windows import Failing, chance_kept
-from archlint.compat.queueing import _bisect, wait_exceeds
+from archlint.compat.queueing import _bisect, _mean_wait, wait_exceeds
+from archlint.records import dataclass
 
 
 def mg1_mean_wait(arrival_rate: float, service_time: float, squared_variation: float) -> float:
@@ -19,7 +22,7 @@ def mg1_mean_wait(arrival_rate: float, service_time: float, squared_variation: f
     """
     queue = MMc(arrival_rate, service_time)
     _checked_quantity("squared_variation", squared_variation)
-    return queue.mean_wait * (1 + squared_variation) / 2
+    return _mean_wait(queue) * (1 + squared_variation) / 2
 
 
 def servers_for_blocking(offered_load: float, blocking: float) -> int:
@@ -129,7 +132,7 @@ def sum_bounds(stages: Sequence[Iterable[LatencyTerm]], q: float) -> Interval:
     parts = [part for stage in listed for part in stage]
     tail = (1 - q) / max(1, sum(part.count for part in parts))
     low = max((part.least(q) for part in parts), default=0.0)
-    high = math.fsum(max((part.most(tail) for part in stage), default=0.0) for stage in listed)
+    high = math.fsum(max((most_of_term(part, tail) for part in stage), default=0.0) for stage in listed)
     return Interval(low, high, tail)
 
 
@@ -139,3 +142,42 @@ def of_average(availability: float, repair: float, window: float, objective: flo
         return 1.0
     between = repair / (1 - availability)
     return chance_kept([Failing(1 / between, repair)], window, (1 - objective) * window)
+
+
+def gain(self: Usl, instances: float) -> float:
+    """Return dC/dN: the capacity that one more instance adds, relative to the first instance.
+
+    Negative past the peak.
+    """
+    n = _checked_instances(instances)
+    denominator = 1 + self.alpha * (n - 1) + self.beta * n * (n - 1)
+    return (1 - self.alpha - self.beta * n * n) / denominator / denominator if denominator < math.inf else 0.0
+
+
+def efficiency(self: Usl, instances: float) -> float:
+    """Return C(N) / N: the share of its capacity that each instance keeps."""
+    return self.capacity(instances) / _checked_instances(instances)
+
+
+def fitted_rate(self: Fit, instances: float) -> float:
+    """Return the total rate that the fit predicts for this many instances."""
+    return self.rate_of_one * self.law.capacity(instances)
+
+
+def reversed_graph(self: Graph[N]) -> Graph[N]:
+    return Graph(self, ((target, source) for source, target in self.edges()))
+
+
+def most_of_term(self: LatencyTerm, tail: float) -> float:
+    """Return a time for this part that at most a share `tail` of requests exceeds for each leaf."""
+    q = share_quantile(1 - tail, self.share)
+    return self.rounds * self.latency.most(q) if q > 0 else 0.0
+
+
+@dataclass(frozen=True, slots=True)
+class Interval:
+    """Bounds of a quantile of a sum. `tail` is the share of requests that exceed each part at the upper bound."""
+
+    low: float
+    high: float
+    tail: float

@@ -322,6 +322,7 @@ RENAMED: dict[str, dict[str, str]] = {
         "from_mean_times": "archlint.compat.formulas.from_mean_times",
     },
     "archlint.analysis.formulas.tail": {
+        "Interval": "archlint.compat.formulas.Interval",
         "Part": "archlint.analysis.formulas.tail.LatencyTerm",
         "reduction": "archlint.compat.formulas.reduction",
         "sum_bounds": "archlint.compat.formulas.sum_bounds",
@@ -476,6 +477,7 @@ RENAMED: dict[str, dict[str, str]] = {
     },
     "archlint.analysis.timing.latency": {
         "AFTER_A_WHOLE_TRY": "archlint.analysis.timing.retry_policy.AFTER_A_WHOLE_TRY",
+        "LATENCY": "archlint.compat.timing.LATENCY",
         "MOST_PARTS": "archlint.analysis.timing.critical_path.MOST_PARTS",
         "Step": "archlint.analysis.timing.critical_path.Step",
         "ONE_TRY": "archlint.analysis.timing.slow_targets.ONE_TRY",
@@ -618,7 +620,10 @@ MEMBERS: dict[str, dict[str, str]] = {
         "Losses.rescuers": "failover_targets",
     },
     "archlint.analysis.availability.takeovers": {"Takeover.bearable": "allowed"},
+    "archlint.analysis.cascades.supplies": {"Supply.gives_at": "archlint.compat.unused.gives_at"},
+    "archlint.analysis.formulas.graph": {"Graph.reversed": "archlint.compat.formulas.reversed_graph"},
     "archlint.analysis.formulas.queueing": {
+        "MMc.mean_wait": "archlint.compat.queueing.mean_wait",
         "MMc.empty_probability": "archlint.compat.queueing.empty_probability",
         "MMc.mean_response": "archlint.compat.queueing.mean_response",
         "MMc.mean_queue": "archlint.compat.queueing.mean_queue",
@@ -627,6 +632,12 @@ MEMBERS: dict[str, dict[str, str]] = {
         "MMc.response_exceeds": "archlint.compat.queueing.response_exceeds",
         "MMc.response_quantile": "archlint.compat.queueing.response_quantile",
     },
+    "archlint.analysis.formulas.scalability": {
+        "Usl.gain": "archlint.compat.formulas.gain",
+        "Usl.efficiency": "archlint.compat.formulas.efficiency",
+        "Fit.rate": "archlint.compat.formulas.fitted_rate",
+    },
+    "archlint.analysis.formulas.tail": {"LatencyTerm.most": "archlint.compat.formulas.most_of_term"},
     "archlint.analysis.limits.comparison": {
         "Comparison.held": "compared",
         "Comparison.lacks": "needs",
@@ -645,6 +656,8 @@ MEMBERS: dict[str, dict[str, str]] = {
     "archlint.analysis.load.amplification": {"Amplification.patience": "shortest_timeout"},
     "archlint.analysis.ownership": {"Ownership.is_told": "names_teams"},
     "archlint.analysis.timing.critical_path": {
+        "Path.bounds": "archlint.compat.timing.bounds",
+        "Path.added": "archlint.compat.timing.added",
         "Path.open_ends": "archlint.compat.timing.open_ends",
         "Path.stages": "archlint.compat.timing.stages",
     },

@@ -25,7 +25,7 @@ empty_probability = property(_empty_probability)
 
 def _mean_response(queue: MMc) -> float:
     """Return W, the mean time of waiting and service, in seconds."""
-    return queue.mean_wait + queue.service_time
+    return _mean_wait(queue) + queue.service_time
 
 
 mean_response = property(_mean_response)
@@ -92,3 +92,13 @@ def _bisect(is_below: Callable[[float], bool], low: float, high: float) -> float
     while low < (middle := (low + high) / 2) < high:
         low, high = (middle, high) if is_below(middle) else (low, middle)
     return low
+
+
+def _mean_wait(queue: MMc) -> float:
+    """Return the mean wait Wq in seconds, over all arrivals, also those that do not wait."""
+    if not queue.stable:
+        return math.inf
+    return queue.wait_probability * queue.service_time / (queue.servers - queue.offered_load)
+
+
+mean_wait = property(_mean_wait)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Callable, Hashable, Sequence
 
 from archlint.analysis.requests.kinds import in_sequence
 from archlint.analysis.timing.critical_path import Path
@@ -12,7 +12,10 @@ from archlint.analysis.timing.slow_targets import rounds, waited_for
 from archlint.analysis.timing.steps import Step, Way
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.analysis.values import Derived, Known, Unknown
-from archlint.system.elements import Caller, Component, given, stated
+from archlint.compat.formulas import Interval, most_of_term
+from archlint.system.elements import Call, Caller, Component, given, stated
+
+LATENCY = "services.*.latency.p99"
 
 
 def _stages(self: Path) -> tuple[tuple[Step, ...], ...]:
@@ -73,3 +76,24 @@ def _open_ends(self: Path) -> tuple[Component, ...]:
 
 
 open_ends = property(_open_ends)
+
+
+def bounds(self: Path, q: float) -> Interval:
+    """Return a lower and an upper bound of the path's latency at the quantile q.
+
+    The lower bound is the slowest step alone. For the upper bound, each of the k answers is at its quantile 1 - (1
+    - q)/k (Boole).
+    """
+    tail = (1 - q) / max(1, self.leaves)
+    most = self._total_time(
+        ("most", tail), lambda part: most_of_term(part, tail), math.fsum, max, lambda ways: ways.at_most(tail)
+    )
+    return Interval(self.least(q), most, tail)
+
+
+def added(self: Path, name: Hashable, by_call: Callable[[Call], float]) -> float:
+    """Return the longest total of `by_call` along the path, such as the seconds spent in proxies.
+
+    `name` is the key under which the measure is cached.
+    """
+    return self.added_by_step(name, lambda step: by_call(step.call))

@@ -12,6 +12,7 @@ from archlint.analysis.cascades.delays import Delays
 from archlint.analysis.cascades.expiry import Expired, Timely, _expired_calls, _late_answers
 from archlint.analysis.cascades.minimal_sets import MinimalSets
 from archlint.analysis.cascades.stopping import Element, SharedFate
+from archlint.analysis.cascades.supplies import Supply
 from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.cascades.zone_capacity import ZoneLoss
 from archlint.analysis.formulas.thresholds import nearest_start
@@ -180,3 +181,10 @@ def is_split(spec: object) -> bool:
 def lifted(bound: Bound) -> str:
     """Return the advice to set the limit's key to the value that removes the limit."""
     return f"set `{bound.limit.key}: {bound.limit.lifted_by}`"
+
+
+def gives_at(self: Supply, *, without_a_zone: bool) -> float:
+    """Return the multiple of the load from which the supply is too small."""
+    if self.growth is None:
+        return 1 / self.used(without_a_zone=without_a_zone)
+    return nearest_start(lambda multiple: self.times(multiple)._is_exhausted(without_a_zone=without_a_zone))

@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterator
 
 from archlint.analysis.cascades.limits import readers, use_of
-from archlint.analysis.formulas.thresholds import at_least, exceeds, nearest_start
+from archlint.analysis.formulas.thresholds import at_least, exceeds
 from archlint.analysis.load.callers import (
     calls_at,
     connections_in_use,
@@ -101,12 +101,6 @@ class Supply:
             count = growth.count(multiple)
             left = count - fullest_zone(growth.service, count)
         return replace(self, demand=self.demand * multiple, taken=self.taken * multiple, count=count, left=left)
-
-    def gives_at(self, *, without_a_zone: bool) -> float:
-        """Return the multiple of the load from which the supply is too small."""
-        if self.growth is None:
-            return 1 / self.used(without_a_zone=without_a_zone)
-        return nearest_start(lambda multiple: self.times(multiple)._is_exhausted(without_a_zone=without_a_zone))
 
     def enough(self, *, without_a_zone: bool) -> str:
         """Return the smallest sufficient value of the supply's field as text, or "" if the field is no size."""

@@ -57,9 +57,6 @@ class Graph(Generic[N]):
     def predecessors(self, node: N) -> KeysView[N]:
         return self._predecessors[node].keys()
 
-    def reversed(self) -> Graph[N]:
-        return Graph(self, ((target, source) for source, target in self.edges()))
-
     def subgraph(
         self,
         keep_node: Callable[[N], bool] | None = None,

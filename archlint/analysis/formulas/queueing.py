@@ -104,13 +104,6 @@ class MMc:
         """Return the probability that an arrival has to wait (Erlang C), or 1 if the queue is not stable."""
         return erlang_c(self.servers, self.offered_load) if self.stable else 1.0
 
-    @property
-    def mean_wait(self) -> float:
-        """Return the mean wait Wq in seconds, over all arrivals, also those that do not wait."""
-        if not self.stable:
-            return math.inf
-        return self.wait_probability * self.service_time / (self.servers - self.offered_load)
-
     def wait_quantile(self, q: float) -> float:
         """Return the wait in seconds that a share q of arrivals does not exceed; 0 if so many do not wait."""
         _check_share("q", q)

@@ -73,19 +73,6 @@ class Usl:
         n = _checked_instances(instances)
         return n / (1 + self.alpha * (n - 1) + self.beta * n * (n - 1))
 
-    def gain(self, instances: float) -> float:
-        """Return dC/dN: the capacity that one more instance adds, relative to the first instance.
-
-        Negative past the peak.
-        """
-        n = _checked_instances(instances)
-        denominator = 1 + self.alpha * (n - 1) + self.beta * n * (n - 1)
-        return (1 - self.alpha - self.beta * n * n) / denominator / denominator if denominator < math.inf else 0.0
-
-    def efficiency(self, instances: float) -> float:
-        """Return C(N) / N: the share of its capacity that each instance keeps."""
-        return self.capacity(instances) / _checked_instances(instances)
-
     @property
     def peak(self) -> float | None:
         """Return the number of instances with the highest capacity: sqrt((1 - alpha) / beta), and at least 1.
@@ -146,10 +133,6 @@ class Fit:
     rate_of_one: float
     largest: float
     error: float
-
-    def rate(self, instances: float) -> float:
-        """Return the total rate that the fit predicts for this many instances."""
-        return self.rate_of_one * self.law.capacity(instances)
 
 
 def fit(points: Iterable[Point]) -> Fit | None:

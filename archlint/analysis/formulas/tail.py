@@ -156,11 +156,6 @@ class LatencyTerm:
         ]
         return max(slowest, *added) if added else slowest
 
-    def most(self, tail: float) -> float:
-        """Return a time for this part that at most a share `tail` of requests exceeds for each leaf."""
-        q = share_quantile(1 - tail, self.share)
-        return self.rounds * self.latency.most(q) if q > 0 else 0.0
-
     def stated_most(self, tail: float) -> float:
         """Return the same upper bound as `most`, but infinity unless a stated quantile supports it.
 
@@ -185,15 +180,6 @@ def _slow_rounds(rounds: int, slow: float, q: float) -> int:
         middle = (low + high + 1) // 2
         low, high = (middle, high) if at_least_of(middle, rounds, slow) >= 1 - q - ROUNDING else (low, middle - 1)
     return low
-
-
-@dataclass(frozen=True, slots=True)
-class Interval:
-    """Bounds of a quantile of a sum. `tail` is the share of requests that exceed each part at the upper bound."""
-
-    low: float
-    high: float
-    tail: float
 
 
 @once

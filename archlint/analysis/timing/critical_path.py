@@ -15,7 +15,7 @@ from operator import itemgetter
 from typing import TypeAlias, TypeVar
 
 from archlint.analysis.formulas.graph import postorder
-from archlint.analysis.formulas.tail import Interval, LatencyTerm, Quantiles, leaves, quantile_from_mean, share_quantile
+from archlint.analysis.formulas.tail import LatencyTerm, Quantiles, leaves, quantile_from_mean, share_quantile
 from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.requests.kinds import made_together, stages
 from archlint.analysis.timing.steps import DIRECT, Below, Step, Transit, Way
@@ -38,18 +38,6 @@ class Path:
     entry: Component
     ways: tuple[Way, ...]
     _known: _MeasureCache
-
-    def bounds(self, q: float) -> Interval:
-        """Return a lower and an upper bound of the path's latency at the quantile q.
-
-        The lower bound is the slowest step alone. For the upper bound, each of the k answers is at its quantile 1 - (1
-        - q)/k (Boole).
-        """
-        tail = (1 - q) / max(1, self.leaves)
-        most = self._total_time(
-            ("most", tail), lambda part: part.most(tail), math.fsum, max, lambda ways: ways.at_most(tail)
-        )
-        return Interval(self.least(q), most, tail)
 
     def least(self, q: float) -> float:
         """Return a lower bound of the path's latency at the quantile q: the time of the slowest step alone."""
@@ -102,13 +90,6 @@ class Path:
             "longest", lambda part: part.rounds * part.latency.longest, math.fsum, max, Below.whole
         )
         return quantile_from_mean(self.mean, longest, q)
-
-    def added(self, name: Hashable, by_call: Callable[[Call], float]) -> float:
-        """Return the longest total of `by_call` along the path, such as the seconds spent in proxies.
-
-        `name` is the key under which the measure is cached.
-        """
-        return self.added_by_step(name, lambda step: by_call(step.call))
 
     def added_by_step(self, name: Hashable, by_step: Callable[[Step], float]) -> float:
         """Return the longest total of `by_step` along the path. `by_step` gives the seconds of one round of a step."""

@@ -17,8 +17,6 @@ from archlint.analysis.timing.steps import DIRECT, Transit
 from archlint.analysis.values import Known
 from archlint.system.elements import Call, Component, Flow, System, given, is_stated, stated, works
 
-LATENCY = "services.*.latency.p99"
-
 
 class Latencies:
     """Latency of the flows and services of a workspace."""
