@@ -129,3 +129,27 @@ def test_the_part_of_a_flow_is_a_fact_if_it_passes_alone_and_else_a_named_defaul
         (finding,) = lint(f"archlint: 1\nsystem: {{name: shop}}\n{text}", select=("LAW130",)).findings
         assert finding.severity == severity
         assert ("proportional part" in finding.assumes) is (severity == WARNING)
+
+
+GUARDED = """
+archlint: 1
+system: {{name: shop}}
+flows: {{buy: {{entry: app, peak: 10/s, retries: 2}}}}
+services:
+  app:
+    consumes: [{{from: q/paid, commit: before-work}}]
+    calls:
+      - {{to: relay, in: [buy], access: write}}
+      - {{to: orders, in: [{names}], access: write, idempotency: {{key: order_id}}, guard: true}}
+      - {{to: mailer, in: [q/paid], access: write, idempotency: none, duplicates: harmful}}
+  relay: {{publishes: [{{to: q/paid, share: 100%}}]}}
+datastores: {{orders: {{technology: postgresql}}}}
+externals: {{mailer: {{}}}}
+brokers: {{q: {{topics: {{paid: {{}}}}}}}}
+"""
+
+
+@pytest.mark.parametrize(("names", "is_guarded"), [("buy", False), ("q/paid", True), ("buy, q/paid", True)])
+def test_a_guard_of_requests_stops_no_message_that_comes_back(names, is_guarded):
+    findings = lint(GUARDED.format(names=names), select=("PRM070",)).findings
+    assert any("mailer" in finding.message for finding in findings) is not is_guarded

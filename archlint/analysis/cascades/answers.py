@@ -21,7 +21,7 @@ from archlint.analysis.replication.leaders import StoreLeader
 from archlint.analysis.requests.covers import entries_last as entries_last
 from archlint.analysis.requests.paths import needing_share, passed_by, share_of, with_callers
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
-from archlint.analysis.requests.units import NO_FLOW, Unit, causes_of, message_may_make, restriction_of, units_of
+from archlint.analysis.requests.units import NO_FLOW, Unit, causes_of, may_make, restriction_of, units_of
 from archlint.records import dataclass
 from archlint.system.elements import Cache, Call, Component, Consume, Dependency, Flow, Send, given
 
@@ -154,7 +154,7 @@ class FailureRates:
 
     def _failing_message(self, consume: Consume, flow: Flow | None) -> float:
         consumer = consume.consumer
-        edges = tuple(edge for edge in consumer.outgoing if message_may_make(edge.item, flow, consume))
+        edges = tuple(edge for edge in consumer.outgoing if may_make(edge.item, flow, consume))
         node: Node = Message(consumer, edges)
         if flow is not None:
             node = _NodeForFlow(self._losses.graph.same.first(flow, consumer), node)

@@ -14,7 +14,7 @@ from archlint.analysis.primitives.repeats import relays_repeats
 from archlint.analysis.protections.duplicates import GUARD, GUARD_IS_NOT_STATED
 from archlint.analysis.protections.model import Protection, Shortfall
 from archlint.analysis.requests.links import Link, link_of, links_from
-from archlint.analysis.requests.units import Step, makes, starts_of, units_of
+from archlint.analysis.requests.units import Step, may_make, starts_of, units_of
 from archlint.analysis.timing.retry_policy import AMBIGUOUS
 from archlint.records import replace
 from archlint.system.elements import (
@@ -102,7 +102,7 @@ def _unguarded(step: Step, link: Link, request: ResentRequest) -> ResentRequest 
         return request
     if send is None or not isinstance(link.source, Caller) or (isinstance(send, Call) and not send.may_write):
         return None
-    guards = [guard for guard in guards_of(link.source) if makes(guard, request.flow, step.source.consume) is not False]
+    guards = [guard for guard in guards_of(link.source) if may_make(guard, request.flow, step.source.consume)]
     verdict = _verdict_of_send(send, guards, request.flow)
     if isinstance(verdict, Protection):
         return None

@@ -413,8 +413,8 @@ def request_makes(send: Send, flow: Flow, *, entered: bool | None = None) -> boo
     return makes(send, flow, entered=entered) if send.made_for and causes_of(send).names else True
 
 
-def message_may_make(item: Element, flow: Flow | None, consume: Consume) -> bool:
-    """Return whether `in` lets a message of the flow, or with None of no flow, make a call or publish."""
+def may_make(item: Element, flow: Flow | None, consume: Consume | None) -> bool:
+    """Return whether `in` lets a message of the consume, or else a request, make the item. Its flow may be None."""
     if not isinstance(item, Send) or not restriction_of(item):
         return True
     return bool(causes_of(item).possible.get(consume, 0) & units_of(item.system).origins.of(flow))
