@@ -12,7 +12,9 @@ from archlint.analysis.availability.changes import reaches
 from archlint.analysis.memo import once
 from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.requests.slo_scope import SloScope
-from archlint.system.elements import Client, Component, Flow, System, stated
+from archlint.analysis.requests.started_work import work_started_by
+from archlint.analysis.requests.units import restriction_of
+from archlint.system.elements import Client, Component, Consume, Flow, System, stated
 
 if TYPE_CHECKING:
     from archlint.manifest.models.changes import ChangeSpec
@@ -54,17 +56,15 @@ def _asynchronous_workers(flow: Flow) -> list[Component]:
     """Return the consumers of the flow's messages and what they need, if the flow promises a `completion` time."""
     if flow.entry is None or getattr(SloScope.objective(flow), "completion", None) is None:
         return []
+    work = work_started_by([(flow, flow.entry)])
+    consumers = (part.consumer for part in work if isinstance(part, Consume))
+    important = (consumer for consumer in consumers if stated(consumer.spec, "tier") != "best-effort")
     graph = shared_graph()
-    used = list(graph.needed_by([flow], with_alternatives=True))
-    synchronous_count, seen = len(used), set(used)
-    for publishes in filter(None, (getattr(component, "publishes", ()) for component in used)):
-        topics = (publish.topic for publish in publishes if publish.topic is not None)
-        consumers = (consume.consumer for topic in topics for consume in topic.consumers)
-        important = (consumer for consumer in consumers if stated(consumer.spec, "tier") != "best-effort")
-        added = graph.needed_by(important, with_alternatives=True, besides=seen)
-        used += added
-        seen.update(added)
-    return used[synchronous_count:]
+    used = graph.needed_by(
+        important, with_alternatives=True, follows=lambda edge: edge.item in work or not restriction_of(edge.item)
+    )
+    used_by_requests = graph.needed_by([flow], with_alternatives=True)
+    return [component for component in used if component not in used_by_requests]
 
 
 def _targets_before_entry(spec: ChangeSpec, flow: Flow) -> list[Component]:
