@@ -18,6 +18,7 @@ from archlint.analysis.primitives.idempotency import shortfall_of_dedupe, shortf
 from archlint.analysis.primitives.messages import expiry_of
 from archlint.analysis.primitives.unsafe_writes import is_harmless_target, tolerates_duplicates
 from archlint.analysis.protections.model import assumed_by
+from archlint.analysis.requests.kinds import calls_of_message
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, technology_breach
 from archlint.checks.capabilities.safe_writes import multi_leader_breach
 from archlint.plugin import (
@@ -198,7 +199,7 @@ def _judge_writes_outside_broker(consume: Consume) -> Iterator[Hop]:
     if topic is None or topic.spec.delivery != "exactly-once":
         return
     # Exactly-once delivery covers only what the broker commits.
-    for call in consume.consumer.calls:
+    for call in calls_of_message(consume):
         controls = (call.spec.idempotency, consume.spec.dedupe)
         if not call.writes or controls[0] not in (None, "none") or is_harmless_target(call):
             continue

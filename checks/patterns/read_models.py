@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.requests.graph import RequestGraph
+from archlint.analysis.requests.kinds import calls_of_message
 from archlint.analysis.requests.slo_scope import window_of
 from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.checks.patterns.parts import find_component
@@ -100,7 +101,7 @@ def _consumes_that_fill(projection: Projection) -> Iterator[Consume]:
     """Yield the consumes of the projection's source topic whose consumer may write to the projection's target."""
     topic = projection.system.topics.get(projection.spec.source or "")
     for consume in topic.consumers if topic is not None else ():
-        if any(call.name == projection.spec.to and call.may_write for call in consume.consumer.calls):
+        if any(call.name == projection.spec.to and call.may_write for call in calls_of_message(consume)):
             yield consume
 
 

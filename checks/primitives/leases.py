@@ -15,6 +15,7 @@ from archlint.analysis.limits.run_limits import run_limit
 from archlint.analysis.load.consumers import stated_batch
 from archlint.analysis.load.instances import is_function
 from archlint.analysis.replication.members import waits_forever_for_consumers
+from archlint.analysis.requests.kinds import calls_of_message
 from archlint.analysis.settings.configuration import flag, named_setting, time
 from archlint.analysis.technology import behaves, does, runs, technology_of
 from archlint.analysis.timing.library_defaults import default_visibility_timeout
@@ -422,7 +423,7 @@ def _work_times(consume: Consume, lease: _Lease, analyses: Analyses) -> Iterator
         evidence = Evidence("time of one message", one_message, "s")
         yield _Work(one_message, words, is_certain, (evidence,), statistic=statistic if one_message == slow else "mean")
     elif _only_consumes(consume, analyses):
-        yield from filter(None, map(_slow_answer, consume.consumer.calls))
+        yield from filter(None, map(_slow_answer, calls_of_message(consume)))
         if waited := time_in_calls(consume.consumer):
             evidence = Evidence("time in the calls of one message", waited, "s")
             words = "waits {} for its calls while it handles a message"

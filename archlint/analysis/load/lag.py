@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.load.consumers import sharing
 from archlint.analysis.memo import first_system_of, once
+from archlint.analysis.requests.kinds import calls_of_message
 from archlint.analysis.requests.objectives import Objectives
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.records import dataclass
@@ -50,7 +51,7 @@ def _own_lag(consume: Consume) -> AllowedLag | None:
     """Return the consume's `max_lag`, else that of a projection which it fills, else its service's `completion`."""
     if consume.spec.max_lag is not None:
         return AllowedLag(float(consume.spec.max_lag), consume, "max_lag")
-    written_names = {target.name for call in consume.consumer.calls for target in call.targets if call.writes}
+    written_names = {target.name for call in calls_of_message(consume) for target in call.targets if call.writes}
     projections = consume.system.manifest.projections
     lags = [
         (float(projection.max_lag), name)

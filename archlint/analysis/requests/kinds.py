@@ -177,6 +177,11 @@ def consumes_causing(send: Send) -> list[Consume]:
     return [consume for consume in getattr(send.owner, "consumes", ()) if may_be_for(send, consume)]
 
 
+def calls_of_message(consume: Consume) -> list[Call]:
+    """Return the consumer's calls that a message of this consume can cause."""
+    return [call for call in consume.consumer.calls if may_be_for(call, consume)]
+
+
 def stages(calls: Iterable[Call]) -> list[list[Call]]:
     """Return the calls in groups that run in sequence. The calls of one group run in parallel."""
     groups: dict[object, list[Call]] = {}
