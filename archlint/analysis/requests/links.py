@@ -79,7 +79,8 @@ def stated_links_from(source: Component) -> Sequence[Link]:
     """Return the links from the component that surely pass work on."""
     links: list[Link] = []
     if isinstance(source, Caller):
-        links += map(link_of, (*source.calls, *source.publishes))
+        links += map(link_of, source.calls)
+        links += map(link_of, source.publishes)
     elif isinstance(source, Topic):
         links += (Link("consume", source, (consume.consumer,), consume) for consume in source.consumers)
     elif isinstance(source, Cache) and source.backed_by is not None:
