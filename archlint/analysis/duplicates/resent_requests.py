@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from archlint.analysis.duplicates.causes import ResentRequest
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
-from archlint.analysis.memo import once
+from archlint.analysis.memo import first_system_of, once
 from archlint.analysis.primitives.guards import guards_of, verdict_of_guards
 from archlint.analysis.primitives.idempotency import skips_resent_messages, unsafe_write_behind
 from archlint.analysis.primitives.message_ids import is_deduplicated, verdict_of_publish
@@ -14,7 +14,7 @@ from archlint.analysis.primitives.repeats import relays_repeats
 from archlint.analysis.protections.duplicates import GUARD, GUARD_IS_NOT_STATED
 from archlint.analysis.protections.model import Protection, Shortfall
 from archlint.analysis.requests.links import Link, link_of, links_from
-from archlint.analysis.requests.units import Step, makes, starts_of, units_of
+from archlint.analysis.requests.units import Step, may_make, starts_of, units_of
 from archlint.analysis.timing.retry_policy import AMBIGUOUS
 from archlint.records import replace
 from archlint.system.elements import (
@@ -40,8 +40,7 @@ _Arrival = tuple[_End, ResentRequest]
 
 def resent_requests(edge: _End) -> list[ResentRequest]:
     """Return a cause for each flow whose repeated request gets to this write, consumer or deduplicated publish."""
-    first_system = next(iter(edge.system.workspace.values()), edge.system)
-    return _requests_by_edge(first_system).get(edge, [])
+    return _requests_by_edge(first_system_of(edge.system)).get(edge, [])
 
 
 @once
@@ -103,7 +102,7 @@ def _unguarded(step: Step, link: Link, request: ResentRequest) -> ResentRequest 
         return request
     if send is None or not isinstance(link.source, Caller) or (isinstance(send, Call) and not send.may_write):
         return None
-    guards = [guard for guard in guards_of(link.source) if makes(guard, request.flow, step.source.consume) is not False]
+    guards = [guard for guard in guards_of(link.source) if may_make(guard, request.flow, step.source.consume)]
     verdict = _verdict_of_send(send, guards, request.flow)
     if isinstance(verdict, Protection):
         return None

@@ -18,10 +18,8 @@ class Graph(Generic[N]):
     __slots__ = ("_predecessors", "_successors")
 
     def __init__(self, nodes: Iterable[N] = (), edges: Iterable[tuple[N, N]] = ()) -> None:
-        self._successors: dict[N, dict[N, None]] = {}
-        self._predecessors: dict[N, dict[N, None]] = {}
-        for node in nodes:
-            self.add_node(node)
+        self._successors: dict[N, dict[N, None]] = {node: {} for node in nodes}
+        self._predecessors: dict[N, dict[N, None]] = {node: {} for node in self._successors}
         for source, target in edges:
             self.add_edge(source, target)
 
@@ -58,9 +56,6 @@ class Graph(Generic[N]):
 
     def predecessors(self, node: N) -> KeysView[N]:
         return self._predecessors[node].keys()
-
-    def reversed(self) -> Graph[N]:
-        return Graph(self, ((target, source) for source, target in self.edges()))
 
     def subgraph(
         self,

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import cache
 from typing import TYPE_CHECKING
 
 from archlint.analysis.operations.platforms import offers
@@ -38,14 +39,15 @@ def can_be_set(element: Element, field: str) -> bool:
     if component is None:
         return True
     technology = known_technology(component)
-    fields = _with_outer_fields(field)
-    if technology is not None and not set(fields).isdisjoint(technology.no_setting_for):
+    if technology is not None and any(_is_within(field, missing) for missing in technology.no_setting_for):
         return False
-    need = next(filter(None, map(_NEEDS.get, fields)), None)
-    return not isinstance(element, Component) or offers(element, need)
+    return not isinstance(element, Component) or offers(element, _need_of(field))
 
 
-def _with_outer_fields(field: str) -> list[str]:
-    """Return the fields that hold this one, and the field itself: `disk` and `disk.size`."""
-    steps = field.split(".")
-    return [".".join(steps[: depth + 1]) for depth in range(len(steps))]
+@cache
+def _need_of(field: str) -> Need | None:
+    return next((need for name, need in _NEEDS.items() if _is_within(field, name)), None)
+
+
+def _is_within(field: str, outer: str) -> bool:
+    return field == outer or field.startswith(f"{outer}.")

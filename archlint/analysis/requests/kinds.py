@@ -113,7 +113,7 @@ def flows_brought(call: Call, target: Component) -> int:
     causes = causes_of(call)
     units = units_of(call.system)
     flows = units.origins.of(*causes.flows) | (causes.origins & ~NO_FLOW if call.trigger == "request" else 0)
-    is_foreign = flows & ~units.flows_of[call.system]
+    is_foreign = flows & ~units.flows_of_system[call.system]
     return ANY_ORIGIN if is_foreign else flows_arriving(flows or NO_FLOW, call, target)
 
 
@@ -175,6 +175,11 @@ def may_follow_a_message(send: Send) -> bool:
 def consumes_causing(send: Send) -> list[Consume]:
     """Return the owner's consumes whose messages can cause the call or publish."""
     return [consume for consume in getattr(send.owner, "consumes", ()) if may_be_for(send, consume)]
+
+
+def calls_of_message(consume: Consume) -> list[Call]:
+    """Return the consumer's calls that a message of this consume can cause."""
+    return [call for call in consume.consumer.calls if may_be_for(call, consume)]
 
 
 def stages(calls: Iterable[Call]) -> list[list[Call]]:
