@@ -1,14 +1,46 @@
 # Stops a merge request that adds a risk. Needs ARCHLINT_SOURCE, and for the comment ARCHLINT_GITLAB_TOKEN: see docs/gate.md.
-include:
-  - local: templates/gitlab-install.yml
-
+# It has the steps of gitlab-install.yml itself, so that it also works as a copy or with `include: remote`.
 archlint:
   image: python:3.13
   variables:
     GIT_DEPTH: "0" # the commits that the change is compared with
   script:
     - rm -rf archlint-comment.md gl-code-quality-report.json # if committed, they are not this run's
-    - !reference [.install-archlint, script]
+    # uv would fetch the whole history of git+URL@COMMIT. This prints a folder with that commit alone, or fails.
+    - |
+      fetch_commit() (
+        commit=${1##*@}
+        case $commit in */* | *[#:]*) return 1 ;; esac
+        case $1 in git+*@*) url=${1#git+} ;; *) return 1 ;; esac
+        folder=$(mktemp -d) && cd "$folder" &&
+          git init --quiet &&
+          git fetch --quiet --depth 1 -- "${url%@*}" "$commit" 2> /dev/null &&
+          git checkout --quiet FETCH_HEAD >&2 &&
+          test ! -e .gitmodules &&
+          echo "$folder"
+      )
+    # uv is quicker than pip. It gets the settings of pip as options; if it fails, pip installs.
+    - |
+      install_with_uv() (
+        unset $(env | grep -o '^UV_[A-Z_]*') # they may name files of the checkout
+        options=$(PIP_QUIET=0 pip config list | python -P -c '
+      import ast, re, sys
+      harmless = "cache|timeout|retries|quiet|progress|compile|version-check|root-user|break-system|config-file"
+      settings = {}
+      for name, value in re.findall(r"(?m)^(?:global|install|:env:)\.(.*?)=(.*)", sys.stdin.read()):
+          if not re.search(harmless, name) and settings.setdefault(name, value) != value:
+              sys.exit(f"pip has two values for {name}, so uv is not used")
+      for name, value in settings.items():
+          for word in ast.literal_eval(value).split():
+              print(f"--{name}={word}")
+      ') || return
+        pip install --quiet uv==0.13.15 || return
+        if folder=$(fetch_commit "$1"); then shift && set -- "$folder" "$@"; fi
+        python -P -m uv pip install --quiet --no-config --no-sources --cache-dir "$(mktemp -d)" \
+          --python "$(command -v python)" --system-certs --index-strategy unsafe-best-match $options "$@"
+      )
+      install_packages() { install_with_uv "$@" || pip install --quiet --no-compile "$@"; }
+    - install_packages "${ARCHLINT_SOURCE:?set it to git+URL@COMMIT of your copy of archlint}" common-expression-language
     - test "$CI_MERGE_REQUEST_SOURCE_PROJECT_ID" != "$CI_MERGE_REQUEST_PROJECT_ID" || accept=--allow-new-ignores
     - base=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA} # the first is set for merged results
     - archlint check --new-since "$base" --fail-on warning ${accept:-}

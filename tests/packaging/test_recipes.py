@@ -50,8 +50,9 @@ GitLabLoader.add_constructor("!reference", lambda loader, node: tuple(loader.con
 def gitlab_job(text: str) -> dict[str, Any]:
     """Return the one job of a file for GitLab. Its script has the steps that it refers to in the included file."""
     jobs = yaml.load(text, GitLabLoader)
-    (include,) = jobs.pop("include")
-    included = yaml.safe_load((ROOT / (include.get("local") or include["file"])).read_text(encoding="utf-8"))
+    included = {}
+    for include in jobs.pop("include", ()):
+        included |= yaml.safe_load((ROOT / include["file"]).read_text(encoding="utf-8"))
     assert all(name.startswith(".") for name in included)  # it adds no job
     (job,) = jobs.values()
     script = []
@@ -486,7 +487,7 @@ def test_a_pull_request_has_one_comment(change: Path, host: Any, machine: Machin
 def test_the_template_is_the_recipe() -> None:
     template, recipe = TEMPLATES["gitlab.yml"], RECIPES["gitlab with a comment"]
     assert gitlab_job(template) == gitlab_job(recipe)
-    assert yaml.load(template, GitLabLoader).keys() == yaml.load(recipe, GitLabLoader).keys()
+    assert list(yaml.safe_load(template)) == ["archlint"]  # it includes nothing, so a copy of it works
 
 
 def test_a_fork_without_rights_fails_no_build(change: Path, host: Any, machine: Machine, tmp_path: Path) -> None:
