@@ -4,6 +4,8 @@ A report has the sentence of the reason, in JSON as `suppressed.reason`. Its row
 
 To add a reason, write such a function and give it a row. Add the same row, in the same place, to the table in
 docs/reference/gate-rules.md. tests/engine/comparing/deciding/test_reasons.py compares the two, and takes your case.
+`change.matching.pair(finding.system)` has both versions of the system. Read a fact that excuses a finding in the older
+one, or a change can excuse itself.
 
 Two rules need more than one comparison, and so have no row: a new production inherits the findings of the first
 (productions/merging.py), and a change that harms another team is new despite any reason (teams/authors.py).
