@@ -107,7 +107,7 @@ class _BaselineReader:
         version = document.get("version")
         if type(version) is not int or version != VERSION:
             self._refuse(f"version {json.dumps(version)} is none that this archlint reads ({VERSION})", 0)
-        for key in document.keys() - {"version", "severities", "findings"}:
+        for key in sorted(document.keys() - {"version", "severities", "findings"}):
             self._refuse(f"`{key}` is no key of a baseline", 0)
         if type(document.get("severities", 1)) is not int:
             self._refuse("`severities` is a whole number", 0)
