@@ -7,8 +7,10 @@ from math import inf
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.consumers import stated_batch
 from archlint.analysis.primitives.deliveries import deliveries_of, hides_deliveries
+from archlint.analysis.primitives.effects import publishes_of_message
 from archlint.analysis.primitives.idempotency import shortfall_of_dedupe
 from archlint.analysis.protections.model import assumed_by
+from archlint.analysis.requests.kinds import calls_of_message
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
     INFO,
@@ -120,10 +122,10 @@ def _repeat_may_be_harmless(consume: Consume) -> bool:
 
     That is so if the consumer waits long for whole batches, or has no effects and may have limited deliveries.
     """
-    batch, consumer = consume.spec.batch, consume.consumer
+    batch = consume.spec.batch
     if not isinstance(batch, int) and (stated(batch, "delay") or 0) >= LONG_WAIT:
         return True
-    has_effect = bool(consumer.publishes) or any(map(_may_have_effect, consumer.calls))
+    has_effect = bool(publishes_of_message(consume)) or any(map(_may_have_effect, calls_of_message(consume)))
     return (deliveries_of(consume) not in (None, inf) or hides_deliveries(consume)) and not has_effect
 
 

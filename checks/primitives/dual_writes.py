@@ -5,6 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.lost_messages import cause_that_needs
 from archlint.analysis.primitives.commits import can_commit_together
+from archlint.analysis.primitives.effects import publishes_of_message
 from archlint.analysis.primitives.joint_writes import (
     LOG_BASED,
     is_called_relay,
@@ -20,6 +21,7 @@ from archlint.analysis.primitives.joint_writes import (
 from archlint.analysis.primitives.message_loss import is_disposable, is_of_best_effort_flows, must_be_kept
 from archlint.analysis.primitives.unsafe_writes import keys_of_consumers
 from archlint.analysis.requests.graph import shared_graph
+from archlint.analysis.requests.kinds import calls_of_message
 from archlint.analysis.requests.units import request_makes
 from archlint.analysis.settings.configuration import flag
 from archlint.analysis.technology import behaves, reached_by
@@ -192,13 +194,16 @@ def _assumed_apart(writes: list[Call]) -> tuple[str, ...]:
 
 def _only_refreshes(topic: Topic | None) -> bool:
     """Return whether the topic's consumers only write to caches whose entries expire, so a lost message is harmless."""
-    consumers = [] if topic is None else [consume.consumer for consume in topic.consumers]
-    written = [target for consumer in consumers for call in consumer.calls if not call.reads for target in call.targets]
+    consumes = [] if topic is None else topic.consumers
+    if not all(calls_of_message(consume) and not publishes_of_message(consume) for consume in consumes):
+        return False
+    calls = (call for consume in consumes for call in calls_of_message(consume))
+    written = [target for call in calls if not call.reads for target in call.targets]
     all_expire = all(
         isinstance(cache, Cache) and cache.backed_by and isinstance(ttl := cache.spec.ttl, float) and ttl <= LONGEST_TTL
         for cache in written
     )
-    return bool(written) and all_expire and all(consumer.calls and not consumer.publishes for consumer in consumers)
+    return bool(written) and all_expire
 
 
 def _is_replayed(write: Call, publish: Publish) -> bool:

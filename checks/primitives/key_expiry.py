@@ -13,7 +13,7 @@ from archlint.analysis.primitives.message_ids import is_given_by_broker
 from archlint.analysis.primitives.messages import least_redelivery
 from archlint.analysis.primitives.repeats import consumes_behind
 from archlint.analysis.primitives.unsafe_writes import has_only_safe_effects
-from archlint.analysis.requests.kinds import consumes_causing
+from archlint.analysis.requests.kinds import calls_of_message, consumes_causing
 from archlint.analysis.timing.retries import time_of_deliveries
 from archlint.checks.summaries import fitted
 from archlint.fix import joined, manual_step
@@ -122,7 +122,7 @@ def _is_relied_on(publish: Publish) -> bool:
 
 
 def _writes_by_own_keys(consume: Consume) -> bool:
-    keys = (stated(call.spec, "idempotency.key") or "" for call in consume.consumer.calls)
+    keys = (stated(call.spec, "idempotency.key") or "" for call in calls_of_message(consume))
     return has_only_safe_effects(consume) and not any(map(is_given_by_broker, keys))
 
 

@@ -9,7 +9,7 @@ from archlint.analysis.load.consumers import most_handled, sharing
 from archlint.analysis.load.instances import capacities_shared_with
 from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.rate_limits import rate_limit
-from archlint.analysis.requests.units import causes_of, restriction_of
+from archlint.analysis.requests.units import is_for_each_message
 from archlint.records import dataclass
 from archlint.system.elements import Cache, Call, Component, Consume, Datastore, stated
 
@@ -54,8 +54,7 @@ def _shares_per_message(consume: Consume) -> dict[tuple[Component, tuple[str, ..
     """
     shares: dict[tuple[Component, tuple[str, ...]], float] = {}
     for call in consume.consumer.calls:
-        is_for_each_message = not restriction_of(call) or consume in causes_of(call).consumes
-        is_needed = call.follows_request and call.is_hard and is_for_each_message
+        is_needed = call.follows_request and call.is_hard and is_for_each_message(call, consume)
         count, target = call.spec.share * call.spec.per_request, call.target
         if is_needed and count and target is not None and (limit := _limit_of(call, target)):
             field = "capacity.reads" if call.reads else "capacity.writes"

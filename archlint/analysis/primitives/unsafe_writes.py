@@ -40,6 +40,7 @@ from archlint.analysis.protections.duplicates import (
     STORED_COPY,
 )
 from archlint.analysis.protections.model import Protection, Shortfall
+from archlint.analysis.requests.kinds import calls_of_message
 from archlint.analysis.requests.units import is_always_made, may_be_for
 from archlint.analysis.settings.protocols import HasMeasures
 from archlint.analysis.technology import does, is_log, keeps_objects, runs
@@ -269,7 +270,7 @@ def is_stated_harmful(consume: Consume) -> bool:
 
 def only_reads(consume: Consume) -> bool:
     """Return whether the consumer states calls, and none of them changes anything."""
-    calls = [call for call in consume.consumer.calls if may_be_for(call, consume)]
+    calls = calls_of_message(consume)
     return bool(calls) and not any(call.may_write for call in calls) and not states_an_effect(consume)
 
 
@@ -310,7 +311,7 @@ def has_only_safe_effects(consume: Consume) -> bool:
 
 def _is_one_transaction(consume: Consume, analyses: HasMeasures) -> bool:
     """Return whether a stream processor commits its position, its state and all its results together."""
-    writes = (call for call in consume.consumer.calls if call.may_write)
+    writes = (call for call in calls_of_message(consume) if call.may_write)
     if any(call.spec.idempotency is None or is_exposed(call) for call in writes):
         return False
     return uses_transaction(consume, analyses)
@@ -320,7 +321,7 @@ def uses_transaction(consume: Consume, analyses: HasMeasures) -> bool:
     """Return whether the consumer commits its position and all its messages in one transaction of the broker."""
     consumer = consume.consumer
     topic = consume.topic
-    publishes = consumer.publishes
+    publishes = publishes_of_message(consume)
     if topic is None:
         return False
     if not all(publish.topic is not None and publish.topic.broker is topic.broker for publish in publishes):

@@ -425,6 +425,11 @@ def may_be_for(send: Send, consume: Consume | None) -> bool:
     return not send.made_for or not (causes := causes_of(send)).names or consume in causes.possible
 
 
+def is_for_each_message(send: Send, consume: Consume) -> bool:
+    """Return whether `in` lets all messages of the consume make the call or publish, whatever its share is."""
+    return not restriction_of(send) or consume in causes_of(send).consumes
+
+
 def is_always_made(call: Call | Publish) -> bool:
     """Return whether each request and message of the owner makes the call or publish."""
     return call.has_full_share and not restriction_of(call)

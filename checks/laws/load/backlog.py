@@ -21,7 +21,7 @@ from archlint.analysis.replication.recovery import (
 from archlint.analysis.replication.redundancy import redundancy
 from archlint.analysis.requests.objectives import Promise
 from archlint.analysis.requests.slo_scope import SloScope
-from archlint.analysis.requests.units import is_always_made
+from archlint.analysis.requests.units import is_for_each_message
 from archlint.analysis.technology import reached_by, served_at
 from archlint.analysis.values import Derived
 from archlint.checks.alternatives import with_step_in_each
@@ -175,7 +175,8 @@ def _stated_outages(consume: Consume) -> Iterator[tuple[Component, RecoveryTime]
     consumer = consume.consumer
     if (repair := repair_of(consumer)) is not None:
         yield consumer, RecoveryTime(repair, "repair", "own.repair")
-    calls = (call for call in consumer.calls if is_always_made(call) and call.is_required and not call.fallback_steps)
+    made = (call for call in consumer.calls if call.has_full_share and is_for_each_message(call, consume))
+    calls = (call for call in made if call.is_required and not call.fallback_steps)
     needed = (served_at(targets[0]) for targets in map(reached_by, calls) if len(targets) == 1)
     for component in (consumer, *needed):
         failover, copies = node_failover_time(component), redundancy(component)

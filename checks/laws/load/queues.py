@@ -33,6 +33,7 @@ from archlint.analysis.load.plausibility import Backlog, MoreConsumers, SharedSe
 from archlint.analysis.load.rate_limits import limiters
 from archlint.analysis.operations.buffers import length_of
 from archlint.analysis.protections.ceilings import CONSUMERS_THROTTLED
+from archlint.analysis.requests.kinds import calls_of_message
 from archlint.analysis.technology import runs
 from archlint.checks.replica_counts import add_consumers, count_that_leaves, run_consumers, scale_to
 from archlint.checks.setting_advice import quote_settings
@@ -640,7 +641,7 @@ def _consumer_clears(
 
 
 def _fills_a_bulkhead(consume: Consume, messages: float) -> bool:
-    return any(_fills_bulkhead(call, messages) for call in consume.consumer.calls)
+    return any(_fills_bulkhead(call, messages) for call in calls_of_message(consume))
 
 
 def _fills_bulkhead(call: Call, messages: float) -> bool:
