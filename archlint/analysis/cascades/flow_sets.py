@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import cache
 
 from archlint.analysis.requests.graph import RequestGraph
-from archlint.analysis.requests.units import Step, Unit, starts_of, units_of
+from archlint.analysis.requests.units import Step, Unit, Units, starts_of, units_of
 from archlint.renamed_parameters import old_keyword
 from archlint.system.elements import Element, Flow, System
 
@@ -18,7 +18,7 @@ class FlowSets:
     @old_keyword("ways", now="graph")
     def __init__(self, systems: Mapping[str, System], graph: RequestGraph) -> None:
         self._systems = systems
-        self._units = units_of(next(iter(systems.values())))
+        self._units = units_of(next(iter(systems.values()))) if systems else Units(systems)
         self._named: dict[int, tuple[str, ...]] = {}
         needs = cache(graph.needs_of)
         starts = starts_of(flow for system in systems.values() for flow in system.flows.values())
