@@ -153,3 +153,25 @@ brokers: {{q: {{topics: {{paid: {{}}}}}}}}
 def test_a_guard_of_requests_stops_no_message_that_comes_back(names, is_guarded):
     findings = lint(GUARDED.format(names=names), select=("PRM070",)).findings
     assert any("mailer" in finding.message for finding in findings) is not is_guarded
+
+
+AFTER_A_BATCH = """
+archlint: 1
+system: {{name: shop}}
+flows:
+  traces: {{entry: agent, peak: 400/s}}
+  logs: {{entry: agent, peak: 10/s}}
+services:
+  agent: {{publishes: [{{to: q/out, share: 100%}}]}}
+  sender: {{consumes: [{{from: q/out, batch: 100}}], calls: [{{to: gateway}}]}}
+  gateway: {{calls: [{{to: db, in: [{flow}], access: write}}]}}
+datastores: {{db: {{capacity: {{writes: 50/s}}}}}}
+brokers: {{q: {{topics: {{out: {{}}}}}}}}
+"""
+
+
+def test_the_call_after_a_batch_has_both_readings_for_what_one_flow_does_behind_it():
+    (finding,) = lint(AFTER_A_BATCH.format(flow="traces"), select=("LAW130",)).findings
+    assert finding.severity == WARNING
+    assert "sender calls gateway for each message (410/s), not once for each batch (4.1/s)" in finding.assumes
+    assert not lint(AFTER_A_BATCH.format(flow="logs"), select=("LAW130",)).findings

@@ -115,7 +115,9 @@ class AssumedTraffic(TrafficMap):
             traffic.inflows.append(Inflow(item.owner, calls_per_request(item.spec) / split, access))
 
     def assumes(self, link: Link) -> bool:
-        return link.item in self._shares if link.item else any(forward.link == link for forward in self._forwards)
+        if link.item is None:
+            return any(forward.link == link for forward in self._forwards)
+        return link.item in self._shares or link.item in self._for_each_message
 
     def may_be_for_batch(self, item: Call | Publish) -> bool:
         return item not in self._for_each_message and super().may_be_for_batch(item)
@@ -225,7 +227,7 @@ class KnownLoad(AssumedLoad, LowerBoundLoad):
 
     def frequent_before(self, components: Iterable[Component]) -> list[Call]:
         """Return the calls that count with the higher of two rates, and whose load reaches any of the components."""
-        upstream = set(self.peak_equations.upstream_of(components))
+        upstream = set(self._upstream(components))
         calls = (call for call in self.for_each_message if isinstance(self.of_call(call), Known))
         return [call for call in calls if not upstream.isdisjoint(_receivers(call))]
 
