@@ -23,7 +23,7 @@ from archlint.engine.request import Request
 from archlint.engine.running.outcomes import Outcomes
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS, may_accept_findings
 from archlint.engine.texts import load_sources, validate_extension_blocks
-from archlint.engine.trials import Linked, Trial, analyses_without_figures, link_alone, link_files
+from archlint.engine.trials import Linked, TrialScope, analyses_without_figures, link_alone, link_files
 from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
 from archlint.files.log import stage
@@ -68,7 +68,7 @@ def check_linked(
     registry: Registry,
     admits: Admits,
     only: Container[str] | None = None,
-    trial: Trial | None = None,
+    trial: TrialScope | None = None,
 ) -> tuple[Report, SystemChecker]:
     """Run all stages on linked systems, from the checks to ignores and waivers. Return the report and the checker.
 

@@ -1,38 +1,31 @@
-"""The one way to try a change: link a copy of the systems with edits, run the named checks, and compare the findings.
+"""The one way to try a change: `Trials.try_change` checks a copy with edits, and says what is new, worse and gone.
 
-    copy = with_edits(systems, edited_manifests)
-    outcomes = run_named_checks(copy, checks, settings_of)
-    added = new_or_worse(findings, known, is_worse)  # running/worse.py; swapped, it gives what is gone or milder
-
-The steps are three calls and not one, because each caller leaves one out or needs what lies between them:
-
-| caller | why |
-|---|---|
-| fixes/trials.py | Ignores and lines of deployment files count, so `check_linked` runs the checks, with a `Trial`. |
-| asking/trials.py | A question needs the elements and analyses of the copy, and no report. |
-| running/partial_loads.py | Another reading changes only the load, so nothing is linked again. |
-| comparing/edits/reverting.py | One copy serves the checks of many findings. |
-| queries/trials.py | Advice must act as the `--set` that a user types, so it passes all stages. |
+Fixes, the advice of answers, and the rollbacks of the gate use it. Two callers come before there is a report, and use
+its parts: a question needs the analyses of the copy (asking/trials.py), and a second reading links nothing again
+(running/readings.py).
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Container, Iterable, Mapping
+from collections.abc import Callable, Collection, Container, Hashable, Iterable, Mapping, Sequence
 from datetime import date
-from typing import TYPE_CHECKING
+from functools import cache, partial
+from operator import attrgetter
+from typing import TYPE_CHECKING, Generic, TypeVar
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.filling import read_settings
 from archlint.engine.judging import SystemChecker, all_checks
 from archlint.engine.live.drafts import Drafts
 from archlint.engine.reporting.building import Checked
+from archlint.engine.running.worse import Effect
 from archlint.manifest.loading import Loaded, load_document
 from archlint.records import dataclass, field, replace
 from archlint.system.workspace import Workspace, link
 
 if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
-    from archlint.engine.findings.results import Fault
+    from archlint.engine.findings.results import Fault, ReportedFinding
     from archlint.engine.known_checks.registry import Registry
     from archlint.engine.request import Request
     from archlint.engine.running.outcomes import Outcomes
@@ -42,6 +35,26 @@ if TYPE_CHECKING:
     from archlint.manifest.validation import Known
     from archlint.plugin import Check
     from archlint.system.elements import Element, Path, System
+
+_Edit = TypeVar("_Edit", bound=Hashable)
+
+
+class Trials(Generic[_Edit]):
+    """Tries changes of the same systems. `check` runs the named checks on a copy with edits, once for each list."""
+
+    def __init__(
+        self,
+        check: Callable[[tuple[_Edit, ...]], Sequence[ReportedFinding]],
+        is_worse: Callable[[ReportedFinding, ReportedFinding], bool],
+        same_risk: Callable[[ReportedFinding], Hashable] = attrgetter("fingerprint"),
+    ) -> None:
+        self.findings = cache(check)
+        self._is_worse = is_worse
+        self._same_risk = same_risk
+
+    def try_change(self, edits: Iterable[_Edit], since: tuple[_Edit, ...] = ()) -> Effect[ReportedFinding]:
+        """Return the effect of the edits, compared with the systems as they are, or with the edits `since`."""
+        return Effect(self.findings(tuple(edits)), partial(self.findings, since), self._is_worse, self._same_risk)
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,8 +81,8 @@ class Linked:
 
 
 @dataclass(frozen=True, slots=True)
-class Trial:
-    """A run of a few checks on the elements that a change affects. It reports only warnings and errors."""
+class TrialScope:
+    """The checks of a trial, and the elements that its change affects. It reports only warnings and errors."""
 
     codes: Container[str]
     is_affected: Callable[[Element], bool]

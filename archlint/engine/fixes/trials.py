@@ -7,7 +7,7 @@ checks with a `purpose` can: those of limits, of shared resources, and of risks 
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from functools import cached_property
+from functools import cache, cached_property, partial
 from typing import TYPE_CHECKING, Any
 
 from archlint.engine.acceptance.admission import admit_all
@@ -17,8 +17,7 @@ from archlint.engine.fixes.reach import find_affected
 from archlint.engine.linting import check_linked
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.running.advised_values import ReadValues, UnfitValueError, fields_of, with_fields
-from archlint.engine.running.worse import new_or_worse
-from archlint.engine.trials import Linked, Trial, with_edits
+from archlint.engine.trials import Linked, Trials, TrialScope, with_edits
 from archlint.manifest.loading import Loaded
 from archlint.manifest.overrides import AssumedSpans
 from archlint.manifest.text.reader import Document
@@ -58,6 +57,7 @@ class FixTrials:
         self._read: ReadValues = {}
         self.systems = linked.workspace.systems
         self._size = linked.size
+        self._trials = cache(lambda system: Trials(partial(self._findings_with, system), _is_worse))
 
     def run(self, system: System, values: Sequence[AdvisedValue]) -> list[ReportedFinding] | None:
         """Return the warnings and errors that these values add or make worse, the most urgent first.
@@ -66,15 +66,8 @@ class FixTrials:
         """
         if not self._budget.spend(self._size):
             return None
-        edited = [with_values(file, values, self._read) for file in self._linked.files]
-        report = self._check(edited, self._find_affected_by(system, values))
-        risks = [finding for finding in report.unsuppressed if finding.severity >= WARNING and finding.harm]
-        if not risks:
-            return []
-        # The gate will judge the change that follows the Fix.
-        from archlint.engine.comparing.matching.risks import is_worse_for_gate
-
-        return sorted(distinct_findings(new_or_worse(risks, self._findings_before, is_worse_for_gate)), key=by_urgency)
+        added = self._trials(system).try_change(values).new_or_worse()
+        return sorted(distinct_findings(added), key=by_urgency)
 
     def may_cause(self, system: System, values: Sequence[AdvisedValue], risks: Sequence[ReportedFinding]) -> bool:
         """Return whether setting these values can affect the component of one of the risks."""
@@ -90,6 +83,14 @@ class FixTrials:
             return lambda _: True
         return find_affected(system, fields_of(values, system.document.data, self._read))
 
+    def _findings_with(self, system: System, values: Sequence[AdvisedValue]) -> Sequence[ReportedFinding]:
+        """Return the warnings and errors that these values may affect. With no values, return all findings."""
+        if not values:
+            return self._findings_before
+        edited = [with_values(file, values, self._read) for file in self._linked.files]
+        report = self._check(edited, self._find_affected_by(system, values))
+        return [finding for finding in report.unsuppressed if finding.severity >= WARNING and finding.harm]
+
     @cached_property
     def _findings_before(self) -> tuple[ReportedFinding, ...]:
         report = self._unchanged or self._check([], lambda _: True)
@@ -99,8 +100,15 @@ class FixTrials:
     def _check(self, edited: list[Loaded], is_affected: Callable[[Element], bool]) -> Report:
         """Run the checks of a trial on the affected elements of a copy with these manifests, and return the report."""
         copy = with_edits(self._linked, edited)
-        trial = Trial(self._codes, is_affected)
+        trial = TrialScope(self._codes, is_affected)
         return check_linked(copy, self._request, self._settings_of, self._registry, admit_all, trial=trial)[0]
+
+
+def _is_worse(finding: ReportedFinding, before: ReportedFinding) -> bool:
+    """Return whether the gate would call the finding worse. It will judge the change that follows the Fix."""
+    from archlint.engine.comparing.matching.risks import is_worse_for_gate
+
+    return is_worse_for_gate(finding, before)
 
 
 def with_values(file: Loaded, values: Sequence[AdvisedValue], read: ReadValues | None = None) -> Loaded:

@@ -9,20 +9,16 @@ from typing import Any
 
 from archlint.engine.known_checks.documentation import EXAMPLES, SECTIONS
 from archlint.engine.rule_files.fields import SELECTABLE
-
-_METASCHEMA = {
-    "2020-12": "https://json-schema.org/draft/2020-12/schema",
-    "7": "http://json-schema.org/draft-07/schema#",
-}
+from archlint.manifest.schema import METASCHEMA, Draft
 
 SECTION_KEYS = {heading.lower().replace(" ", "_"): heading for heading in (*SECTIONS, *EXAMPLES)}
 """The keys of a rule's documentation, and the headings that they become."""
 
 
-def rules_schema(draft: str = "2020-12") -> dict[str, Any]:
+def rules_schema(draft: Draft = "2020-12") -> dict[str, Any]:
     """Return the JSON Schema of rule files."""
     return {
-        "$schema": _METASCHEMA[draft],
+        "$schema": METASCHEMA[draft],
         "$id": "urn:archlint:rules:1",
         "title": "archlint rules",
         "description": "Rules of an organisation, written without Python: `archlint check --rules FILE`.",

@@ -17,7 +17,7 @@ from collections.abc import Sequence
 
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.engine.running.outcomes import Outcomes, Raised
-from archlint.engine.running.worse import Size, is_worse, new_or_worse
+from archlint.engine.running.worse import Effect, Size, is_worse
 from archlint.plugin import ERROR, INFO, WARNING, Element, Finding, Severity
 from archlint.records import replace
 from archlint.system.elements import Path
@@ -69,9 +69,9 @@ def added_by_reading(candidates: Sequence[Raised], known: Sequence[Raised], at_m
     def is_more_harmful(now: Raised, before: Raised) -> bool:
         return is_worse(_size(now, at_most), _size(before), tolerance=1)
 
-    findings = (raised for raised in candidates if not raised.finding.question)
+    findings = [raised for raised in candidates if not raised.finding.question]
     before = sorted((raised for raised in known if not raised.finding.question), key=_size)
-    return new_or_worse(findings, before, is_more_harmful, finding_key)
+    return Effect(findings, lambda: before, is_more_harmful, finding_key).new_or_worse()
 
 
 def merge_findings(outcomes: Outcomes, new: list[Raised], rerun: Outcomes) -> Outcomes:

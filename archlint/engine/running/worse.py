@@ -7,11 +7,10 @@ Each caller that differs from the defaults says why, next to its argument.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable
-from operator import attrgetter
-from typing import TYPE_CHECKING, TypeVar
+from collections.abc import Callable, Hashable, Iterable, Sequence
+from typing import TYPE_CHECKING, Generic, TypeVar
 
-from archlint.records import NamedTuple
+from archlint.records import NamedTuple, dataclass
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import ReportedFinding
@@ -56,12 +55,22 @@ def has_worsened(exposure: float | None, before: float | None, tolerance: float 
     return exposure is not None and before is not None and exposure > tolerance * before
 
 
-def new_or_worse(
-    findings: Iterable[_Finding],
-    known: Iterable[_Finding],
-    is_worse: Callable[[_Finding, _Finding], bool],
-    same_risk: Callable[[_Finding], Hashable] = attrgetter("fingerprint"),
-) -> list[_Finding]:
-    """Return the findings whose risk is not among the `known`, or is worse than there. Of several, the last counts."""
-    before = {same_risk(finding): finding for finding in known}
-    return [now for now in findings if (old := before.get(same_risk(now))) is None or is_worse(now, old)]
+@dataclass(frozen=True, slots=True)
+class Effect(Generic[_Finding]):
+    """What a change does to the findings. `before` is a function, because a change with no finding needs no run."""
+
+    after: Sequence[_Finding]
+    before: Callable[[], Iterable[_Finding]]
+    is_worse: Callable[[_Finding, _Finding], bool]
+    same_risk: Callable[[_Finding], Hashable]
+
+    def new_or_worse(self) -> list[_Finding]:
+        """Return the findings that the change adds or makes worse. Of several older ones of a risk, the last counts."""
+        known = {self.same_risk(old): old for old in self.before()} if self.after else {}
+        return [now for now in self.after if (old := known.get(self.same_risk(now))) is None or self.is_worse(now, old)]
+
+    def is_gone_or_milder(self, risk: Hashable) -> bool:
+        """Return whether the change leaves fewer findings of a risk that was there, or makes the first one milder."""
+        older = [old for old in self.before() if self.same_risk(old) == risk]
+        newer = [now for now in self.after if self.same_risk(now) == risk]
+        return len(newer) < len(older) or self.is_worse(older[0], newer[0])

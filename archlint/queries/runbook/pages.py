@@ -30,7 +30,7 @@ from archlint.queries.runbook.risks import with_risks
 from archlint.queries.runbook.scaling import Growth, growth
 from archlint.queries.runbook.signals import looks
 from archlint.queries.runbook.steps import steps
-from archlint.queries.trials import CheckRuns
+from archlint.queries.trials import advice_trials
 from archlint.queries.walls import CapacityLimit
 from archlint.records import replace
 from archlint.system.elements import Call, Client, Component, Datastore, Topic, stated
@@ -79,8 +79,8 @@ def pages(
         for component in system.components.values()
         if not isinstance(component, Client | Topic) and (not names or {component.name, component.label} & set(names))
     ]
-    runs = CheckRuns(request)
-    scaling = growth(components, runs)
+    trials = advice_trials(request)
+    scaling = growth(components, request, trials)
     impacts = _impacts(components, analyses)
     ranks = {part: rank for rank, part in enumerate(_worst_first(impacts, analyses))}
     first_walls = _first_walls(analyses, request)
@@ -92,7 +92,7 @@ def pages(
         )
         for part in components
     ]
-    return with_risks(without_risks, runs) if without_risks else []
+    return with_risks(without_risks, trials.findings(())) if without_risks else []
 
 
 def _first_walls(analyses: Analyses, request: Request) -> dict[str, CapacityLimit]:

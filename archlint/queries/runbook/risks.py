@@ -8,7 +8,7 @@ from archlint.engine.findings.results import ReportedFinding
 from archlint.plugin import ERROR
 from archlint.queries.graph import part_of
 from archlint.queries.runbook.model import Line, RunbookPage
-from archlint.queries.trials import CheckRuns
+from archlint.queries.trials import outage_findings
 from archlint.records import replace
 
 RISKS = 3
@@ -20,11 +20,11 @@ FORBIDDEN = {
 """For each kind of step: the checks that report it as harmful, and the warning on the page."""
 
 
-def with_risks(pages: Sequence[RunbookPage], runs: CheckRuns) -> list[RunbookPage]:
+def with_risks(pages: Sequence[RunbookPage], findings: Sequence[ReportedFinding]) -> list[RunbookPage]:
     """Return the pages with the findings of each component. Steps that a finding forbids move to the end."""
     names = {page.name for page in pages}
     risks: dict[str, list[ReportedFinding]] = {}
-    for finding in runs.findings():
+    for finding in outage_findings(findings):
         risks.setdefault(part_of(finding, names), []).append(finding)
     return [_with_findings(page, risks.get(page.name, [])) for page in pages]
 

@@ -8,10 +8,12 @@ from archlint.analysis.load.instances import fewest
 from archlint.analysis.operations.platforms import platform_of
 from archlint.analysis.values import Known
 from archlint.engine.findings.results import ReportedFinding
+from archlint.engine.request import Request
+from archlint.engine.trials import Trials
 from archlint.manifest.routes import format_route
 from archlint.queries.runbook.advice import most_instances
-from archlint.queries.trials import CheckRuns, added_by_advice
-from archlint.records import dataclass
+from archlint.queries.trials import advice_trials, outage_findings
+from archlint.records import dataclass, replace
 from archlint.system.elements import Component, Service, stated
 
 RUNS = 24
@@ -28,7 +30,7 @@ class Growth:
     refused: Mapping[Component, tuple[int, ReportedFinding]]
 
 
-def growth(components: list[Component], runs: CheckRuns) -> Growth:
+def growth(components: list[Component], request: Request, trials: Trials[str]) -> Growth:
     """Return how many instances each service can run without a new finding, and the counts that cause one.
 
     Tries all services at once with all checks. Only the checks that object then run again, to find the cause.
@@ -36,22 +38,25 @@ def growth(components: list[Component], runs: CheckRuns) -> Growth:
     now, targets = _instance_ranges(components)
     if not targets:
         return Growth({}, {})
-    before = _findings_with_counts(now, runs)
-    worse = added_by_advice(_findings_with_counts(now | targets, runs), before)
+    worse = _added_by_growth(now, targets, trials)
     if not worse:
         return Growth(targets, {})
-    runs = runs.of_checks({finding.code for finding in worse})
+    codes = tuple(sorted({finding.code for finding in worse}))
+    objecting = advice_trials(replace(request, select=codes, extend_select=()))
     # A finding that one more instance eases is a shortage, not a harm of growing.
-    one_more = {service: count + 1 for service, count in targets.items()}
-    further = {finding.fingerprint: finding for finding in _findings_with_counts(one_more, runs)}
+    one_more = _overrides({service: count + 1 for service, count in targets.items()})
+    further = {finding.fingerprint: finding for finding in outage_findings(objecting.findings(one_more))}
     shortages = {finding.fingerprint for finding in worse if _eases(finding, further.get(finding.fingerprint))}
-    before = _findings_with_counts(now, runs)
 
     def harms(counts: Counts) -> list[ReportedFinding]:
-        findings = added_by_advice(_findings_with_counts({**now, **counts}, runs), before)
-        return [finding for finding in findings if finding.fingerprint not in shortages]
+        return [finding for finding in _added_by_growth(now, counts, objecting) if finding.fingerprint not in shortages]
 
     return _search(now, targets, harms)
+
+
+def _added_by_growth(now: Counts, counts: Counts, trials: Trials[str]) -> list[ReportedFinding]:
+    """Return the risks that are new or worse if some services grow to these counts, the worst first."""
+    return outage_findings(trials.try_change(_overrides({**now, **counts}), since=_overrides(now)).new_or_worse())
 
 
 def _search(now: Counts, targets: Counts, harms: Callable[[Counts], list[ReportedFinding]]) -> Growth:
@@ -94,9 +99,8 @@ def _instance_ranges(components: list[Component]) -> tuple[dict[Component, int],
     return now, targets
 
 
-def _findings_with_counts(counts: Counts, runs: CheckRuns) -> list[ReportedFinding]:
-    """Run the checks with these numbers of replicas, and return the findings."""
+def _overrides(counts: Counts) -> tuple[str, ...]:
+    """Return the texts for `--set` that give the services these numbers of replicas."""
     changed = {part: count for part, count in counts.items() if stated(part.spec, "replicas") != count}
     routes = {part: format_route((*part.path, "replicas"), part.system.document.data) for part in changed}
-    overrides = tuple(f"{part.system.name}:{routes[part]}={count}" for part, count in changed.items())
-    return runs.findings(overrides)
+    return tuple(f"{part.system.name}:{routes[part]}={count}" for part, count in changed.items())

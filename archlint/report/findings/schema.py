@@ -12,20 +12,17 @@ from typing import Any, get_args
 from archlint.engine.findings.listed_edits import EditKind, EffectKind
 from archlint.files.inventory import Role
 from archlint.knowledge.questions import KNOWERS
+from archlint.manifest.schema import METASCHEMA, Draft
 
 Schema = dict[str, Any]
 
-FILES = {"2020-12": "report.schema.json", "7": "report.draft-07.schema.json"}
-_METASCHEMA = {
-    "2020-12": "https://json-schema.org/draft/2020-12/schema",
-    "7": "http://json-schema.org/draft-07/schema#",
-}
+FILES: dict[Draft, str] = {"2020-12": "report.schema.json", "7": "report.draft-07.schema.json"}
 
 
-def report_schema(draft: str = "2020-12") -> Schema:
+def report_schema(draft: Draft = "2020-12") -> Schema:
     """Return the JSON Schema of the report. Unknown keys are errors; all keys except the optional ones are required."""
     return {
-        "$schema": _METASCHEMA[draft],
+        "$schema": METASCHEMA[draft],
         "$id": "urn:archlint:report:1",
         "title": "archlint report",
         **_with_optional(

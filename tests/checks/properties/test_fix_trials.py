@@ -37,7 +37,7 @@ from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.request import Request
 from archlint.engine.running.advised_values import UnfitValueError
 from archlint.engine.session import check_side
-from archlint.engine.trials import Trial, link_files
+from archlint.engine.trials import TrialScope, link_files
 from archlint.files.discovery import Source
 from archlint.manifest.loading import Loaded
 from archlint.manifest.routes import RouteError, parse_route, resolve
@@ -161,7 +161,7 @@ class Fixture:
         self.report = with_tried_fixes(report, [source], self.request, registry=self.registry, linked=self.linked)
         self.notes_of_trials = self.report.notes[len(report.notes) :]
 
-    def check(self, linked, trial: Trial | None = None) -> Report:
+    def check(self, linked, trial: TrialScope | None = None) -> Report:
         report = check_linked(linked, self.request, self.settings, self.registry, admit_all, trial=trial)[0]
         assert not report.faults
         return report
@@ -195,7 +195,7 @@ class Fixture:
         if key not in self._reports:
             linked = link_files([changed], self.request, self.linked.analyses.knowledge)
             # A trial is quicker, and reports no information.
-            trial = Trial(self.codes, lambda _: True) if is_risk else None
+            trial = TrialScope(self.codes, lambda _: True) if is_risk else None
             self._reports[key] = self.check(replace(linked, drafts=self.linked.drafts), trial)
         return self._reports[key]
 

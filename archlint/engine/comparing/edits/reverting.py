@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from functools import cache, cached_property
+from functools import cache, cached_property, partial
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.edits.fields import ChangedField, rollback_of
@@ -13,7 +13,7 @@ from archlint.engine.linting import load_catalogue
 from archlint.engine.reporting.building import Checked, build_report
 from archlint.engine.running.trial_budget import FOR_JOINT_ROLLBACKS, FOR_ROLLBACKS, TrialBudget
 from archlint.engine.running.worse import is_worse
-from archlint.engine.trials import Linked, link_files, run_named_checks
+from archlint.engine.trials import Linked, Trials, link_files, run_named_checks
 from archlint.manifest.loading import Loaded, load_document
 from archlint.records import replace
 
@@ -26,6 +26,8 @@ if TYPE_CHECKING:
 
 _MIN_TRIAL_COST = 30
 """A trial runs only one check, so it costs less than others."""
+_is_worse = partial(is_worse, tolerance=1)
+"""No tolerance: each of several small edits is a cause."""
 
 LinkWithOthers = Callable[[Loaded], Linked]
 """Links a changed manifest with the other systems of the run."""
@@ -43,36 +45,32 @@ class RevertTrials:
         self._settings_of = settings_of
         self._budget = TrialBudget(FOR_JOINT_ROLLBACKS if link else FOR_ROLLBACKS, least_cost=_MIN_TRIAL_COST)
         self._linked = cache(self._link_reverted)
-        self._findings = cache(self._run_check)
+        self._trials = cache(lambda code: Trials(partial(self._run_check, code), _is_worse, _risk_without_field))
 
     def is_cause(self, fields: Sequence[ChangedField], finding: ReportedFinding) -> bool | None:
         """Return whether the finding is gone or milder with the old values of these fields; None if not testable."""
-        risk = _risk_without_field(finding)
-        current = self._findings((), finding.code).get(risk) if self._linked(tuple(fields)) else None
-        if not current:
+        if not self._linked(tuple(fields)) or not self._findings_like(finding, ()):
             return None
-        reverted = self._findings(tuple(fields), finding.code).get(risk, [])
-        # No tolerance: each of several small edits is a cause.
-        return len(reverted) < len(current) or is_worse(current[0], reverted[0], tolerance=1)
+        return self._trials(finding.code).try_change(fields).is_gone_or_milder(_risk_without_field(finding))
 
     def has_with_old_value(self, field: ChangedField, finding: ReportedFinding) -> bool:
         """Return whether the system has the finding, at least as bad, with the old value of this field."""
-        reverted = self._findings((field,), finding.code).get(_risk_without_field(finding), [])
         # It must be as bad in both ways: a rollback that gives only the severity or the exposure explains too little.
-        return any(not is_worse(finding, other, tolerance=1, even_if_milder=True) for other in reverted)
+        return any(not _is_worse(finding, old, even_if_milder=True) for old in self._findings_like(finding, (field,)))
 
-    def _run_check(self, fields: tuple[ChangedField, ...], code: str) -> dict[Risk, list[ReportedFinding]]:
-        """Run one check on the system with these fields rolled back, and return its findings by risk."""
+    def _findings_like(self, finding: ReportedFinding, fields: tuple[ChangedField, ...]) -> list[ReportedFinding]:
+        """Return the findings of the same risk that the system has with these fields rolled back."""
+        risk = _risk_without_field(finding)
+        return [other for other in self._trials(finding.code).findings(fields) if _risk_without_field(other) == risk]
+
+    def _run_check(self, code: str, fields: tuple[ChangedField, ...]) -> Sequence[ReportedFinding]:
+        """Run one check on the system with these fields rolled back, and return its findings."""
         if (linked := self._linked(fields)) is None:
-            return {}
+            return ()
         assert self._pair.new is not None
         checks = [check for check in self._settings_of(self._pair.new.document.name).checks if check.code == code]
         outcomes = run_named_checks(linked, checks, self._settings_of, self._request.check_timeout)
-        report = build_report(Checked(linked.files, linked.workspace, checks, self._request.today), outcomes)
-        by_risk: dict[Risk, list[ReportedFinding]] = {}
-        for finding in report.findings:
-            by_risk.setdefault(_risk_without_field(finding), []).append(finding)
-        return by_risk
+        return build_report(Checked(linked.files, linked.workspace, checks, self._request.today), outcomes).findings
 
     @cached_property
     def _catalogue(self) -> Catalogue:
