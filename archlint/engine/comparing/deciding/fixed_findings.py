@@ -58,7 +58,8 @@ class Repairs:
 
     def is_cleared(self, old: ReportedFinding) -> bool:
         """Return whether an old finding is gone, its check ran again, and no weaker safeguard may be the reason."""
-        if not self._matching.is_gone(old) or old.code in self._codes_of_coverage:
+        # A finding on how much is known goes when one more value is stated, even a bad one.
+        if not self._matching.is_gone(old) or old.code in self._sides.before.report.codes_visiting(EVALUATION):
             return False
         if old.code in MANIFEST_ERRORS:
             return old.file in self._sides.after.report.sources
@@ -66,11 +67,6 @@ class Repairs:
         if not self._was_checked_again(old, pair.name):
             return False
         return not self._may_follow_from_weakening(pair.name, pair.renamed(old.component))
-
-    @cached_property
-    def _codes_of_coverage(self) -> frozenset[str]:
-        """Return the checks of how much is known. Their findings go when one more value is stated, even a bad one."""
-        return self._sides.before.report.codes_visiting(EVALUATION)
 
     def _was_checked_again(self, old: ReportedFinding, system: str) -> bool:
         """Return whether the finding's check could evaluate as much in the newer revision as in the older."""

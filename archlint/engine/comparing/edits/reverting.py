@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from functools import cache, cached_property, partial
+from functools import cache, partial
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.edits.fields import ChangedField, rollback_of
@@ -22,7 +22,6 @@ if TYPE_CHECKING:
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.request import Request
-    from archlint.knowledge.catalogue import Catalogue
 
 _MIN_TRIAL_COST = 30
 """A trial runs only one check, so it costs less than others."""
@@ -44,6 +43,7 @@ class RevertTrials:
         self._request = request
         self._settings_of = settings_of
         self._budget = TrialBudget(FOR_JOINT_ROLLBACKS if link else FOR_ROLLBACKS, least_cost=_MIN_TRIAL_COST)
+        self._catalogue = cache(partial(load_catalogue, request))
         self._linked = cache(self._link_reverted)
         self._trials = cache(lambda code: Trials(partial(self._run_check, code), _is_worse, _risk_without_field))
 
@@ -72,10 +72,6 @@ class RevertTrials:
         outcomes = run_named_checks(linked, checks, self._settings_of, self._request.check_timeout)
         return build_report(Checked(linked.files, linked.workspace, checks, self._request.today), outcomes).findings
 
-    @cached_property
-    def _catalogue(self) -> Catalogue:
-        return load_catalogue(self._request)
-
     def _link_reverted(self, fields: tuple[ChangedField, ...]) -> Linked | None:
         """Link the newer system with these fields rolled back. Return None if it is invalid or the budget is spent."""
         new = self._pair.new
@@ -87,7 +83,7 @@ class RevertTrials:
         rewrites = (rollback_of(field, self._pair) for field in fields)
         edited = load_document(replace(new.document, data=rewritten(new.data, rewrites)))
         if self._link is None:
-            linked = link_files([edited], self._request, self._catalogue)
+            linked = link_files([edited], self._request, self._catalogue())
         else:
             linked = self._link(edited)
             self._budget.left -= max(0, linked.size - cost)  # only now is the cost of the other systems known
