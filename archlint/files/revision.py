@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import copy
 import errno
 import os
 import posixpath
@@ -169,6 +170,15 @@ class Revision:
             return False
         return commit != self._checkout.resolve(HEAD)
 
+    def with_contents(self, contents: Mapping[str, bytes]) -> Revision:
+        """Return this revision with other bytes in some of its files. The same files count as changed."""
+        real = {self.tree.real(path): content for path, content in contents.items()}
+        other = copy.copy(self)
+        other.changed = self.changed
+        other.tree = Overlay({**self.tree.nodes, **{path: _file_with(real[path]) for path in real}}, self.label)
+        other._cached_contents = self._cached_contents | {self.from_root(path): real[path] for path in real}
+        return other
+
     def other_parents(self) -> list[Revision]:
         """Return the revisions whose findings the change takes over by a merge."""
         commits = self._checkout.merge_heads if self._merged is None else self._merged
@@ -301,6 +311,10 @@ def _nearest_folder(path: Path) -> Path:
     """Return the path if it is a folder, else its nearest parent that exists."""
     # The name given to standard input does not have to exist.
     return next(folder for folder in (path, *path.parents) if folder.is_dir())
+
+
+def _file_with(content: bytes) -> File:
+    return File(lambda at_most: content[: None if at_most < 0 else at_most])
 
 
 def _contents_by_path(blobs: list[Blob], repository: Repository) -> dict[str, bytes]:

@@ -6,9 +6,10 @@ from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.accounting.notes import changed_policy, gate_notes
-from archlint.engine.comparing.accounting.uncompared import add_uncompared
+from archlint.engine.comparing.accounting.uncompared import add_uncompared, add_unread_files
 from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.comparing.edits.edited_sides import SideChecker
+from archlint.engine.comparing.loading.older_errors import with_older_errors_corrected
 from archlint.engine.comparing.one_production import compare_production
 from archlint.engine.comparing.teams.broken_manifests import without_broken_manifests
 from archlint.engine.teams.accounting import with_others_named
@@ -62,6 +63,10 @@ def check_change(
     if request.stand_in is None and (readable := without_broken_manifests(default_comparison, sources, request)):
         readable_request, readable_sources = readable
         return check_change(readable_sources, readable_request, checker_for, settings_of, baselines, try_fixes)
+    if corrected := with_older_errors_corrected(default_comparison.before, default_comparison.after, request):
+        corrected_request, notes = corrected
+        report = check_change(sources, corrected_request, checker_for, settings_of, baselines, try_fixes)
+        return replace(report, notes=(*notes, *report.notes))
     report = default_comparison.report
     # Compare the further productions, and give each changed deployment file a verdict.
     if request.revision.commit and any(map(is_live, (*default_comparison.before.sources, *sources))):
@@ -71,6 +76,7 @@ def check_change(
         report = check_deployments(default_comparison, sources, request, compare, settings_of, named)
     else:
         report = add_uncompared(report, request.revision, request)
+    report = add_unread_files(report, default_comparison, sources, request)
     # Name what the change does to the way in which it and later changes are checked.
     policy = changed_policy(request.revision, sources, request)
     report = replace(report, notes=(*gate_notes(request.revision, sources, request, report, policy), *report.notes))

@@ -9,6 +9,7 @@ import os
 from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from archlint.engine.comparing.accounting.unread_files import unread_files
 from archlint.engine.configuration.file import NAMES, PYPROJECT
 from archlint.engine.configuration.settings import verify
 from archlint.engine.findings.results import Report, Since, Summary
@@ -55,7 +56,7 @@ def report_of_unrelated_change(request: Request) -> Report | None:
     files = [*(manifest.name for manifest in manifests), *_files_of_settings(request, configurations)]
     if not all(map(revision.is_file, files)) or _changes_any(revision, [*files, *exports], request.technologies):
         return None
-    if not _settings_load(request, revision, configurations):
+    if any(unread_files(revision, own, request)) or not _settings_load(request, revision, configurations):
         return None
     debug("no changed file is an input of this run, so no check runs")
     return Report((), (), Summary(), request.today, since=Since(revision.revision, has_same_systems=True))

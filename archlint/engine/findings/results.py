@@ -377,7 +377,7 @@ class Rule:
 
 @dataclass(frozen=True, slots=True)
 class FileVerdict:
-    """What the gate did with one changed deployment file. `advice` says how to get the file checked."""
+    """What the gate did with one changed file of production. `advice` says how to get the file checked."""
 
     file: str
     status: Literal["compared", "other-environment", "unused", "not-judged"]

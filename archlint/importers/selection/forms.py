@@ -1,4 +1,4 @@
-"""Lists the ways to deploy that archlint cannot read, and the files that belong to each."""
+"""Lists the ways to deploy, with or without a reader, and the files that belong to each."""
 
 from __future__ import annotations
 
@@ -36,12 +36,21 @@ class Form:
     companions: str = ""
     imports: str = ""
 
+    def has_name(self, path: str) -> bool:
+        return any(fnmatchcase(posixpath.basename(path), name) for name in self.names.split())
+
+    def has_own_file(self, path: str, text: str) -> bool:
+        """Return whether a file shows this form by itself, with no look at the files beside it."""
+        if self.has_name(path):
+            return bool(re.search(self.within, path) and re.search(self.holds, text))
+        return _may_be_program(self, path) and bool(re.search(self.imports, text))
+
     def has_file(self, path: str, folder: str, text: str) -> bool:
         """Return whether a file belongs to the deployment of this form in `folder`. Both paths are from the root."""
         if self.companions and re.search(self.companions, path):
             return True
         is_inside = not folder or path.startswith(f"{folder}/")
-        if is_inside and any(fnmatchcase(posixpath.basename(path), name) for name in self.names.split()):
+        if is_inside and self.has_name(path):
             return bool(re.search(self.within, path) and re.search(self.holds, text))
         if not self.imports or _UNIT_TEST.search(path):
             return False
@@ -54,6 +63,25 @@ class Form:
 @cache
 def unread_forms() -> dict[str, Form]:
     return {row[0]: Form(*row) for row in rows_of("unread_forms.tsv")}
+
+
+def forms_by_name(path: str) -> list[Form]:
+    """Return the forms, with or without a reader, to which a file with this path from the root may belong."""
+    if not word_set("folder of programs").isdisjoint(path.split("/")):
+        return []
+    forms = (*_read_forms(), *(form for form in unread_forms().values() if not form.weak))
+    return [form for form in forms if form.has_name(path) or _may_be_program(form, path)]
+
+
+@cache
+def _read_forms() -> list[Form]:
+    return [Form(*row) for row in rows_of("read_forms.tsv")]
+
+
+def _may_be_program(form: Form, path: str) -> bool:
+    """Return whether the form is a program, and the file is source code in a usual place for one."""
+    is_code = bool(form.imports) and path.endswith(word_list("ending of source code")) and not _UNIT_TEST.search(path)
+    return is_code and _is_beside_stacks(path, "")
 
 
 def _is_beside_stacks(path: str, folder: str) -> bool:

@@ -1,9 +1,12 @@
-"""Names what git gives no means to compare, with plain manifests too: a first commit, and an absent submodule."""
+"""Names what was not compared, with plain manifests too: a first commit, an absent submodule, and unread files."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
 
+from archlint.engine.comparing.accounting.unread_files import unread_files
+from archlint.engine.comparing.loading.older_errors import repaired_manifests
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.findings.scope import includes_folder
 from archlint.engine.request import Request
@@ -12,6 +15,10 @@ from archlint.files.gitignore import TrackedExclusion
 from archlint.files.revision import Revision
 from archlint.plugin import WARNING
 from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.comparing.deciding.change import Compared
+    from archlint.files.discovery import Source
 
 AUDIT_ADVICE = "run `archlint check` without `--new-since`"
 
@@ -23,6 +30,26 @@ def add_uncompared(report: Report, revision: Revision, request: Request) -> Repo
     if not verdicts:
         return report
     return replace(report, since=replace(report.since, files=verdicts, is_same=False))
+
+
+def add_unread_files(report: Report, compared: Compared, manifests: Sequence[Source], request: Request) -> Report:
+    """Return the report with "not judged" for each changed file of production that has no verdict yet."""
+    assert report.since is not None
+    assert request.revision is not None
+    searched = (*compared.before.inventory.searched, *compared.after.inventory.searched)
+    verdicts = (*unread_files(request.revision, manifests, request, searched), *_without_older_system(compared))
+    known = {verdict.file for verdict in report.since.files}
+    added = tuple(verdict for verdict in verdicts if verdict.file not in known)
+    return replace(report, since=replace(report.since, files=(*report.since.files, *added))) if added else report
+
+
+def _without_older_system(compared: Compared) -> Iterator[FileVerdict]:
+    """Yield a verdict for each repaired manifest whose older state could not be corrected, and so gave no system."""
+    scope = compared.before.report.scope
+    valid = {site.manifest for system, site in scope.sites.items() if system in scope.systems}
+    for name in repaired_manifests(compared.before, compared.after):
+        if name not in valid:
+            yield FileVerdict(name, "not-judged", "its older state has errors", AUDIT_ADVICE)
 
 
 def moved_submodule_verdict(path: str) -> FileVerdict:

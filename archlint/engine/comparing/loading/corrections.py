@@ -1,0 +1,108 @@
+"""Makes an older manifest with errors comparable: it gets only those edits of the change that correct its errors.
+
+So a pure repair passes, and each other edit is judged as usual.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Sequence, Set
+from difflib import SequenceMatcher
+from typing import TYPE_CHECKING
+
+from archlint.engine.linting import load_catalogue
+from archlint.engine.trials import link_alone
+from archlint.files.live_manifests import is_live
+from archlint.manifest.loading import load
+from archlint.manifest.text.decoding import decode
+from archlint.manifest.text.reader import read
+from archlint.records import NamedTuple
+
+if TYPE_CHECKING:
+    from archlint.engine.request import Request
+    from archlint.files.discovery import Source
+
+_WORD = re.compile(r"[\w.-]+|[ \t]+|.", re.DOTALL)
+_MAX_WORDS = 2_000
+"""A longer hunk is compared line by line."""
+
+
+class _Piece(NamedTuple):
+    """A part of the text in both revisions."""
+
+    old: str
+    new: str
+
+
+def corrected(old: Source, new: Source, error_lines: Set[int], request: Request) -> bytes | None:
+    """Return the older manifest with the fewest edits that make it valid, or None if the newer one is invalid too."""
+    catalogue = load_catalogue(request)
+    has_files = is_live(new)
+
+    def is_valid(text: str) -> bool:
+        if has_files:  # it may refer to what only its deployment files have
+            return load(text.encode(), old.name).manifest is not None
+        linked = link_alone(read(text.encode(), old.name), catalogue, request.today)
+        return bool(linked.workspace.systems) and not linked.workspace.problems[old.name]
+
+    old_lines, new_lines = (decode(source.content)[0].replace("\r\n", "\n").splitlines(True) for source in (old, new))
+    if not is_valid("".join(new_lines)):
+        return None
+    hunks = _pieces(old_lines, new_lines)
+    at_errors = set(_at_lines(hunks, error_lines))
+    needed = _needed(hunks, at_errors if is_valid(_text(hunks, at_errors)) else _edited(hunks), is_valid)
+    # A hunk may hold a repair and another edit, also on one line.
+    words = [
+        piece
+        for index, hunk in enumerate(hunks)
+        for piece in (_split(hunk) if index in needed else [_Piece(hunk.old, hunk.old)])
+    ]
+    return _text(words, _needed(words, _edited(words), is_valid)).encode()
+
+
+def _pieces(old: Sequence[str], new: Sequence[str]) -> list[_Piece]:
+    opcodes = SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
+    return [_Piece("".join(old[a:b]), "".join(new[c:d])) for _, a, b, c, d in opcodes]
+
+
+def _split(hunk: _Piece) -> Iterator[_Piece]:
+    """Yield the edited words of a hunk, and each added or deleted line by itself."""
+    old, new = _WORD.findall(hunk.old), _WORD.findall(hunk.new)
+    for piece in _pieces(old, new) if len(old) + len(new) <= _MAX_WORDS else [hunk]:
+        if piece.old and piece.new:
+            yield piece
+        else:
+            yield from (_Piece(line, "") for line in piece.old.splitlines(True))
+            yield from (_Piece("", line) for line in piece.new.splitlines(True))
+
+
+def _edited(pieces: Sequence[_Piece]) -> set[int]:
+    return {index for index, piece in enumerate(pieces) if piece.old != piece.new}
+
+
+def _at_lines(hunks: Sequence[_Piece], lines: Set[int]) -> Iterator[int]:
+    """Yield the index of each edited hunk that has one of these lines of the older text."""
+    first = 1
+    for index, hunk in enumerate(hunks):
+        end = first + hunk.old.count("\n")
+        if hunk.old != hunk.new and not lines.isdisjoint(range(first, end + 1)):
+            yield index
+        first = end
+
+
+def _text(pieces: Sequence[_Piece], applied: Set[int]) -> str:
+    return "".join(piece.new if index in applied else piece.old for index, piece in enumerate(pieces))
+
+
+def _needed(pieces: Sequence[_Piece], applied: Set[int], is_valid: Callable[[str], bool]) -> set[int]:
+    """Return those of the applied pieces without which the text is not valid. Groups are tried first, then halves."""
+    needed = set(applied)
+    groups = [sorted(needed)]
+    while groups:
+        group = groups.pop()
+        if is_valid(_text(pieces, needed.difference(group))):
+            needed.difference_update(group)
+        elif middle := len(group) // 2:
+            groups += [group[:middle], group[middle:]]
+    # What one piece has needed may be free now: a new service, once the call to it is taken back.
+    return needed if needed == applied else _needed(pieces, needed, is_valid)
