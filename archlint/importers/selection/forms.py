@@ -40,7 +40,7 @@ class Form:
         return any(fnmatchcase(posixpath.basename(path), name) for name in self.names.split())
 
     def has_own_file(self, path: str, text: str) -> bool:
-        """Return whether a file shows this form by itself, with no look at the files beside it."""
+        """Return whether a file shows this form by itself, with no look at other files."""
         if self.has_name(path):
             return bool(re.search(self.within, path) and re.search(self.holds, text))
         return _may_be_program(self, path) and bool(re.search(self.imports, text))
