@@ -40,6 +40,7 @@ class SystemResult:
     """The results of the checks for one system, other than findings.
 
     `unevaluated` has codes, missing fields and the routes of the subjects.
+    The components, limits and workloads of another team's system do not count.
     """
 
     system: str
@@ -84,19 +85,20 @@ def parts_of(
         system, verdict = systems.get(document.name), None
         if system is not None:
             groups = unevaluated.get(system, {}).items()
+            is_own = not system.is_other
             verdict = SystemResult(
                 system=system.name,
                 sound=system.name in report.scope.systems,
-                components=len(system.components),
+                components=len(system.components) if is_own else 0,
                 clear=checker.clear_in[system],
                 fired=checker.fired_in[system],
                 unevaluated=tuple((code, needs, tuple(map(route, elements))) for (code, needs), elements in groups),
-                gaps=_NO_GAPS if system.is_other else questions.gaps_of(system.name),
+                gaps=questions.gaps_of(system.name) if is_own else _NO_GAPS,
                 admitted=tuple(pair for pair in admitted if pair[0][1] == system.name),
-                uncompared_ceilings=tuple(uncompared_ceilings(system, linked.analyses)),
-                without_limits=tuple(without_limits(system, linked.analyses)),
+                uncompared_ceilings=tuple(uncompared_ceilings(system, linked.analyses)) if is_own else (),
+                without_limits=tuple(without_limits(system, linked.analyses)) if is_own else (),
                 missing_fields=tuple(missing_fields(unevaluated.get(system, {}))),
-                has_workload=system.has_workload,
+                has_workload=is_own and system.has_workload,
             )
         ties = tuple(sorted(other.document.name for source, other in checker.ties if source is system))
         file, name = document.name, system_name_in(document.data)

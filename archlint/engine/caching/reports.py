@@ -67,6 +67,7 @@ class _CachedReport:
     inventory: Contents | None
     source_errors: tuple[str, ...]
     uncompared_ceilings: tuple[str, ...]
+    without_limits: tuple[str, ...]
     missing_fields: tuple[MissingFields, ...]
     systems: tuple[str, ...]
     named: tuple[str, ...] | None
@@ -224,7 +225,7 @@ class ReportCache:
         return _CachedReport(
             report.findings, report.subsumed, report.not_evaluated, report.summary, sources,
             questions, report.notes, report.drafted, report.inventory, report.source_errors, report.uncompared_ceilings,
-            tuple(report.missing_fields),
+            report.without_limits, tuple(report.missing_fields),
             tuple(scope.systems), None if scope.named is None else tuple(scope.named),
             tuple((system, tuple(codes)) for system, codes in scope.codes_of.items()),
             tuple(scope.undecided(scope.codes)), tuple(scope.sites.items()),
@@ -303,7 +304,7 @@ class ReportCache:
             cached.findings, cached.not_evaluated, cached.summary, self._request.today, sources=quoted,
             rules=self._registry.rules(checks), scope=scope, questions=cached.questions or (), notes=cached.notes,
             drafted=cached.drafted, inventory=cached.inventory, subsumed=cached.subsumed,
-            source_errors=cached.source_errors,
+            source_errors=cached.source_errors, without_limits=cached.without_limits,
             uncompared_ceilings=cached.uncompared_ceilings, missing_fields=cached.missing_fields,
         )  # fmt: skip
 

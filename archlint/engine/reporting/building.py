@@ -401,7 +401,8 @@ def add_outcomes(report: Report, outcomes: Outcomes, checks: Iterable[Check]) ->
         report,
         not_evaluated=tuple(sorted(groups, key=lambda group: (group.code, group.needs))),
         scope=replace(report.scope, unevaluated=unevaluated),
-        missing_fields=LazyRows(partial(missing_fields, unevaluated)),
+        # A report from the cache has its missing fields, but not the subjects that they were found from.
+        missing_fields=LazyRows(lambda: (*report.missing_fields, *missing_fields(outcomes.unknown))),
         faults=(*report.faults, *outcomes.faults),
         summary=replace(
             summary,
