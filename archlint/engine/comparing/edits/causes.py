@@ -48,7 +48,20 @@ class Edits:
     @cached_property
     def fields(self) -> dict[Route, ChangedField]:
         """Return the fields of the system that differ between the revisions, by their new route."""
-        return single_values(self._pair, differences(self._pair))
+        return single_values(self._pair, self._differences)
+
+    @cached_property
+    def _differences(self) -> list[ChangedField]:
+        return differences(self._pair)
+
+    @cached_property
+    def _replaced_mappings(self) -> dict[Route, str]:
+        """Return the text of each stated mapping that a single value replaces, such as `none`, by route."""
+        return {
+            change.route: old.text
+            for change in self._differences
+            if (old := change.old) and change.new and old.is_mapping and not old.version.is_drafted(old.path)
+        }
 
     @cached_property
     def _routes_by_edit(self) -> dict[Edit, list[Route]]:
@@ -319,7 +332,7 @@ class Edits:
         The edit uses the key of the file if one figure on its line differs, else the name of the manifest's field.
         """
         route = field.route
-        value = field.old.text if field.old else ""
+        value = field.old.text if field.old else self._replaced_mappings.get(route, "")
         old = field.old.version.line_of(field.old.path) if field.old else None
         new = field.new.version.line_of(field.new.path) if field.new else None
         before: dict[str, str] = {}
