@@ -13,7 +13,7 @@ from pathlib import Path
 from archlint.knowledge.catalogue import Catalogue
 
 ROOT = Path(__file__).resolve().parent.parent
-README, BOOKSHOP = ROOT / "README.md", ROOT / "examples" / "bookshop"
+README = ROOT / "README.md"
 PAYMENTS = ROOT / "examples" / "payments"
 ARCHLINT = str(Path(sys.executable).with_name("archlint"))
 BLOCK = re.compile(r"(<!-- shown: (\w+) -->\n(?:```\w+\n)?).*?(```\n|\n<!-- end -->\n)", re.DOTALL)
@@ -21,7 +21,7 @@ RETRIES = "retries: {attempts: 3, backoff: exponential, jitter: full}"
 GIT = ("git", "-c", "user.name=demo", "-c", "user.email=demo@example.org")
 
 
-def _paragraphs(*command: str, folder: Path = BOOKSHOP) -> list[str]:
+def _paragraphs(*command: str, folder: Path) -> list[str]:
     # The examples' repositories must not depend on the user's git, or on a hook that runs this.
     environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
     environment |= {"GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1"}
@@ -49,24 +49,10 @@ def _comment(archlint: str) -> str:
     return "".join(f"> {line}".rstrip() + "\n" for line in comment.splitlines())
 
 
-def _look(archlint: str) -> str:
-    """The first finding."""
-    return _paragraphs(archlint, "check", "--from", "auto", ".", "--objective", "99.9%")[1] + "\n"
-
-
-def _gate(archlint: str) -> str:
-    """The edit, and the finding that stops it."""
-    _, edit, _, finding, *_ = _paragraphs("sh", str(ROOT / "tools" / "demo_gate.sh"), archlint)
-    return f"{edit}\n\n{finding}\n"
-
-
 BLOCKS: dict[str, Callable[[str], str]] = {
     "payments": lambda _: (PAYMENTS / "archlint.yaml").read_text(encoding="utf-8"),
     "screen": _screen,
     "comment": _comment,
-    "look": _look,
-    "manifest": lambda _: (BOOKSHOP / "archlint.yaml").read_text(encoding="utf-8").partition("\n")[2],
-    "gate": _gate,
 }
 
 

@@ -29,7 +29,7 @@ COMMANDS = {
     "explain datastores": 0,
     "init --live examples/notes": 0,
 }
-"""The commands of README.md whose output it does not show, each with its exit code."""
+"""Commands of README.md and the guide whose output is not compared, each with its exit code."""
 
 
 class ReleaseError(Exception):

@@ -24,7 +24,7 @@ from archlint.knowledge.incidents import incidents
 from archlint.knowledge.problems.building import problem, problems
 from archlint.knowledge.problems.errors import common_errors
 from archlint.manifest.models import SECTIONS
-from archlint.report.findings.markdown import code_of, text_of
+from archlint.report.findings.comment_text import code_of, text_of
 from archlint.report.pages.explanation import render_explanation
 from archlint.report.pages.symptoms import SECTION, explanation_of_symptom
 

@@ -22,9 +22,8 @@ from urllib.request import HTTPRedirectHandler, Request, build_opener
 
 from archlint.records import dataclass
 
-NO_FINDING_HEADINGS = ("### archlint: no finding", "### archlint: nothing differs")
-CONTENT_SIGNS = ("\n**Edits**\n", "| --- |", "\nCost ")
-"""A list of edits, a table of flows or a line on cost is worth a comment without any finding."""
+QUIET_HEADINGS = ("### archlint: passed, nothing to report", "### archlint: passed, no findings in ")
+"""A report with one of these headings is worth no new comment."""
 NO_REPORT = (
     "### archlint: this change was not judged\n\narchlint ended without a report. The log of the job says why.\n"
 )
@@ -111,11 +110,7 @@ def keep(host: Host, report: str, folder: str = ".") -> str:
         ),
         None,
     )
-    if (
-        old_comment is None
-        and report.startswith(NO_FINDING_HEADINGS)
-        and not any(sign in report for sign in CONTENT_SIGNS)
-    ):
+    if old_comment is None and report.startswith(QUIET_HEADINGS):
         return "nothing changed, no comment"
     body = f"{mark}\n{report}"
     if len(body) > MAX_COMMENT_LENGTH:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -61,9 +61,17 @@ def run(request: Request, registry: Registry | None = None) -> Report:
     if starters and len(starters) == sum(not source.is_other for source in sources):
         summary = replace(report.summary, read_share=0.0, no_verdict="the starter describes nothing yet")
         report = replace(report, summary=summary)
-    file_names = [*report.sources, *(edit.file for finding in report.findings for edit in finding.edits)]
-    file_names += (verdict.file for verdict in report.not_judged)
-    return replace(report, locations=repository_paths(file_names), notes=(*notes, *report.notes))
+    return replace(report, locations=repository_paths(set(_files_named_in(report))), notes=(*notes, *report.notes))
+
+
+def _files_named_in(report: Report) -> Iterator[str]:
+    yield from report.sources
+    for finding in report.findings:
+        yield from (edit.file for edit in finding.edits)
+        yield from (file for file, _ in finding.ignorable_at)
+    if report.since is not None:
+        yield from (verdict.file for verdict in report.since.files)
+        yield from (edit.file for edit in report.since.named_edits)
 
 
 def _check_without_others(

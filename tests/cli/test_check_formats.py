@@ -66,7 +66,7 @@ def hold_empty(code: int, out: Path) -> None:
     assert json.loads((out / "sarif").read_text(encoding="utf-8"))["runs"][0]["results"] == []
     assert json.loads((out / "gitlab").read_text(encoding="utf-8")) == []
     assert (out / "github").read_bytes() == b""
-    assert (out / "markdown").read_text(encoding="utf-8").startswith("### archlint: no findings in ")
+    assert (out / "markdown").read_text(encoding="utf-8").startswith("### archlint: passed, no findings in ")
     suites = ElementTree.parse(out / "junit").getroot()
     assert (suites.get("tests"), suites.get("failures")) == ("1", "0")
 

@@ -89,7 +89,7 @@ def test_comments_of_others_stay_whatever_mark_they_have(host):
     text = host.notes.pop()[1]
     others = [["ann", text], ["mirror[bot]", text], ["ann", f"{OLD_MARK}\nold"], [host.account, f"> {text}"]] * 30
     host.notes[:] = map(list, others)
-    assert host.run("### archlint: no finding is new since main") == "nothing changed, no comment"
+    assert host.run("### archlint: passed, nothing to report") == "nothing changed, no comment"
     assert [host.run(text) for text in ("one", "one", "two")] == [
         "comment written", "the comment is up to date", "comment replaced",
     ]  # fmt: skip
@@ -97,7 +97,7 @@ def test_comments_of_others_stay_whatever_mark_they_have(host):
 
 
 def test_a_cost_alone_is_worth_a_comment(host):
-    report = "### archlint: no finding is new since main\n\nCost a month: 243 USD → 4,290 USD."
+    report = "### archlint: passed, no new finding\n\nCost a month: 243 USD → 4,290 USD."
     assert host.run(report) == "comment written"
 
 

@@ -22,7 +22,8 @@ def test_the_output_of_the_example_is_real() -> None:
 
 
 def test_each_command_and_each_page_has_its_row() -> None:
-    rows = "\n".join(re.findall(r"^\|.*", (ROOT / "README.md").read_text(encoding="utf-8"), re.MULTILINE))
+    text = (ROOT / "docs" / "reference" / "commands.md").read_text(encoding="utf-8")
+    rows = "\n".join(re.findall(r"^\|.*", text, re.MULTILINE))
     commands = group.list_commands(click.Context(group))
     assert [name for name in commands if f"`{name}`" not in rows] == []
     index = (ROOT / "docs" / "index.md").read_text(encoding="utf-8")
@@ -33,6 +34,14 @@ def test_each_command_and_each_page_has_its_row() -> None:
 def test_the_first_example_has_the_three_findings_that_the_text_names() -> None:
     shown = (ROOT / "README.md").read_text(encoding="utf-8").partition("\n## ")[0]
     assert re.findall(r"(?:error|warning) ([A-Z]{3}\d{3})", shown) == ["PRM070", "LIM170", "LAW120"]
+
+
+def test_the_readme_and_the_page_of_the_gate_have_the_same_set_ups() -> None:
+    texts = (
+        (ROOT / name).read_text(encoding="utf-8").replace("](docs/", "](") for name in ("README.md", "docs/gate.md")
+    )
+    in_readme, in_guide = (re.findall(r"(?m)^\| set-up (?:.+\n)+", text) for text in texts)
+    assert in_readme == in_guide != []
 
 
 def _anchors(page: Path) -> set[str]:

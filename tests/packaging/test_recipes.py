@@ -473,10 +473,10 @@ def test_a_pull_request_has_one_comment(change: Path, host: Any, machine: Machin
     assert "comment written" in run_job("github with a comment", change, there).log
     assert "comment is up to date" in run_job("github with a comment", change, there).log
     assert len(host.notes) == 2
-    assert "### archlint: 1 new since origin/main" in host.notes[1]
+    assert "### archlint: failed, 1 new finding" in host.notes[1]
     (change / "archlint.yaml").write_text(str(STATES["safe"]), encoding="utf-8")
     assert "comment replaced" in run_job("github with a comment", change, there).log
-    assert "### archlint: no finding is new since origin/main" in host.notes[1]
+    assert "### archlint: passed, no new finding" in host.notes[1]
     (change / "archlint.toml").write_text("broken", encoding="utf-8")
     assert run_job("github with a comment", change, there).exit_code == 2
     assert "this change was not judged" in host.notes[1]

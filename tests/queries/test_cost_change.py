@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+import re
 import subprocess
 from pathlib import Path
 
@@ -40,6 +41,7 @@ system: {name: library, budget: 200 USD/month}
 flows: {lend: {entry: desk, peak: 20/s}}
 services: {desk: {calls: [{to: loans, access: write}]}}
 """
+TWO_FLOWS = LIVE.replace("flows: {", "flows: {browse: {entry: desk, peak: 20/s}, ")
 
 
 @pytest.fixture
@@ -99,8 +101,9 @@ def test_a_lost_price_is_named_and_is_no_saving(comment, old, new, part):
 
 
 def test_a_lost_price_saves_nothing_for_a_flow_or_a_budget(comment):
-    text = comment(STACK.replace("db.m6g.large", "db.z9.16xlarge"), manifest=LIVE)
-    assert "| 243 → not known |" in text
+    text = comment(STACK.replace("db.m6g.large", "db.z9.16xlarge"), manifest=TWO_FLOWS)
+    assert re.search(r"\| \d+ → not known \|", text)
+    assert not re.search(r"\| \d+ → \d+ \|", text)
     assert "fixed" not in text
 
 
@@ -137,3 +140,19 @@ def test_aurora_does_not_get_the_lower_price_of_rds(comment):
     manifest += "  loans: {technology: aurora, nodes: 2, settings: {instance_class: db.r6g.large}}"
     text = comment(manifest.replace("r6g", "r6gd"), manifest=manifest, file="archlint.yaml")
     assert "→ not known. No price now: loans" in text
+
+
+def test_the_cost_of_the_only_flow_is_not_said_twice(comment):
+    assert comment(STACK.replace("db.m6g.large", "db.m7i.16xlarge"), manifest=LIVE).count("4,290") == 1
+
+
+def test_only_a_large_change_of_cost_is_in_the_open(comment):
+    shown, _, folded = comment(STACK.replace("= 100", "= 110")).partition("<details>")
+    assert "Cost" not in shown
+    assert "Cost a month: 243 USD → 24" in folded
+
+
+def test_equal_sums_are_not_printed(comment):
+    text = comment(STACK + 'module "store" {\n  source = "acme/store/aws"\n}\n')
+    assert "Cost a month: no price for " in text
+    assert "243" not in text

@@ -7,10 +7,19 @@ from typing import TYPE_CHECKING
 import pytest
 from markdown_it import MarkdownIt
 
-from archlint.engine.findings.results import Fault, NotEvaluated, Report, ReportedFinding, Suppressed
+from archlint.cli.guard.old_reports import is_report
+from archlint.engine.findings.results import (
+    Fault,
+    FileVerdict,
+    NotEvaluated,
+    Report,
+    ReportedFinding,
+    Since,
+    Suppressed,
+)
 from archlint.plugin import Severity
 from archlint.report import RenderOptions, render
-from archlint.report.findings.markdown import LARGEST_DETAILS, LARGEST_TABLE, text_of
+from archlint.report.findings.comment_text import text_of
 
 if TYPE_CHECKING:
     from tests.report.conftest import MakeFinding, MakeReport
@@ -19,28 +28,22 @@ LARGEST_COMMENT = 65_536
 
 
 class Page(HTMLParser):
-    """What a reader sees: the text of each table cell, all text, and every tag."""
+    """What a reader sees: all text, and every tag."""
 
     def __init__(self) -> None:
         super().__init__()
         self.tags: list[str] = []
-        self.cells: list[str] = []
         self.text = ""
-        self._in_cell = False
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         self.tags.append(tag)
-        if tag == "td":
-            self._in_cell = True
-            self.cells.append("")
-
-    def handle_endtag(self, tag: str) -> None:
-        self._in_cell = self._in_cell and tag != "td"
 
     def handle_data(self, data: str) -> None:
         self.text += data
-        if self._in_cell:
-            self.cells[-1] += data
+
+    @property
+    def lines(self) -> list[str]:
+        return [line for line in self.text.splitlines() if line]
 
 
 def markdown(report: Report, **options: bool) -> str:
@@ -53,41 +56,44 @@ def page_of(text: str) -> Page:
     return page
 
 
-def test_a_finding_is_a_row_and_its_figures_are_folded(make_report: MakeReport, rich_finding: ReportedFinding) -> None:
-    page = page_of(markdown(make_report(rich_finding)))
-    assert page.cells == [
-        "error",
-        "shop.archlint.yaml:5",
-        "ABC001 too-few-slots",
-        "checkout needs 1,000 slots at peak, its 12 replicas hold 768Fix: Raise replicas to 16.",
+def test_a_finding_has_its_fix_in_the_open_and_its_figures_folded(
+    make_report: MakeReport, rich_finding: ReportedFinding
+) -> None:
+    text = markdown(make_report(rich_finding))
+    shown, folded = map(page_of, text.split("<details>"))
+    assert shown.lines == [
+        "archlint: failed, 1 error in 1 file, 14 components",
+        "error shop.archlint.yaml:5 ABC001: checkout needs 1,000 slots at peak, its 12 replicas hold 768.",
+        "Fix: Raise replicas to 16.",
     ]
-    assert "details" in page.tags
-    for text in (
-        "at: shop.archlint.yaml:5:5 services.checkout.replicas",
+    assert "table" not in shown.tags
+    for line in (
+        "ABC001 too-few-slots at shop.archlint.yaml:5 services.checkout.replicas",
         "demand: 1,000 slots",
         "formula: demand = peak × service time = 10k/s × 100ms",
         "clears when: services.checkout.capacity.service_time = 76ms",
-        "related: the peak is stated here (shop.archlint.yaml:6:5)",
+        "related: the peak is stated here (shop.archlint.yaml:6)",
         "see: https://example.org/ABC001",
     ):
-        assert text in page.text
+        assert line in folded.lines
+    assert is_report(text, "markdown")
 
 
-def test_a_clean_report_is_three_lines(make_report: MakeReport) -> None:
+def test_a_clean_report_is_two_lines(make_report: MakeReport) -> None:
     assert markdown(make_report()) == (
-        "### archlint: no findings in 1 file, 14 components\n\n"
-        "<sub>Judged as of 2026-11-15 with 30 checks.</sub>\n\n"
-        "**Passed.**\n"
+        "### archlint: passed, no findings in 1 file, 14 components\n\n"
+        "<sub>Judged as of 2026-11-15 with 30 checks.</sub>\n"
     )
 
 
-def test_rows_are_ordered_by_severity(make_report: MakeReport, make_finding: MakeFinding) -> None:
+def test_findings_are_ordered_by_severity_and_information_is_folded(
+    make_report: MakeReport, make_finding: MakeFinding
+) -> None:
     order = (Severity.INFO, Severity.ERROR, Severity.WARNING, Severity.ERROR)
     report = make_report(*(make_finding(severity=s, message=str(n)) for n, s in enumerate(order)))
-    cells = page_of(markdown(report)).cells
-    assert list(zip(cells[::4], cells[3::4], strict=True)) == [
-        ("error", "1"), ("error", "3"), ("warning", "2"), ("info", "0"),
-    ]  # fmt: skip
+    parts = [re.findall(r"(?m)^\*\*(\w+)\*\* .*: (\d)", part) for part in markdown(report).split("<details>")]
+    assert parts == [[("error", "1"), ("error", "3"), ("warning", "2")], [("info", "0")]]
+    assert "<details>" not in render(report, "markdown", RenderOptions(fail_on="info"))
 
 
 @pytest.mark.parametrize(
@@ -100,26 +106,46 @@ def test_rows_are_ordered_by_severity(make_report: MakeReport, make_finding: Mak
         "one ` backtick | and \\",
         "# no heading $x$",
         "</details> </summary>",
+        "- no list",
+        "1. no list",
+        "> no quotation",
+        "    no code",
     ],
 )
 def test_text_is_shown_as_it_is(text: str, make_report: MakeReport, make_finding: MakeFinding) -> None:
-    page = page_of(markdown(make_report(make_finding(message=text, remedy=text))))
-    assert page.cells[3::4] == [f"{text}Fix: {text}"]
-    assert page.text.count(text) == 3
-    assert not {"b", "script", "em", "s", "a", "img", "h1"} & set(page.tags)
-    assert page.tags.count("details") == 1
+    finding = make_finding(message=text, remedy=text, remarks=(text,), formula=text)
+    page = page_of(markdown(make_report(finding, notes=(text,))))
+    assert page.text.count(text.strip()) == 5
+    assert not {"b", "script", "em", "s", "a", "img", "h1", "ol", "pre", "blockquote"} & set(page.tags)
+    assert (page.tags.count("details"), page.tags.count("ul")) == (1, 3)
 
 
-def test_what_stands_in_backticks_is_code_even_with_a_bar(make_report: MakeReport, make_finding: MakeFinding) -> None:
+def test_what_stands_in_backticks_is_code(make_report: MakeReport, make_finding: MakeFinding) -> None:
     page = page_of(markdown(make_report(make_finding(message="`a|<b>` and `c_d`"))))
-    assert page.cells[3] == "a|<b> and c_d"
+    assert page.lines[1].endswith("ABC001: a|<b> and c_d.")
     assert "b" not in page.tags
 
 
 def test_a_route_or_a_file_cannot_end_its_code(make_report: MakeReport, make_finding: MakeFinding) -> None:
-    page = page_of(markdown(make_report(make_finding(path='["a`b|c"]', file="d`e|f.yaml"))))
-    assert page.cells[1] == "d'e|f.yaml:5"
-    assert """d'e|f.yaml:5:5 ["a'b|c"]""" in page.text
+    page = page_of(markdown(make_report(make_finding(path='["a`b|c"]', file="d`e|f.yaml", formula="x"))))
+    assert """d'e|f.yaml:5 ["a'b|c"]""" in page.text
+
+
+@pytest.mark.parametrize(
+    ("text", "shown"),
+    [
+        ("see main.tf:3 and /work/db/main.tf:7:2.", "see `pay/main.tf:3` and `db/main.tf:7:2`."),
+        ("main.tf is new", "`pay/main.tf` is new"),
+        (
+            "add `--exclude main.tf` or `--exclude /work/db/main.tf`",
+            "add `--exclude main.tf` or `--exclude db/main.tf`",
+        ),
+        ("main.tfvars, old/main.tf and main.tf.json in k8s", "main.tfvars, old/main.tf and main.tf.json in k8s"),
+    ],
+)
+def test_each_path_starts_at_the_repository(text: str, shown: str, make_report: MakeReport) -> None:
+    locations = {"main.tf": "pay/main.tf", "/work/db/main.tf": "db/main.tf", "k8s": "pay/k8s"}
+    assert f"\n- {shown}\n" in markdown(make_report(notes=(text,), locations=locations))
 
 
 def test_nobody_is_notified(make_report: MakeReport, make_finding: MakeFinding) -> None:
@@ -128,31 +154,62 @@ def test_nobody_is_notified(make_report: MakeReport, make_finding: MakeFinding) 
 
 
 def test_controls_and_line_breaks_are_escaped(make_report: MakeReport, make_finding: MakeFinding) -> None:
-    assert page_of(markdown(make_report(make_finding(message="a\n\x1b[2Jb")))).cells[3] == "a\\n\\x1b[2Jb"
+    page = page_of(markdown(make_report(make_finding(message="a\n\x1b[2Jb"))))
+    assert page.lines[1].endswith(": a\\n\\x1b[2Jb.")
 
 
-def test_findings_of_one_cause_are_one_row(make_report: MakeReport, make_finding: MakeFinding) -> None:
-    report = make_report(*(make_finding(cause="timeout not stated", at=(n, 1, 2)) for n in range(1, 13)))
-    page = page_of(markdown(report))
-    assert page.cells[3].endswith(" (11 more with the same cause)")
-    assert "also: 11 more with the same cause: shop.archlint.yaml:2:1 (checkout), " in page.text
+def stopping(make_finding: MakeFinding, line: int, message: str) -> ReportedFinding:
+    how = f"To accept it, write above shop.archlint.yaml:{line}: `# archlint: ignore[ABC001] REASON`."
+    return make_finding(message=message, summary="short", remedy=f"Fix it. {how}", how_to_accept=how, at=(line, 1, 2))
+
+
+def test_findings_of_one_cause_are_one_with_all_their_ignores(
+    make_report: MakeReport, make_finding: MakeFinding
+) -> None:
+    report = make_report(*(stopping(make_finding, line, "it breaks") for line in (1, 2, 3)))
+    assert page_of(markdown(report)).lines[1:-1] == [
+        "error shop.archlint.yaml:1 ABC001: it breaks.",
+        "Also at shop.archlint.yaml:2 (checkout), shop.archlint.yaml:3 (checkout).",
+        "Fix: Fix it.",
+        "To accept it, write above each of shop.archlint.yaml:1, shop.archlint.yaml:2 and shop.archlint.yaml:3: "
+        "# archlint: ignore[ABC001] REASON.",
+    ]
+
+
+def test_findings_without_room_for_their_whole_form_keep_their_ignores(
+    make_report: MakeReport, make_finding: MakeFinding
+) -> None:
+    text = markdown(make_report(*(stopping(make_finding, n, f"{n} " + "x" * 300) for n in range(1, 91))))
+    assert "More findings:" in text
+    assert re.findall(r"write above shop.archlint.yaml:(\d+)", text) == [str(n) for n in range(1, 91)]
 
 
 def test_a_large_report_fits_into_a_comment_and_says_what_it_leaves_out(
     make_report: MakeReport, make_finding: MakeFinding
 ) -> None:
-    findings = [make_finding(message=f"{n} " + "x" * 150, remedy="y" * 300) for n in range(1000)]
-    text = markdown(make_report(*findings))
-    rows = len(page_of(text).cells) // 4
-    assert LARGEST_TABLE + LARGEST_DETAILS < len(text) + 2000 < LARGEST_COMMENT
-    assert f"The table leaves out {1000 - rows} findings, none worse than these." in text
+    findings = [make_finding(message=f"{n} " + "x" * 150, remedy="y" * 300, formula="z" * 200) for n in range(1000)]
+    files = tuple(FileVerdict(f"{n}.bicep", "not-judged", f"reason {n}", "advice") for n in range(1000))
+    since = Since("main", files=files, switched_off=tuple(f"check {n} is off" for n in range(1000)))
+    text = markdown(make_report(*findings, since=since, notes=("n" * 100,) * 1000))
+    assert LARGEST_COMMENT * 0.8 < len(text) < LARGEST_COMMENT - 1000
+    assert f"No room for {1000 - text.count('**error**')} findings, none worse than these" in text
+    assert f"Not judged for {1000 - text.count('Not judged:')} more reasons" in text
+
+
+def test_all_files_that_are_not_judged_are_named_in_the_open(make_report: MakeReport) -> None:
+    files = tuple(FileVerdict(f"{n}.bicep", "not-judged", "it has no reader", "describe it") for n in range(7))
+    assert page_of(markdown(make_report(since=Since("main", files=files)))).lines == [
+        "archlint: incomplete, 7 files not judged",
+        f"Not judged: {', '.join(file.file for file in files)} (it has no reader; describe it).",
+        "Compared with main.",
+    ]
 
 
 def test_suppressed_findings_are_left_out_and_counted(make_report: MakeReport, make_finding: MakeFinding) -> None:
     text = markdown(make_report(make_finding(suppressed=Suppressed("inline"))))
-    assert text.startswith("### archlint: no findings in 1 file")
+    assert text.startswith("### archlint: passed, no findings in 1 file")
     assert "30 checks; 1 finding suppressed" in text
-    assert "|" not in text
+    assert "ABC001" not in text
 
 
 def test_what_could_not_be_judged_is_one_line_or_all(

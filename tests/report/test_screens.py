@@ -65,8 +65,8 @@ def test_each_finding_has_its_name_and_its_marked_line(name, columns):
 
 
 @pytest.mark.parametrize("profile", ["standard", "strict"])
-@pytest.mark.parametrize("format", [*TEXT_FORMATS, "markdown"])
-def test_all_formats_for_people_end_with_the_verdict(format, profile):
+@pytest.mark.parametrize("format", TEXT_FORMATS)
+def test_all_text_formats_end_with_the_verdict(format, profile):
     text = render(report_of("tickets", profile), format, RenderOptions(show_unknown=True))
     assert "Failed: errors fail this run." in text.splitlines()[-1]
     assert "pairs" not in text

@@ -124,7 +124,8 @@ def _is_github_report(text: str) -> bool:
 
 
 def _is_markdown_report(text: str) -> bool:
-    return text.startswith("### archlint: ") and re.search(rf"</sub>(?:\n\n\*\*{_OUTCOME}\*\*)?\Z", text) is not None
+    end = rf"</sub>(?:\n\n\*\*{_OUTCOME}\*\*|\n\n</details>)?\Z"
+    return text.startswith("### archlint: ") and re.search(end, text) is not None
 
 
 _SHAPES: dict[str, Callable[[str], bool]] = {

@@ -148,9 +148,14 @@ class Edit:
     before: str
 
     @property
+    def words(self) -> str:
+        """Return the edit in words, such as `replicas was 3` or `replicas is new`."""
+        return f"{self.name} was {self.before}" if self.before else f"{self.name} is new"
+
+    @property
     def text(self) -> str:
-        """Return the edit in words, such as `replicas was 3 (app.yaml:7)` or `replicas is new (app.yaml:7)`."""
-        return f"{self.name} {f'was {self.before}' if self.before else 'is new'} ({self.file}:{self.line})"
+        """Return the edit with its place, such as `replicas was 3 (app.yaml:7)`."""
+        return f"{self.words} ({self.file}:{self.line})"
 
 
 @dataclass(frozen=True, slots=True)

@@ -16,10 +16,11 @@ def not_judged_line(verdict: FileVerdict, files: str = "") -> str:
     return f"Not judged: {files or verdict.file} ({verdict.reason}; {verdict.advice})."
 
 
-def not_judged_lines(report: Report, most: int | None = None) -> Iterator[str]:
+def not_judged_lines(report: Report, most: int | None = None, most_files: int = _FILES_NAMED) -> Iterator[str]:
     """Yield a line for each file that was not judged.
 
     With `most`, files with the same reason share a line, and groups after the first `most` are only counted.
+    A line names at most `most_files`.
     """
     if most is None:
         yield from map(not_judged_line, report.not_judged)
@@ -29,7 +30,7 @@ def not_judged_lines(report: Report, most: int | None = None) -> Iterator[str]:
         by_reason.setdefault((verdict.reason, verdict.advice), []).append(verdict)
     groups = list(by_reason.values())
     for group in groups[:most]:
-        yield not_judged_line(group[0], _file_names(group))
+        yield not_judged_line(group[0], _file_names(group, most_files))
     if rest := sum(map(len, groups[most:])):
         yield f"Not judged: {rest:,} more (--format concise lists all)."
 
@@ -43,8 +44,8 @@ def unused_lines(report: Report) -> Iterator[str]:
         yield f"Unused, so not compared: {_file_names(unused)} ({reason})."
 
 
-def _file_names(verdicts: Sequence[FileVerdict]) -> str:
+def _file_names(verdicts: Sequence[FileVerdict], most: int = _FILES_NAMED) -> str:
     """Return the names of the first files, and how many more there are."""
-    names = ", ".join(verdict.file for verdict in verdicts[:_FILES_NAMED])
-    rest = len(verdicts) - _FILES_NAMED
+    names = ", ".join(verdict.file for verdict in verdicts[:most])
+    rest = len(verdicts) - most
     return f"{names} and {rest:,} more" if rest > 0 else names

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.priority import by_urgency
@@ -17,9 +17,8 @@ if TYPE_CHECKING:
 _DELETIONS_NAMED = 3
 
 
-def headline(report: Report, since: Since, detail: str = "") -> str:
-    """Return a summary such as `1 new, 2 fixed since main`. `detail` follows the revision."""
-    shown = distinct_findings(report.findings)
+def change_counts(report: Report, since: Since, shown: Sequence[ReportedFinding]) -> dict[str, int]:
+    """Return how many of the `shown` findings are new and worse, and what became of others. No count is zero."""
     worse = sum(finding.fingerprint in since.worse for finding in shown)
     counts = {
         "new": len(shown) - worse,
@@ -31,9 +30,14 @@ def headline(report: Report, since: Since, detail: str = "") -> str:
     counts["accepted but worse"] = len(accepted_worse(since))
     prolonged = len(since.prolonged_waivers)
     counts["waiver prolonged" if prolonged == 1 else "waivers prolonged"] = prolonged
-    counts_text = ", ".join(f"{count:,} {name}" for name, count in counts.items() if count)
+    return {name: count for name, count in counts.items() if count}
+
+
+def headline(report: Report, since: Since, detail: str = "") -> str:
+    """Return a summary such as `1 new, 2 fixed since main`. `detail` follows the revision."""
+    counts = change_counts(report, since, distinct_findings(report.findings))
+    counts_text = ", ".join(f"{count:,} {name}" for name, count in counts.items())
     findings = f"{counts_text or 'no finding is new'} since {since.revision}{detail}"
-    # A comment on a pull request is left out where its heading begins with "no finding".
     gaps = ["less is checked from now on"] if since.switched_off else []
     if count := len(report.not_judged):
         gaps.append(f"{count:,} {'file' if count == 1 else 'files'} not judged")

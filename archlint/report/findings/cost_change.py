@@ -10,6 +10,7 @@ from archlint.report.answers.cost_text import usd
 
 MAX_SYSTEMS = 10
 MAX_NAMES = 3
+LARGE_SHARE = 0.1
 
 
 def cost_lines(changes: Iterable[CostChange]) -> list[str]:
@@ -18,6 +19,15 @@ def cost_lines(changes: Iterable[CostChange]) -> list[str]:
     if len(lines) <= MAX_SYSTEMS:
         return lines
     return [*lines[:MAX_SYSTEMS], f"The cost changes in {len(lines):,} systems in total (`archlint cost`)."]
+
+
+def is_large_change(change: CostChange) -> bool:
+    """Return whether a cost is new, falls with a lost price, or changes by `LARGE_SHARE` at any scale."""
+    before, after = change.before, change.after
+    if before is None or change.is_false_saving:
+        return True
+    ends = ((before.least, after.least), (before.most, after.most))
+    return any(abs(new - old) > LARGE_SHARE * old for old, new in ends)
 
 
 def _is_worth_a_line(change: CostChange) -> bool:
@@ -31,6 +41,9 @@ def _sentences(change: CostChange) -> Iterator[str]:
     """Yield the monthly cost before and after a change, and which parts have no price."""
     title = f"Cost of {change.system} a month" if change.system else "Cost a month"
     after = "not known" if change.is_false_saving else _total_text(change.after)
+    if change.before is not None and _format_bill(change.before) == _format_bill(change.after):
+        yield f"{title}: no price for {_gaps_text(change.new_gaps)}."
+        return
     if change.before is None:
         yield f"{title}: {after}."
     elif change.new_gaps or change.closed_gaps:
@@ -63,7 +76,8 @@ def _difference_text(before: Bill, after: Bill) -> str:
     at_least = _signed_usd(after.least - before.least)
     at_most = _signed_usd(total)
     if at_least != at_most:
-        return f"{at_least} at the smallest scale, {at_most} at full scale"
+        ends = {f"{at_least} at the smallest scale": after.least - before.least, f"{at_most} at full scale": total}
+        return ", ".join(text for text, difference in ends.items() if difference)
     shares = {
         name: (after.parts.get(name, 0) - before.parts.get(name, 0)) / total for name in (*after.parts, *before.parts)
     }

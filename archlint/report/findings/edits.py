@@ -107,8 +107,12 @@ def sentence_of(edit: ListedEdit) -> str:
     if edit.kind == "renamed":
         return f"{edit.noun} {edit.before} is now {edit.after}"
     facts = (edit.after or edit.before or "{}").removeprefix("{").removesuffix("}")
-    name = edit.owner if edit.owner.startswith(f"{edit.noun} ") else f"{edit.noun} {edit.owner}"
-    return f"{name}, with `{facts}`" if facts else name
+    return f"{name_of(edit)}, with `{facts}`" if facts else name_of(edit)
+
+
+def name_of(whole: ListedEdit) -> str:
+    """Return the thing that comes or goes, such as "service fraud"."""
+    return whole.owner if whole.owner.startswith(f"{whole.noun} ") else f"{whole.noun} {whole.owner}"
 
 
 def named_edit_lines(report: Report, since: Since) -> Iterator[str]:

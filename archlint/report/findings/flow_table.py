@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.records import replace
@@ -17,12 +17,13 @@ _ARROW = " → "
 _NOT_STATED = "not stated"
 
 
-def flow_table(changes: Iterable[FlowChange]) -> list[tuple[str, ...]]:
+def flow_table(changes: Sequence[FlowChange]) -> list[tuple[str, ...]]:
     """Return the heads and a row for each flow whose figures change; [] if none does.
 
     An unchanged figure is shown once. Besides the objective and the availability, a column needs a changed figure.
     """
-    rows = [row for row in map(_row, changes) if any(_ARROW in cell for cell in row[1:])]
+    rows = [_row(change, has_cost=len(changes) > 1) for change in changes]
+    rows = [row for row in rows if any(_ARROW in cell for cell in row[1:])]
     if not rows:
         return []
     heads = ("Flow", *_COLUMNS)
@@ -38,8 +39,13 @@ def _says_something(head: str, cells: list[str]) -> bool:
     return any(_ARROW in cell for cell in cells)
 
 
-def _row(change: FlowChange) -> tuple[str, ...]:
-    return change.flow, *(_cell(change, describe) for describe in _COLUMNS.values())
+def _row(change: FlowChange, *, has_cost: bool) -> tuple[str, ...]:
+    cells = {describe: _cell(change, describe) for describe in _COLUMNS.values()}
+    if not has_cost:  # the line on the system's cost says it for its only flow
+        cells[_cost_cell] = ""
+    if change.after is not None and change.after.promised.met is False:
+        cells[_objective_cell] += " (missed)"
+    return change.flow, *cells.values()
 
 
 def _cell(change: FlowChange, describe: Callable[[FlowSummary], str]) -> str:

@@ -7,6 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
+from archlint.engine.findings.priority import by_urgency
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.records import dataclass
 from archlint.report.style import visible
@@ -102,6 +103,14 @@ def fold_findings(findings: Iterable[ReportedFinding]) -> tuple[Fold, ...]:
         for group in (groups[key],)
         if finding is group[0] or not _should_fold(group)
     )
+
+
+def fold_similar(findings: Iterable[ReportedFinding]) -> list[Fold]:
+    """Return the unsuppressed findings, the worst first. Those of one rule that differ only in names are one fold."""
+    groups: defaultdict[tuple[object, ...], list[ReportedFinding]] = defaultdict(list)
+    for finding in sorted(distinct_findings(findings), key=lambda finding: (-finding.severity, by_urgency(finding))):
+        groups[finding.selector, finding.severity, finding.cause, general_text(finding)].append(finding)
+    return [Fold(first, tuple(others)) for first, *others in groups.values()]
 
 
 def _should_fold(group: list[ReportedFinding]) -> bool:

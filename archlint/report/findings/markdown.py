@@ -1,290 +1,282 @@
-"""The `markdown` format: for a comment on a pull request, or the summary of a step in a pipeline."""
+"""The `markdown` format: for a comment on a pull request, or the summary of a step in a pipeline.
+
+It says each thing once. In the open are the verdict, the findings, and what else needs a look. The rest is folded.
+"""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
-from html import escape
+from collections.abc import Iterator, Sequence
+from functools import cached_property
 from typing import TYPE_CHECKING
 
-from archlint.engine.findings.priority import by_urgency
-from archlint.report.closing import all_notes, counted, counts_line, fault_line, outcome, scope_line
-from archlint.report.findings.folding import Fold, fold_findings
+from archlint.engine.exit_codes import fails_run
+from archlint.phrases import listed
+from archlint.plugin import INFO
+from archlint.records import NamedTuple
+from archlint.report import closing
+from archlint.report.closing import counted
+from archlint.report.findings import comment_change
+from archlint.report.findings.changed_files import not_judged_lines, unused_lines
+from archlint.report.findings.changes import accepted_by_change, change_counts, revealed_findings
+from archlint.report.findings.comment_findings import Findings
+from archlint.report.findings.comment_text import Writer, cut, first_that_fit, size_of, titled_list
+from archlint.report.findings.edits import summary_line
+from archlint.report.findings.folding import Fold, fold_similar
 from archlint.report.findings.not_checked import HEADING, missing_field_lines, not_checked_line
-from archlint.report.findings.notes import grounds, reasons
-from archlint.report.style import visible
 
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import ListedEdit
-    from archlint.engine.findings.results import Report, ReportedFinding, Since
+    from archlint.engine.findings.results import Report, Since
+    from archlint.queries.changes import ChangedFigures
     from archlint.report import RenderOptions
 
 LARGEST_COMMENT = 64_000
-LARGEST_TABLE = 24_000
-LARGEST_EDITS = 10_000
-LARGEST_FLOWS = 4_000
-LARGEST_DETAILS = 24_000
-LARGEST_UNKNOWN = 6_000
-LARGEST_ACCEPTED = 6_000
-LARGEST_NOT_JUDGED = 3_000
-LARGEST_FIXED = 2_000
 """Characters: a comment on GitHub has room for 65,536."""
+_ROOM_FOR_FINDINGS = 28_000
+_ROOM_FOR_A_LIST = 8_000
+_ROOM_FOR_A_SHORT_LIST = 3_000
+_ROOM_FOR_THE_FRAME = 1_000
+"""For the heading, the line below it, and the title of the fold."""
+_EDITS_IN_ONE_LINE = 3
+_FILES_OF_ONE_REASON = (500, 50, 5)
+_REVEALED = "Shown for the first time, but not caused by this change"
 
-_CODE = re.compile("(`[^`]+`)")
-_MARKUP = re.compile(r"([\\`*_\[\]~|$#])")
-_URL = re.compile(r"(\bhttps?://[\w.~:/?#@!$&*+,;=%-]*[\w/=])")
-_MENTION = re.compile(r"@(?=\w)")
+
+class _Part(NamedTuple):
+    """A part of the fold, with its name in the fold's title."""
+
+    name: str
+    blocks: Sequence[str]
 
 
 def render(report: Report, options: RenderOptions) -> str:
-    folds = sorted(fold_findings(report.findings), key=lambda fold: by_urgency(fold.finding))
-    notes = [f"Note: {text_of(note)}" for note in all_notes(report)]
-    is_change = report.since is not None
-    opening = [
-        *_heading_blocks(report, options),
-        *(f"**{text_of(fault_line(fault))}**" for fault in report.faults),
-        *(() if is_change else notes),
-        *_table(folds, report),
-        *_not_judged_block(report),
-        *_change_blocks(report, options),
-        *(_cut_notes(notes) if is_change else ()),  # a reviewer came for the change
-    ]
-    ending = [
-        *_not_checked_block(report, options.show_unknown),
-        *(f"Assumed: {text_of(assumption)}" for assumption in report.assumptions),
-        f"<sub>{escape(scope_line(report))}</sub>",
-        f"**{text_of(outcome(report, options.fail_on))}**",
-    ]
-    room = LARGEST_COMMENT - sum(len(block) + 2 for block in (*opening, *ending))
-    return "\n\n".join([*opening, *_details(folds, report, min(room, LARGEST_DETAILS)), *ending]) + "\n"
+    comment = _Audit(report, options) if report.since is None else _Change(report, options, report.since)
+    return "\n\n".join(comment.blocks()) + "\n"
 
 
-def _heading_blocks(report: Report, options: RenderOptions) -> Iterator[str]:
-    """Yield the heading and, for a change, its verdict and one line on its edits."""
-    if report.since is None:
-        yield f"### archlint: {counts_line(report.summary)}"
-        return
-    from archlint.report.findings.changes import headline
-    from archlint.report.findings.edits import summary_line
+class _Comment:
+    """What all comments have: the verdict, the findings, and the frame around them."""
 
-    yield f"### archlint: {text_of(headline(report, report.since))}"
-    verdict = f"**{text_of(outcome(report, options.fail_on))}**"
-    yield f"{verdict} {text_of(summary_line(report.since.edits))}." if report.since.edits else verdict
+    def __init__(self, report: Report, options: RenderOptions) -> None:
+        self.report = report
+        self.options = options
+        self.writer = Writer(report)
+        self.findings = Findings(report, self.writer)
+        self.groups = fold_similar(report.findings)
+        open_groups = [group for group in self.groups if not self._is_only_information(group)]
+        self.finding_blocks, self.told = self.findings.blocks(open_groups, _ROOM_FOR_FINDINGS)
+        folded_groups = [group for group in self.groups if self._is_only_information(group)]
+        folded_blocks, self.told_in_fold = self.findings.blocks(folded_groups, _ROOM_FOR_A_LIST)
+        self.information = _Part(counted(len(folded_groups), "info finding"), folded_blocks)
+        self.outcome = closing.outcome(report, options.fail_on)
+        self.verdict = re.split(r"[:,.]", self.outcome)[0].lower()
 
+    def _is_only_information(self, group: Fold) -> bool:
+        finding = group.finding
+        is_urgent = fails_run(finding, self.options.fail_on) or self.findings.is_about_change(finding)
+        return finding.severity == INFO and not is_urgent
 
-def _cut_notes(notes: list[str]) -> list[str]:
-    shown = list(_blocks_that_fit(LARGEST_NOT_JUDGED, notes))
-    return shown if len(shown) == len(notes) else [*shown, f"And {counted(len(notes) - len(shown), 'more note')}."]
+    def framed(self, counts: str, lead: str, shown: Sequence[str], parts: Sequence[_Part], footer: str) -> list[str]:
+        """Return the whole comment: the heading, its `lead`, what is shown, the fold and the footer."""
+        # Where findings fail the run, they are the reason. The fail level is then only small print.
+        is_plain = any(fails_run(group.finding, self.options.fail_on) for group in self.groups)
+        reason = self.outcome.partition(" ")[2].removeprefix("verdict.")
+        reason = reason[:1].upper() + reason[1:]
+        lead, footer = (lead, f"{footer} {reason}") if is_plain else (f"{lead} {reason}", footer)
+        start = [self.heading(counts), *filter(None, [self.writer.text(lead).strip()]), *shown]
+        end = self.small(footer)
+        parts = _parts_that_fit(parts, size_of([*start, end]))
+        return [*start, *_fold(listed([part.name for part in parts]) if parts else "", parts), end]
 
+    def heading(self, counts: str) -> str:
+        return f"### archlint: {self.verdict}, {self.writer.text(counts)}"
 
-def _not_judged_block(report: Report) -> Iterator[str]:
-    """Yield the list of the changed files that were not judged, if there are any."""
-    items = [
-        f"- {code_of(report.location_of(verdict.file))}: {text_of(verdict.reason)}; {text_of(verdict.advice)}."
-        for verdict in report.not_judged
-    ]
-    if items:
-        yield "\n".join(["**Not judged**", "", *_cut_list(LARGEST_NOT_JUDGED, items)])
+    def small(self, text: str) -> str:
+        return f"<sub>{self.writer.text(text.strip())}</sub>"
 
+    def faults(self) -> list[str]:
+        """Return what kept the run from judging all: checks that failed, and files with mistakes."""
+        lines = [*map(closing.fault_line, self.report.faults), *self.report.source_errors]
+        return cut(_ROOM_FOR_A_SHORT_LIST, [self.writer.text(line) for line in lines])
 
-def _change_blocks(report: Report, options: RenderOptions) -> Iterator[str]:
-    """Yield what became of the findings, then the edits, then what these do to costs and flows."""
-    if report.since is not None:
-        yield from _older_finding_blocks(report, report.since)
-        yield from _edit_blocks(report, report.since)
-        yield from _figure_blocks(options)
+    def notes(self, notes: Sequence[str]) -> list[str]:
+        """Return the assumptions of the run, and the notes."""
+        assumed = (f"Assumed: {assumption}" for assumption in self.report.assumptions)
+        return titled_list("Notes", [self.writer.text(line) for line in (*assumed, *notes)], _ROOM_FOR_A_SHORT_LIST)
 
+    def not_checked(self, report: Report) -> list[str]:
+        """Return what could not be checked: one line on `report`, or with `show_unknown` all missing fields."""
+        entries = missing_field_lines(self.report) if self.options.show_unknown else []
+        if entries:
+            return titled_list(HEADING, [self.writer.text(entry) for entry in entries], _ROOM_FOR_A_LIST)
+        line = not_checked_line(report)
+        return [self.writer.text(line)] if line else []
 
-def _edit_blocks(report: Report, since: Since) -> Iterator[str]:
-    """Yield the list of edits, the weakenings first, and a collapsed picture of what comes and goes."""
-    from archlint.report.findings.change_picture import picture_of
-    from archlint.report.findings.changes import deletion_lines
-    from archlint.report.findings.edits import by_importance
-
-    if items := [_edit_item(edit, report) for edit in by_importance(since.edits)]:
-        yield "\n".join(["**Edits**", "", *_cut_list(LARGEST_EDITS, items)])
-    yield from map(text_of, deletion_lines(since))
-    picture, left_out = picture_of(since.edits)
-    if picture:
-        more = [f"The picture leaves out {counted(left_out, 'component')}.", ""] if left_out else []
-        lines = ["<details>", "<summary>What comes and goes</summary>", "", "```mermaid", picture, "```", ""]
-        yield "\n".join([*lines, *more, "</details>"])
-
-
-def _edit_item(edit: ListedEdit, report: Report) -> str:
-    from archlint.report.findings.edits import label_of, sentence_of
-
-    label = f"**{label_of(edit)}**" if edit.effect else label_of(edit)
-    return f"- {label}: {text_of(sentence_of(edit))} ({code_of(f'{report.location_of(edit.file)}:{edit.line}')})"
-
-
-def _figure_blocks(options: RenderOptions) -> Iterator[str]:
-    """Yield the lines on cost, and the table of the flows whose figures change."""
-    if options.figures is None:
-        return
-    from archlint.report.findings.cost_change import cost_lines
-    from archlint.report.findings.flow_table import flow_table
-
-    figures = options.figures()
-    yield from map(text_of, cost_lines(figures.costs))
-    if table := flow_table(figures.flows):
-        heads, *rows = (f"| {' | '.join(_escape_bars(text_of(cell)) for cell in row)} |" for row in table)
-        yield "\n".join([heads, "|" + " --- |" * len(table[0]), *_blocks_that_fit(LARGEST_FLOWS, rows)])
+    def figures_of_findings(self) -> list[str]:
+        blocks = (block for group in self.groups for block in self.findings.figures(group))
+        return list(first_that_fit(_ROOM_FOR_A_LIST, blocks))
 
 
-def _older_finding_blocks(report: Report, since: Since) -> Iterator[str]:
-    """Yield what a change accepts, then collapsed lists of what it fixes and reveals."""
-    from archlint.report.findings.changes import (
-        accepted_by_change,
-        accepted_worse,
-        revealed_findings,
-        unjudged_lines,
-        waiver_lines,
-    )
+class _Audit(_Comment):
+    """The comment on whole systems."""
 
-    if risks := accepted_by_change(report):
-        rows = (f"{_list_item(finding, report)}<br>Reason: {text_of(reason)}" for finding, reason in risks)
-        yield "\n".join(["**Accepted in this change**", "", *_cut_list(LARGEST_ACCEPTED, list(rows))])
-    if waivers := [f"- {text_of(line)}" for line in waiver_lines(report, since)]:
-        yield "\n".join(["**Waivers**", "", *_cut_list(LARGEST_NOT_JUDGED, waivers)])
-    if switched_off := [f"- {text_of(sentence)}." for sentence in since.switched_off]:
-        yield "\n".join(["**Checked less from now on**", "", *_cut_list(LARGEST_NOT_JUDGED, switched_off)])
-    if worse := [_list_item(finding, report) for finding in accepted_worse(since)]:
-        yield "\n".join(["**Accepted earlier, and now worse**", "", *_cut_list(LARGEST_FIXED, worse)])
-    if unjudged := [f"- {text_of(line)}" for line in unjudged_lines(since)]:
-        yield "\n".join(["**No longer judged**", "", *_cut_list(LARGEST_FIXED, unjudged)])
-    fixed = [f"- {finding.code} {text_of(finding.full_message)}" for finding in since.fixed]
-    older = [f"{_list_item(finding, report)} ({text_of(reason)})" for finding, reason in revealed_findings(since)]
-    for items, label in ((fixed, "fixed"), (older, "shown for the first time, but not caused by this change")):
-        if items:
-            summary = f"<summary>{counted(len(items), 'finding')} {label}</summary>"
-            yield "\n".join(["<details>", summary, "", *_cut_list(LARGEST_FIXED, items), "", "</details>"])
+    def blocks(self) -> list[str]:
+        report = self.report
+        counts = closing.counts_line(report.summary).replace("no verdict: ", "")
+        shown = [
+            *self.faults(),
+            *self.finding_blocks,
+            *self.notes(closing.all_notes(report)),
+            *self.not_checked(report),
+        ]
+        figures = _Part("the figures", self.figures_of_findings())
+        return self.framed(counts, "", shown, [self.information, figures], closing.scope_line(report))
 
 
-def _list_item(finding: ReportedFinding, report: Report) -> str:
-    place = code_of(f"{report.location_of(finding.file)}:{finding.place.line}")
-    return f"- {finding.severity.label} {finding.selector} at {place}: {text_of(finding.full_message)}"
+class _Change(_Comment):
+    """The comment on a change. It leaves out what the change does not touch."""
+
+    def __init__(self, report: Report, options: RenderOptions, since: Since) -> None:
+        super().__init__(report, options)
+        self.since = since
+        accepted = (finding for finding, _ in accepted_by_change(report))
+        in_accepted = (edit for finding in accepted for edit in self.findings.edits_in_message(finding))
+        untold = comment_change.untold_edits(since, {*self.told, *in_accepted})
+        self.to_look_at = list(comment_change.lines_to_look_at(report, since, untold, self.writer))
+        plain = (edit for edit in untold if not comment_change.needs_a_look(edit))
+        self.other_edits = [edit for edit in plain if edit not in self.told_in_fold]
+
+    def blocks(self) -> list[str]:
+        report = self.report
+        shown = [
+            *self.faults(),
+            *self._not_judged(),
+            *self.finding_blocks,
+            *titled_list("Needs a look", self.to_look_at, _ROOM_FOR_A_LIST),
+            *self._cost_lines(is_large=True),
+            *self.notes(self._new_notes()),
+        ]
+        not_checked = self.not_checked(comment_change.with_touched_fields(report, self.since))
+        if self.verdict == "passed" and not shown and not (self.options.show_unknown and not_checked):
+            return self._two_lines(not_checked)
+        edits = f"{summary_line(self.since.edits)}." if self.since.edits else ""
+        lead = f"{edits} {_sentence(report.summary.no_verdict)}"
+        return self.framed(self._counts(), lead, [*shown, *not_checked], self._parts(), self._footer())
+
+    def _two_lines(self, not_checked: Sequence[str]) -> list[str]:
+        """Return the comment on a change that passes with nothing to look at. Its second line may unfold."""
+        since = self.since
+        footer = self.small(self._footer())
+        parts = self._parts()
+        if not parts:
+            # `archlint.cli.comment` writes no comment with this heading.
+            line = "No file differs." if since.is_same else "No finding is new."
+            return [self.heading("nothing to report"), f"{line} {footer}"]
+        heading = self.heading(self._counts())
+        if len(parts) == 1 and 0 < len(self.other_edits) <= _EDITS_IN_ONE_LINE:
+            return [heading, " ".join([*self._edit_lines(self.other_edits), footer])]
+        title = summary_line(since.edits) or listed([part.name for part in parts])
+        end = _Part("", [*not_checked, footer])
+        return [heading, *_fold(title, [*_parts_that_fit(parts, size_of(end.blocks)), end])]
+
+    def _counts(self) -> str:
+        """Return text such as `2 new findings, 1 fixed`."""
+        parts: list[str] = []
+        for name, count in change_counts(self.report, self.since, [group.finding for group in self.groups]).items():
+            needs_noun = not parts and " " not in name
+            parts.append(counted(count, f"{name} finding") if needs_noun else f"{count:,} {name}")
+        if files := len(self.report.not_judged):
+            parts.append(f"{counted(files, 'file')} not judged")
+        if self.since.switched_off:
+            parts.append("less is checked from now on")
+        return ", ".join(parts) or "no new finding"
+
+    def _not_judged(self) -> list[str]:
+        """Return a paragraph for each reason why files were not judged, with as many names as there is room for."""
+        reasons = len(self.report.not_judged)
+        for most_files in _FILES_OF_ONE_REASON:
+            lines = [self.writer.text(line) for line in not_judged_lines(self.report, reasons, most_files)]
+            if size_of(lines) <= _ROOM_FOR_A_LIST:
+                break
+        return cut(_ROOM_FOR_A_LIST, lines, rest="Not judged for {:,} more reasons (--format concise lists all).")
+
+    def _new_notes(self) -> list[str]:
+        report = self.report
+        notes = [note for note in report.notes if note not in self.since.older_notes]
+        return [*unused_lines(report), *closing.unread_system_lines(report), *notes]
+
+    @cached_property
+    def _figures(self) -> ChangedFigures | None:
+        return self.options.figures() if self.options.figures else None
+
+    def _cost_lines(self, *, is_large: bool) -> list[str]:
+        """Return the lines on the large changes of cost, or those on the others."""
+        if self._figures is None:
+            return []
+        from archlint.report.findings.cost_change import cost_lines, is_large_change
+
+        costs = (cost for cost in self._figures.costs if is_large_change(cost) == is_large)
+        return [self.writer.text(line) for line in cost_lines(costs)]
+
+    def _parts(self) -> list[_Part]:
+        """Return the parts of the fold that have something to say."""
+        since = self.since
+        is_rest = len(self.other_edits) < len(since.edits)
+        edits = counted(len(self.other_edits), "more edit" if is_rest else "edit")
+        fixed = [self.writer.text(f"{finding.selector}: {finding.message}.") for finding in since.fixed]
+        older = [
+            f"{comment_change.finding_line(finding, self.writer)} {self.writer.text(_sentence(reason))}"
+            for finding, reason in revealed_findings(since)
+        ]
+        flows = comment_change.flow_blocks(self._figures.flows) if self._figures else []
+        parts = [
+            _Part(edits, titled_list("Edits", self._edit_lines(self.other_edits), _ROOM_FOR_A_LIST)),
+            _Part("a picture", comment_change.picture_blocks(since)),
+            _Part(counted(len(fixed), "fixed finding"), titled_list("Fixed", fixed, _ROOM_FOR_A_SHORT_LIST)),
+            _Part(counted(len(older), "older finding"), titled_list(_REVEALED, older, _ROOM_FOR_A_SHORT_LIST)),
+            self.information,
+            _Part("the figures", [*self._cost_lines(is_large=False), *flows, *self.figures_of_findings()]),
+        ]
+        return [part for part in parts if part.blocks]
+
+    def _edit_lines(self, edits: Sequence[ListedEdit]) -> list[str]:
+        return [comment_change.edit_line(edit, self.writer) for edit in edits]
+
+    def _footer(self) -> str:
+        return " ".join(self._footer_sentences())
+
+    def _footer_sentences(self) -> Iterator[str]:
+        """Yield what the change was compared with, and what the comment leaves out."""
+        report = self.report
+        inventory = report.inventory
+        is_other_environment = inventory is not None and not inventory.is_production and inventory.environments
+        environment = f" for {', '.join(inventory.environments)}" if inventory and is_other_environment else ""
+        yield f"Compared with {self.since.revision}{environment}."
+        if older := report.summary.suppressed - len(report.newly_accepted):
+            yield f"Not shown: {counted(older, 'older or accepted finding')}."
+        unread = set(closing.unread_system_lines(report))
+        yield from (line for line in closing.other_system_lines(report) if line not in unread)
 
 
-def _cut_list(budget: int, items: list[str]) -> list[str]:
-    """Return the items that fit in `budget` characters, and a last item that counts the others."""
-    shown = list(_blocks_that_fit(budget, items))
-    return shown if len(shown) == len(items) else [*shown, f"- and {len(items) - len(shown):,} more"]
+def _sentence(text: str) -> str:
+    return f"{text[:1].upper()}{text[1:]}." if text else ""
 
 
-def _table(folds: list[Fold], report: Report) -> Iterator[str]:
-    """Yield the table of findings, and a note if some did not fit."""
-    if not folds:
-        return
-    rows = list(_blocks_that_fit(LARGEST_TABLE, (_table_row(fold, report) for fold in folds)))
-    yield "\n".join(["| Severity | Place | Code | Finding |", "| --- | --- | --- | --- |", *rows])
-    if len(rows) < len(folds):
-        yield f"The table leaves out {counted(len(folds) - len(rows), 'finding')}, none worse than these."
+def _parts_that_fit(parts: Sequence[_Part], used: int) -> list[_Part]:
+    """Return the parts, each with the blocks that still fit in a comment of which `used` characters are taken."""
+    room = LARGEST_COMMENT - _ROOM_FOR_THE_FRAME - used
+    fitting = []
+    for part in parts:
+        if blocks := list(first_that_fit(room, part.blocks)):
+            fitting.append(_Part(part.name, blocks))
+            room -= size_of(blocks)
+    return fitting
 
 
-def _table_row(fold: Fold, report: Report) -> str:
-    finding = fold.finding
-    more = f" ({len(fold.others):,} more with the same cause)" if fold.others else ""
-    is_worse = report.since is not None and finding.fingerprint in report.since.worse
-    cells = (
-        finding.severity.label + (", worse" if is_worse else ""),
-        code_of(f"{report.location_of(finding.file)}:{finding.place.line}"),
-        f"{finding.code} {finding.name}",
-        "<br>".join([text_of(finding.message) + more, *map(text_of, _below_message(finding))]),
-    )
-    return f"| {' | '.join(_escape_bars(cell) for cell in cells)} |"
-
-
-def _below_message(finding: ReportedFinding) -> Iterator[str]:
-    """Yield the lines below a finding's message: edits, Fix, remarks, assumptions and source."""
-    yield from (f"Changed: {edit.text}" for edit in finding.edits)
-    if finding.remedy:
-        yield f"Fix: {finding.remedy}"
-    yield from finding.remarks
-    yield from (f"{label.capitalize()}: {text}" for label, text in grounds(finding))
-
-
-def _details(folds: list[Fold], report: Report, budget: int) -> Iterator[str]:
-    """Yield a collapsed section with the figures of the findings that fit in `budget` characters."""
-    if folds and budget > 0:
-        blocks = _blocks_that_fit(budget, (_detail_block(fold, report) for fold in folds))
-        yield "\n\n".join(["<details>\n<summary>Figures</summary>", *blocks, "</details>"])
-
-
-def _detail_block(fold: Fold, report: Report) -> str:
-    """Return a finding's code and message, with its details as a list."""
-    finding = fold.finding
-    items = (f"- {text_of(label)}: {text}" for label, text in _detail_items(fold, report))
-    return "\n".join((f"**{finding.code}** {text_of(finding.message)}", "", *items))
-
-
-def _detail_items(fold: Fold, report: Report) -> Iterator[tuple[str, str]]:
-    """Yield a label and markdown text for each detail of a finding, such as its place and figures."""
-    finding = fold.finding
-    yield "at", " ".join(code_of(text) for text in (_place(finding, report), finding.path) if text)
-    yield from ((label, text_of(text)) for label, text in reasons(finding))
-    for other in finding.related:
-        where = code_of(f"{report.location_of(other.file)}:{other.place.line}:{other.place.column}")
-        yield "related", f"{text_of(other.message)} ({where})"
-    if fold.others:
-        yield "also", text_of(fold.places)
-    if finding.rule:
-        yield "rule", code_of(finding.selector)
-    if finding.url:
-        yield "see", f"<{finding.url}>"
-
-
-def _place(finding: ReportedFinding, report: Report) -> str:
-    """Return the place of a finding as `file:line:column`."""
-    return f"{report.location_of(finding.file)}:{finding.place.line}:{finding.place.column}"
-
-
-def _not_checked_block(report: Report, show_unknown: bool) -> Iterator[str]:
-    """Yield what could not be checked: in one line, or with `show_unknown` as a list of missing fields."""
-    entries = [f"- {text_of(line)}" for line in missing_field_lines(report)] if show_unknown else []
-    if entries:
-        yield "\n".join([f"{HEADING}:", "", *_cut_list(LARGEST_UNKNOWN, entries)])
-    elif summary := not_checked_line(report):
-        yield text_of(summary)
-
-
-def _blocks_that_fit(budget: int, blocks: Iterable[str]) -> Iterator[str]:
-    """Yield the first blocks that together fit in `budget` characters, and always the first."""
-    length = 0
-    for block in blocks:
-        if length and length + len(block) > budget:
-            return
-        length += len(block)
-        yield block
-
-
-def text_of(text: str) -> str:
-    """Return plain text as markdown: text in backticks stays code, and all other markup is escaped."""
-    parts = _CODE.split(visible(text))
-    return "".join(part if index % 2 else _escape_except_urls(part) for index, part in enumerate(parts))
-
-
-def code_of(text: str) -> str:
-    """Return text as inline code. A backtick would end the code, so it becomes an apostrophe."""
-    return f"`{visible(text).replace('`', chr(39))}`"
-
-
-def _escape_except_urls(text: str) -> str:
-    parts = _URL.split(text)
-    return "".join(_autolink(part) if index % 2 else _escape_markup(part) for index, part in enumerate(parts))
-
-
-def _autolink(url: str) -> str:
-    """Return a URL, in angle brackets if it has characters that markdown would need escaped."""
-    # Hosts turn a bare URL into a link and keep its escapes in the address. In angle brackets it needs none.
-    return url if _escape_markup(url) == url else f"<{url}>"
-
-
-def _escape_markup(text: str) -> str:
-    """Escape markdown, HTML and @mentions, so that the text shows as it is and notifies nobody."""
-    return _MENTION.sub("@<!-- -->", escape(_MARKUP.sub(r"\\\1", text), quote=False))
-
-
-def _escape_bars(text: str) -> str:
-    """Escape each `|` that is not escaped yet: it would end a table cell, even inside code."""
-    return re.sub(r"(?<!\\)\|", r"\\|", text)
+def _fold(title: str, parts: Sequence[_Part]) -> list[str]:
+    """Return the blocks of a section that opens on a click. The title must hold no text of users."""
+    if not parts:
+        return []
+    blocks = (block for part in parts for block in part.blocks)
+    return [f"<details><summary>{title[:1].upper()}{title[1:]}</summary>", *blocks, "</details>"]

@@ -250,3 +250,34 @@ def test_several_cores_give_the_same_bytes_as_one(monkeypatch):
     edit("p", "replicas: 3,", "replicas: 3, latency: {p50: 2s, p99: 3s},")
     one, three = (render(session.run(Request(today=TODAY, cores=cores)), "json", RenderOptions()) for cores in (1, 3))
     assert one == three
+
+
+def screens(**options) -> list[str]:
+    """Return the screen without the cache, with an empty cache, and with a full one."""
+    reports = (session.run(Request(today=TODAY, **options, cache=cache)) for cache in (False, True, True))
+    return [render(report, "text", RenderOptions()) + render(report, "json", RenderOptions()) for report in reports]
+
+
+def commit() -> None:
+    for command in ("init -q", "add .", "-c user.name=test -c user.email=test@example.org commit -qm first"):
+        subprocess.run(["git", *command.split()], check=True)
+
+
+def test_a_stop_names_the_same_missing_facts():
+    commit()
+    edit("a", "50/s", "900/s")
+    plain, *cached = screens(new_since="HEAD")
+    assert "Not checked: the " in plain
+    assert cached == [plain, plain]
+
+
+def test_what_other_teams_have_is_not_counted():
+    Path("../others").mkdir()
+    store = "datastores:\n  index: {technology: solr}\n"
+    Path("../others/p.archlint.yaml").write_text(PLATFORM % "p" + store)
+    Path("p.archlint.yaml").unlink()
+    commit()
+    edit("a", "replicas: 1", "replicas: 2")
+    plain, *cached = screens(new_since="HEAD", other_paths=("../others",))
+    assert '"components": 3' in plain
+    assert cached == [plain, plain]

@@ -517,3 +517,11 @@ def test_a_damaged_entry_is_a_miss(work, fill, cache):
     for entry in cache.iterdir():
         entry.write_bytes(entry.read_bytes()[:-1])
     assert work(*SOURCES) == (1, 3)
+
+
+@pytest.mark.parametrize("format", ["text", "json"])
+def test_a_cached_report_names_the_components_without_limits(work, archlint, format):
+    write({"archlint.yaml": "archlint: 1\nfrom: auto\nsystem: {name: shop}\ndatastores: {index: {technology: solr}}\n"})
+    assert json.loads(archlint("check", "--format", "json", "--no-cache").out)["without_limits"]
+    work(format=format)
+    assert work(format=format) == (0, 0)

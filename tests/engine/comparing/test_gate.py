@@ -143,7 +143,7 @@ def test_annotations_stand_at_the_changed_line(archlint):
     assert archlint(*options, "github").out.count("file=archlint.yaml,line=6,") == 1
     issues = json.loads(archlint(*options, "gitlab").out)
     assert {"path": "archlint.yaml", "lines": {"begin": 6, "end": 6}} in [issue["location"] for issue in issues]
-    assert "Changed: peak was 800/s (archlint.yaml:6)" in archlint(*options, "markdown").out
+    assert "goes from 800/s to 2000/s (`archlint.yaml:6`)." in archlint(*options, "markdown").out
 
 
 def test_an_old_value_that_may_be_a_secret_is_not_shown(archlint):
@@ -158,7 +158,8 @@ def test_an_old_value_that_may_be_a_secret_is_not_shown(archlint):
 def test_no_difference_is_said(archlint):
     commit(replicas(1))
     result = archlint(*GATE, *FILES, "--format", "markdown")
-    assert (result.code, result.out.partition("\n")[0]) == (0, "### archlint: nothing differs from HEAD")
+    assert result.code == 0
+    assert result.out.startswith("### archlint: passed, nothing to report\n\nNo file differs. <sub>Compared with HEAD.")
 
 
 # What is not new

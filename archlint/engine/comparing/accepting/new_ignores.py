@@ -79,7 +79,7 @@ class ChangeAcceptances:
         else:
             return finding
         hint = f"To accept it, write {location}: `# archlint: ignore[{finding.selector}] {text}`."
-        return replace(finding, remedy=f"{finding.remedy} {hint}".lstrip())
+        return replace(finding, remedy=f"{finding.remedy} {hint}".lstrip(), how_to_accept=hint)
 
     def _line_for_ignore(self, finding: ReportedFinding) -> tuple[str, int]:
         """Return the file and line above which an ignore accepts the finding, and as few others as possible."""

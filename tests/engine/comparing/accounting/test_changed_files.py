@@ -11,7 +11,6 @@ from pathlib import Path
 
 import pytest
 
-from archlint.cli.comment import NO_FINDING_HEADINGS
 from archlint.engine.live import comparable
 from archlint.report import FORMATS
 from tests.engine.comparing.test_gate import (  # noqa: F401
@@ -210,7 +209,7 @@ def test_every_format_names_the_file_and_none_says_passed(archlint):
         text = Path(f"../{format}.out").read_text(encoding="utf-8")
         assert "azure/main.bicep" in text, format
         assert "Passed" not in text, format
-    assert not Path("../markdown.out").read_text(encoding="utf-8").startswith(NO_FINDING_HEADINGS)
+    assert Path("../markdown.out").read_text(encoding="utf-8").startswith("### archlint: incomplete, 1 file not judged")
 
 
 @pytest.mark.usefixtures("unread_change")

@@ -172,5 +172,5 @@ def test_a_pass_names_the_waivers_that_have_expired(archlint, format):
     commit(until("2027-01-31"))
     Path("notes.txt").write_text("text")
     expired = "Expired: archlint.yaml:5: the waiver of OPS010 for datastores.db ended on 2027-01-31."
-    assert expired in shown(archlint, "--format", format)
+    assert expired in shown(archlint, "--format", format).replace("`", "")
     assert "Expired" not in shown(archlint, "--format", format, today="2027-01-31")

@@ -22,8 +22,8 @@ flows: {buy: {entry: web, peak: 100/s, slo: 99%}}
 @pytest.mark.parametrize(
     ("file", "text", "headline"),
     [
-        ("archlint.yaml", SHOP.replace("replicas: 1", "replicas: many"), "1 new since"),
-        ("other.archlint.yaml", "archlint: 1\nsystem: {name: other}\n", "no finding is new"),
+        ("archlint.yaml", SHOP.replace("replicas: 1", "replicas: many"), "failed, 1 new finding"),
+        ("other.archlint.yaml", "archlint: 1\nsystem: {name: other}\n", "passed, no new finding"),
     ],
     ids=["a mistake", "a second system"],
 )
@@ -35,5 +35,5 @@ def test_nothing_is_fixed_and_no_flow_changes(tmp_path, monkeypatch, capsys, fil
     Path(file).write_text(text)
     main(["check", "--new-since", "HEAD", "--format", "markdown"])
     comment = capsys.readouterr().out
-    assert comment.startswith(f"### archlint: {headline}")
+    assert comment.startswith(f"### archlint: {headline}\n")
     assert "| Flow |" not in comment

@@ -576,12 +576,16 @@ def test_the_comment_reads_like_a_plan(archlint):
     service = "  search: {replicas: 3, calls: [{to: orders, access: read, timeout: 500ms}]}\n  mailer:"
     change(SEARCH, ("  mailer:", service), ("99.5%", "99%"))
     blocks = comment(archlint).split("\n\n")
-    assert blocks[1] == "**Passed.** 1 service and 2 calls added, 1 objective lowered."
+    assert blocks[:4] == [
+        "### archlint: passed, no new finding",
+        "1 service and 2 calls added, 1 objective lowered.",
+        "**Needs a look**",
+        "- Lowered: `slo.availability` of flow buy goes from 99.5% to 99% (`archlint.yaml:4`).",
+    ]
     assert blocks[blocks.index("**Edits**") + 1].splitlines() == [
-        "- **Lowered**: `slo.availability` of flow buy goes from 99.5% to 99% (`archlint.yaml:4`)",
-        "- Added: call web -&gt; search, with `access: read, timeout: 1s` (`archlint.yaml:18`)",
-        "- Added: service search, with `replicas: 3` (`archlint.yaml:20`)",
-        "- Added: call search -&gt; orders, with `access: read, timeout: 500ms` (`archlint.yaml:20`)",
+        "- Added: call web -&gt; search, with `access: read, timeout: 1s` (`archlint.yaml:18`).",
+        "- Added: service search, with `replicas: 3` (`archlint.yaml:20`).",
+        "- Added: call search -&gt; orders, with `access: read, timeout: 500ms` (`archlint.yaml:20`).",
     ]
     (picture,) = (block for block in blocks if block.startswith("```mermaid"))
     assert picture.splitlines()[2:7] == [
@@ -600,7 +604,7 @@ def test_the_comment_reads_like_a_plan(archlint):
 def test_the_comment_has_no_row_or_picture_that_says_nothing(archlint):
     change(("buy", "purchase"))
     text = comment(archlint)
-    assert "- Renamed: flow buy is now purchase" in text
+    assert "Renamed: flow buy is now purchase" in text
     assert "| Flow" not in text
     assert "mermaid" not in text
 
@@ -617,4 +621,4 @@ def test_a_change_of_500_edits_fits_a_comment(archlint):
     assert len(text) < 65_000
     assert "300 services and 300 calls added" in text
     assert len([line for line in text.splitlines() if line.startswith("  n") and "==>" not in line]) == 12
-    assert text.endswith("fail this run.**\n")
+    assert text.endswith("fail this run.</sub>\n")

@@ -1,0 +1,119 @@
+"""What the `markdown` format says of a change besides its findings: what needs a look, the edits and the figures."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Container, Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.findings.fingerprint import route_steps
+from archlint.knowledge.subjects import subjects_by_field
+from archlint.records import replace
+from archlint.report.closing import counted
+from archlint.report.findings.changes import (
+    accepted_by_change,
+    accepted_worse,
+    deletion_lines,
+    unjudged_lines,
+    waiver_lines,
+)
+from archlint.report.findings.comment_text import Writer, first_that_fit, table_row, with_full_stop
+from archlint.report.findings.edits import by_importance, label_of, sentence_of
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.listed_edits import ListedEdit
+    from archlint.engine.findings.results import Report, ReportedFinding, Since
+    from archlint.queries.changes import FlowChange
+
+_ROOM_FOR_FLOWS = 4_000
+"""Characters."""
+_HOLDS_DATA = frozenset({"datastore", "broker", "topic", "system"})
+_LINK = re.compile(r"(?:calls|publishes|consumes)\[[^]]*+\]")
+
+
+def needs_a_look(edit: ListedEdit) -> bool:
+    return _removes_data(edit) or edit.effect is not None or bool(edit.unchanged_source)
+
+
+def _removes_data(edit: ListedEdit) -> bool:
+    return edit.effect == "replaced" or (edit.kind == "gone" and not edit.field and edit.noun in _HOLDS_DATA)
+
+
+def untold_edits(since: Since, told: Container[ListedEdit]) -> list[ListedEdit]:
+    """Return the edits that no finding tells, nor a line on a finding that is no longer judged."""
+    explained = {edit for unjudged in since.no_longer_judged for edit in unjudged.edits}
+    return [edit for edit in by_importance(since.edits) if edit not in told and edit not in explained]
+
+
+def lines_to_look_at(report: Report, since: Since, edits: Sequence[ListedEdit], writer: Writer) -> Iterator[str]:
+    """Yield what a reviewer decides on: removed data, accepted risks, then what is checked or promised less."""
+    yield from (edit_line(edit, writer) for edit in edits if _removes_data(edit))
+    for finding, reason in accepted_by_change(report):
+        yield f"Accepted: {finding_line(finding, writer)} {writer.text(f'Reason: {reason}')}"
+    for finding in accepted_worse(since):
+        yield f"Accepted earlier, and now worse: {finding_line(finding, writer)}"
+    yield from map(writer.text, waiver_lines(report, since))
+    yield from (writer.text(f"{sentence}.") for sentence in since.switched_off)
+    yield from map(writer.text, unjudged_lines(since))
+    yield from (edit_line(edit, writer) for edit in edits if needs_a_look(edit) and not _removes_data(edit))
+    yield from map(writer.text, deletion_lines(since))
+
+
+def edit_line(edit: ListedEdit, writer: Writer) -> str:
+    return f"{label_of(edit)}: {writer.text(sentence_of(edit))} ({writer.place(edit.file, edit.line)})."
+
+
+def finding_line(finding: ReportedFinding, writer: Writer) -> str:
+    """Return a finding that does not count in this run, with its place."""
+    text = writer.text(f"{finding.selector}: {with_full_stop(finding.message)}")
+    return f"{finding.severity.label} {writer.place(finding.file, finding.place.line)} {text}"
+
+
+def picture_blocks(since: Since) -> list[str]:
+    """Return the picture of what comes and goes, if there is something to draw."""
+    from archlint.report.findings.change_picture import picture_of
+
+    picture, left_out = picture_of(since.edits)
+    if not picture:
+        return []
+    more = f"\n\nThe picture leaves out {counted(left_out, 'component')}." if left_out else ""
+    return [f"```mermaid\n{picture}\n```{more}"]
+
+
+def flow_blocks(flows: Sequence[FlowChange]) -> list[str]:
+    """Return the table of the flows whose figures change, if there are any."""
+    from archlint.report.findings.flow_table import flow_table
+
+    table = flow_table(flows)
+    if not table:
+        return []
+    heads, *rows = map(table_row, table)
+    return ["\n".join([heads, "|" + " --- |" * len(table[0]), *first_that_fit(_ROOM_FOR_FLOWS, rows)])]
+
+
+def with_touched_fields(report: Report, since: Since) -> Report:
+    """Return the report with only the missing fields of the components, flows and links that the change edits."""
+    touched = set(map(_touched_part, since.edits))
+    entries = []
+    for entry in report.missing_fields:
+        of_edits = (field for field in entry.fields if (entry.system, entry.owner, _link_in(field)) in touched)
+        if fields := tuple(filter(_matters, of_edits)):
+            entries.append(replace(entry, fields=fields))
+    return replace(report, missing_fields=entries, not_evaluated=report.not_evaluated if entries else ())
+
+
+def _matters(field: str) -> bool:
+    """Return whether the line "Not checked" has a word for the field."""
+    return field.removeprefix(f"{_link_in(field)}.") in subjects_by_field()
+
+
+def _touched_part(edit: ListedEdit) -> tuple[str, str, str]:
+    """Return the system, the component or flow, and the link of that component, if the edit is of one."""
+    link = _link_in(edit.path)
+    return edit.system, route_steps(edit.path)[1] if link else edit.owner, link
+
+
+def _link_in(route: str) -> str:
+    """Return the link that a route leads through, such as `calls[db]`, or ""."""
+    match = _LINK.search(route)
+    return match[0] if match else ""

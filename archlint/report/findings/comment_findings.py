@@ -1,0 +1,193 @@
+"""The findings of the `markdown` format: each with its cause, its Fix and the ignores that accept it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.engine.running.subjects import CHANGE_SUBJECTS
+from archlint.phrases import listed
+from archlint.report.closing import counted
+from archlint.report.findings.comment_text import Writer, bullets, code_of, cut, first_that_fit, size_of, with_full_stop
+from archlint.report.findings.edits import name_of, sentence_of
+from archlint.report.findings.folding import subject_of
+from archlint.report.findings.notes import figures
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.listed_edits import ListedEdit
+    from archlint.engine.findings.results import Edit, Report, ReportedFinding
+    from archlint.report.findings.folding import Fold
+
+_ROOM_FOR_WHOLE_FINDINGS = 20_000
+_ROOM_FOR_CAUSES = 1_000
+_ROOM_FOR_PLACES = 2_000
+_ROOM_FOR_LINES_TO_IGNORE = 10_000
+_ROOM_FOR_IGNORES = 14_000
+"""Characters."""
+_IGNORE_ABOVE_A_LINE = re.compile(r"To accept it, write above (?P<place>[^`]+:\d+): (?P<ignore>`[^`]+`)\.")
+
+
+class Findings:
+    """Writes the findings of one report. A group of similar findings is shown as one."""
+
+    def __init__(self, report: Report, writer: Writer) -> None:
+        self._writer = writer
+        self._worse = report.since.worse if report.since else frozenset()
+        self._codes_of_changes = report.codes_visiting(*CHANGE_SUBJECTS)
+        self._edits = report.since.edits if report.since else ()
+        self._edits_by_line: dict[tuple[str, int], list[ListedEdit]] = {}
+        for edit in self._edits:
+            self._edits_by_line.setdefault((edit.file, edit.line), []).append(edit)
+
+    def is_about_change(self, finding: ReportedFinding) -> bool:
+        """Return whether the finding's check judges an edit, not a state."""
+        return finding.code in self._codes_of_changes
+
+    def blocks(self, groups: Sequence[Fold], room: int) -> tuple[list[str], set[ListedEdit]]:
+        """Return the groups in `room` characters, and the edits that they tell.
+
+        The first groups are whole. Further ones get a line each, and the last are counted.
+        """
+        blocks = list(first_that_fit(min(room, _ROOM_FOR_WHOLE_FINDINGS), map(self._whole, groups)))
+        whole, rest = groups[: len(blocks)], groups[len(blocks) :]
+        if lines := list(first_that_fit(room - size_of(blocks), map(self._line, rest))):
+            blocks.append(f"More findings:\n\n{bullets(lines)}")
+        if left_out := len(rest) - len(lines):
+            count = counted(left_out, "finding")
+            blocks.append(f"No room for {count}, none worse than these (--format concise lists all).")
+        return blocks, {edit for group in whole for edit in self._edits_told_by(group)}
+
+    def _whole(self, group: Fold) -> str:
+        finding = group.finding
+        text = self._writer.text
+        items = []
+        if causes := list(dict.fromkeys(self._causes(group))):
+            items.append(f"Cause: {'; '.join(cut(_ROOM_FOR_CAUSES, causes))}.")
+        if group.others:
+            places = list(dict.fromkeys(map(self._named_place, group.others)))
+            items.append(f"Also at {', '.join(cut(_ROOM_FOR_PLACES, places))}.")
+        items += (text(with_full_stop(remark)) for remark in finding.remarks)
+        if finding.assumptions:
+            items.append(text(f"Assumes: {'; '.join(finding.assumptions)}."))
+        if fix := finding.remedy.replace(finding.how_to_accept, "").strip():
+            items.append(text(f"Fix: {fix}"))
+        items += (text(f"It is {figure.name} {figure.text}.") for figure in finding.evidence if figure.is_refusal)
+        items += self._ways_to_accept(group)
+        return f"{self._title(finding)}: {text(with_full_stop(finding.message))}\n{bullets(items)}".rstrip()
+
+    def _line(self, group: Fold) -> str:
+        finding = group.finding
+        more = f", and at {counted(len(group.others), 'more place')}" if group.others else ""
+        summary = self._writer.text(with_full_stop((finding.summary or finding.message) + more))
+        return " ".join([f"{self._title(finding)}: {summary}", *self._ways_to_accept(group)])
+
+    def _title(self, finding: ReportedFinding) -> str:
+        worse = ", worse" if finding.fingerprint in self._worse else ""
+        return f"**{finding.severity.label}{worse}** {self._place(finding)} {self._writer.text(finding.selector)}"
+
+    def _place(self, finding: ReportedFinding) -> str:
+        return self._writer.place(finding.file, finding.place.line)
+
+    def _named_place(self, finding: ReportedFinding) -> str:
+        subject = subject_of(finding)
+        return f"{self._place(finding)} ({self._writer.text(subject)})" if subject else self._place(finding)
+
+    def _ways_to_accept(self, group: Fold) -> list[str]:
+        """Return what to write to accept all findings of the group. An ignore for several lines is said once."""
+        text = self._writer.text
+        places_by_ignore: dict[str, list[str]] = {}
+        others = []
+        for way in dict.fromkeys(map(_way_to_accept, _findings_of(group))):
+            if match := _IGNORE_ABOVE_A_LINE.fullmatch(way):
+                places_by_ignore.setdefault(match["ignore"], []).append(text(match["place"]))
+            elif way:
+                others.append(text(way))
+        ways = []
+        for ignore, places in places_by_ignore.items():
+            lines = listed(cut(_ROOM_FOR_LINES_TO_IGNORE, places, rest="{:,} more"))
+            ways.append(f"To accept it, write above {'each of ' if places[1:] else ''}{lines}: {text(ignore)}.")
+        return cut(_ROOM_FOR_IGNORES, [*ways, *others])
+
+    def _causes(self, group: Fold) -> Iterator[str]:
+        """Yield each edit behind the group in words, unless the message says it."""
+        line = group.finding.file, group.finding.place.line
+        for finding in (group.finding, *group.others):
+            for edit in finding.edits:
+                if self._message_tells(finding, edit):
+                    continue
+                of_system = self._listed(edit, finding)
+                # Of a deployment file, the reviewer knows the keys and not the fields that they fill.
+                words = _as_cause(of_system) if of_system and of_system.is_stated else edit.words
+                place = "" if (edit.file, edit.line) == line else f" ({self._writer.place(edit.file, edit.line)})"
+                yield self._writer.text(words) + place
+
+    def _message_tells(self, finding: ReportedFinding, edit: Edit) -> bool:
+        is_at_edit = finding.key == finding.path or (edit.file, edit.line) == (finding.file, finding.place.line)
+        return self.is_about_change(finding) and (is_at_edit or finding.is_removed)
+
+    def _listed(self, edit: Edit, finding: ReportedFinding) -> ListedEdit | None:
+        """Return the edit of the system that a finding's edit means, or None if that is not certain."""
+        candidates = self._edits_by_line.get((edit.file, edit.line), [])
+        names = set(edit.name.split("."))
+        tests: tuple[Callable[[ListedEdit], bool], ...] = (
+            lambda other: names.issuperset(other.field.split(".")) if other.field else other.owner == edit.name,
+            lambda other: other.before == edit.before,
+            lambda other: finding.component in other.owner.split(),
+            lambda other: other.path == finding.path,
+        )
+        # One line may hold several edits.
+        for fits in tests:
+            candidates = list(filter(fits, candidates)) or candidates
+        return candidates[0] if len(candidates) == 1 else None
+
+    def _edits_told_by(self, group: Fold) -> Iterator[ListedEdit]:
+        for finding in (group.finding, *group.others):
+            yield from filter(None, (self._listed(edit, finding) for edit in finding.edits))
+            yield from self.edits_in_message(finding)
+
+    def edits_in_message(self, finding: ReportedFinding) -> Iterator[ListedEdit]:
+        """Yield the edits that a finding on a change is about: that of its field, or the removal of its component."""
+        for edit in self._edits if self.is_about_change(finding) else ():
+            is_removal = finding.is_removed and edit.kind == "gone" and not edit.field
+            is_subject = edit.owner == finding.component if is_removal else edit.path == finding.path == finding.key
+            if is_subject and edit.system == finding.system:
+                yield edit
+
+    def figures(self, group: Fold) -> Iterator[str]:
+        """Yield one block with what explains a finding, if it has more than its whole form shows."""
+        finding = group.finding
+        text = self._writer.text
+        refusals = {(figure.name, figure.text) for figure in finding.evidence if figure.is_refusal}
+        items = [text(f"{label}: {value}") for label, value in figures(finding) if (label, value) not in refusals]
+        # The remarks name the other places of the same risk.
+        named = {(repeat.file, repeat.place) for repeat in finding.repeats if repeat.code == finding.code}
+        related = (other for other in finding.related if (other.file, other.place) not in named)
+        items += (text(f"related: {other.message} ({other.file}:{other.place.line})") for other in related)
+        if finding.source is not None:
+            items.append(text(f"source: {finding.source.text}"))
+        if finding.url:
+            items.append(f"see: <{finding.url}>")
+        if items:
+            title = f"**{text(finding.selector)}** {text(finding.name)} at {self._place(finding)}"
+            route = f" {code_of(finding.path)}" if finding.path else ""
+            yield f"{title}{route}\n{bullets(items)}"
+
+
+def _findings_of(group: Fold) -> Iterator[ReportedFinding]:
+    """Yield all findings that the group shows as one."""
+    for finding in (group.finding, *group.others):
+        yield finding
+        yield from finding.repeats
+
+
+def _way_to_accept(finding: ReportedFinding) -> str:
+    """Return the part of the finding's remedy that says how to accept it, or ""."""
+    return finding.how_to_accept if finding.how_to_accept in finding.remedy else ""
+
+
+def _as_cause(edit: ListedEdit) -> str:
+    """Return an edit as a statement, such as "service fraud is new"."""
+    if edit.field or edit.kind == "renamed":
+        return sentence_of(edit)
+    return f"{name_of(edit)} is {'new' if edit.kind == 'added' else 'removed'}"
