@@ -18,7 +18,7 @@ from archlint.engine.request import Request, settings_finder
 from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import names_of, read_sources
 from archlint.engine.trials import Linked
-from archlint.files.discovery import Note, ignore_note, is_manifest, repository_paths
+from archlint.files.discovery import Note, ignore_note, is_manifest, repository_paths, shown_path
 from archlint.files.files import Files
 from archlint.files.live_manifests import is_live
 from archlint.files.starter import is_starter
@@ -61,10 +61,11 @@ def run(request: Request, registry: Registry | None = None) -> Report:
     if starters and len(starters) == sum(not source.is_other for source in sources):
         summary = replace(report.summary, read_share=0.0, no_verdict="the starter describes nothing yet")
         report = replace(report, summary=summary)
-    return replace(report, locations=repository_paths(set(_files_named_in(report))), notes=(*notes, *report.notes))
+    locations = repository_paths(set(_files_named_in(report, request)))
+    return replace(report, locations=locations, notes=(*notes, *report.notes))
 
 
-def _files_named_in(report: Report) -> Iterator[str]:
+def _files_named_in(report: Report, request: Request) -> Iterator[str]:
     yield from report.sources
     for finding in report.findings:
         yield from (edit.file for edit in finding.edits)
@@ -72,6 +73,9 @@ def _files_named_in(report: Report) -> Iterator[str]:
     if report.since is not None:
         yield from (verdict.file for verdict in report.since.files)
         yield from (edit.file for edit in report.since.named_edits)
+    # A deleted manifest is no source, but it has edits.
+    changed = request.revision.changed if request.revision else ()
+    yield from (shown_path(path) for path in changed if is_manifest(os.path.basename(path)))
 
 
 def _check_without_others(

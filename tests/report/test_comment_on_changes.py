@@ -157,3 +157,10 @@ def test_no_path_of_the_machine_is_in_the_comment(gate, tmp_path, monkeypatch):
     comment = gate("--from", "auto", ".", "--objective", "99.9%")
     assert "**error** `modules/db/main.tf:3` OPS010" in comment
     assert tmp_path.name not in comment
+
+
+def test_a_deleted_manifest_is_named_from_the_root(gate, monkeypatch):
+    commit({"shop/archlint.yaml": SHOP, "shop/README.md": ""})
+    monkeypatch.chdir("shop")
+    Path("archlint.yaml").unlink()
+    assert "- Removed: system shop (`shop/archlint.yaml:1`)." in open_lines(gate("--allow-empty"))

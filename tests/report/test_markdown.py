@@ -134,17 +134,17 @@ def test_a_route_or_a_file_cannot_end_its_code(make_report: MakeReport, make_fin
 @pytest.mark.parametrize(
     ("text", "shown"),
     [
-        ("see main.tf:3 and /work/db/main.tf:7:2.", "see `pay/main.tf:3` and `db/main.tf:7:2`."),
+        ("see main.tf:3 and /runner/db/main.tf:7:2.", "see `pay/main.tf:3` and `db/main.tf:7:2`."),
         ("main.tf is new", "`pay/main.tf` is new"),
         (
-            "add `--exclude main.tf` or `--exclude /work/db/main.tf`",
+            "add `--exclude main.tf` or `--exclude /runner/db/main.tf`",
             "add `--exclude main.tf` or `--exclude db/main.tf`",
         ),
         ("main.tfvars, old/main.tf and main.tf.json in k8s", "main.tfvars, old/main.tf and main.tf.json in k8s"),
     ],
 )
 def test_each_path_starts_at_the_repository(text: str, shown: str, make_report: MakeReport) -> None:
-    locations = {"main.tf": "pay/main.tf", "/work/db/main.tf": "db/main.tf", "k8s": "pay/k8s"}
+    locations = {"main.tf": "pay/main.tf", "/runner/db/main.tf": "db/main.tf", "k8s": "pay/k8s"}
     assert f"\n- {shown}\n" in markdown(make_report(notes=(text,), locations=locations))
 
 

@@ -111,20 +111,16 @@ class Findings:
 
     def _causes(self, group: Fold) -> Iterator[str]:
         """Yield each edit behind the group in words, unless the message says it."""
+        if self.is_about_change(group.finding):
+            return
         line = group.finding.file, group.finding.place.line
         for finding in (group.finding, *group.others):
             for edit in finding.edits:
-                if self._message_tells(finding, edit):
-                    continue
                 of_system = self._listed(edit, finding)
                 # Of a deployment file, the reviewer knows the keys and not the fields that they fill.
                 words = _as_cause(of_system) if of_system and of_system.is_stated else edit.words
                 place = "" if (edit.file, edit.line) == line else f" ({self._writer.place(edit.file, edit.line)})"
                 yield self._writer.text(words) + place
-
-    def _message_tells(self, finding: ReportedFinding, edit: Edit) -> bool:
-        is_at_edit = finding.key == finding.path or (edit.file, edit.line) == (finding.file, finding.place.line)
-        return self.is_about_change(finding) and (is_at_edit or finding.is_removed)
 
     def _listed(self, edit: Edit, finding: ReportedFinding) -> ListedEdit | None:
         """Return the edit of the system that a finding's edit means, or None if that is not certain."""

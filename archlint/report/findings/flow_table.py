@@ -82,6 +82,8 @@ def _availability_cell(flow: FlowSummary) -> str:
 
 def _chance_cell(flow: FlowSummary) -> str:
     """Return the share of windows in which the flow meets its target, or why the flow fails."""
+    if flow.promised.availability is None:
+        return ""
     return _failure_text(flow) or windows_met_text(flow.promised)
 
 
