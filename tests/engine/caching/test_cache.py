@@ -265,7 +265,7 @@ def commit() -> None:
 
 def test_a_stop_names_the_same_missing_facts():
     commit()
-    edit("a", "50/s", "900/s")
+    edit("p", "replicas: 3", "replicas: 1")
     plain, *cached = screens(new_since="HEAD")
     assert "Not checked: the " in plain
     assert cached == [plain, plain]
