@@ -476,7 +476,7 @@ def test_a_pull_request_has_one_comment(change: Path, host: Any, machine: Machin
     assert "### archlint: failed, 1 new finding" in host.notes[1]
     (change / "archlint.yaml").write_text(str(STATES["safe"]), encoding="utf-8")
     assert "comment replaced" in run_job("github with a comment", change, there).log
-    assert "### archlint: passed, no new finding" in host.notes[1]
+    assert "### archlint: passed, nothing to report" in host.notes[1]
     (change / "archlint.toml").write_text("broken", encoding="utf-8")
     assert run_job("github with a comment", change, there).exit_code == 2
     assert "this change was not judged" in host.notes[1]
@@ -502,7 +502,7 @@ def test_a_merge_request_has_a_comment(change: Path, host: Any, machine: Machine
     script = "\n".join(gitlab_job(TEMPLATES["gitlab-comment.yml"])["script"])
     result = with_host(machine, host, tmp_path).run(SH, script, change)
     assert result.returncode == 0, result.stdout
-    assert "1 new since origin/main" in host.notes[1]
+    assert "### archlint: passed, 1 new finding" in host.notes[1]
     assert ("POST", "/projects/42/merge_requests/7/notes") in host.asked
 
 

@@ -161,7 +161,7 @@ class _Change(_Comment):
         if self.verdict == "passed" and not shown and not (self.options.show_unknown and not_checked):
             return self._two_lines(not_checked)
         edits = f"{summary_line(self.since.edits)}." if self.since.edits else ""
-        lead = f"{edits} {_sentence(report.summary.no_verdict)}"
+        lead = f"{edits} {_sentence(report.summary.no_verdict)}".strip()
         return self.framed(self._counts(), lead, [*shown, *not_checked], self._parts(), self._footer())
 
     def _two_lines(self, not_checked: Sequence[str]) -> list[str]:
