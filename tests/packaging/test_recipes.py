@@ -506,7 +506,9 @@ def test_a_merge_request_has_a_comment(change: Path, host: Any, machine: Machine
     assert ("POST", "/projects/42/merge_requests/7/notes") in host.asked
 
 
-@pytest.mark.parametrize(("project", "code", "said"), [("42", 0, "Reason: a trial"), ("43", 1, "1 new since")])
+@pytest.mark.parametrize(
+    ("project", "code", "said"), [("42", 0, "Reason: a trial"), ("43", 1, "failed, 1 new finding")]
+)
 def test_a_merge_request_accepts_a_risk_unless_it_is_from_a_fork(
     project: str, code: int, said: str, change: Path, host: Any, machine: Machine, tmp_path: Path
 ) -> None:
