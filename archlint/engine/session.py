@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -18,7 +18,7 @@ from archlint.engine.request import Request, settings_finder
 from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import names_of, read_sources
 from archlint.engine.trials import Linked
-from archlint.files.discovery import Note, ignore_note, is_manifest, repository_paths
+from archlint.files.discovery import Note, ignore_note, is_manifest, repository_paths, shown_path
 from archlint.files.files import Files
 from archlint.files.live_manifests import is_live
 from archlint.files.starter import is_starter
@@ -61,9 +61,21 @@ def run(request: Request, registry: Registry | None = None) -> Report:
     if starters and len(starters) == sum(not source.is_other for source in sources):
         summary = replace(report.summary, read_share=0.0, no_verdict="the starter describes nothing yet")
         report = replace(report, summary=summary)
-    file_names = [*report.sources, *(edit.file for finding in report.findings for edit in finding.edits)]
-    file_names += (verdict.file for verdict in report.not_judged)
-    return replace(report, locations=repository_paths(file_names), notes=(*notes, *report.notes))
+    locations = repository_paths(set(_files_named_in(report, request)))
+    return replace(report, locations=locations, notes=(*notes, *report.notes))
+
+
+def _files_named_in(report: Report, request: Request) -> Iterator[str]:
+    yield from report.sources
+    for finding in report.findings:
+        yield from (edit.file for edit in finding.edits)
+        yield from (file for file, _ in finding.ignorable_at)
+    if report.since is not None:
+        yield from (verdict.file for verdict in report.since.files)
+        yield from (edit.file for edit in report.since.named_edits)
+    # A deleted manifest is no source, but it has edits.
+    changed = request.revision.changed if request.revision else ()
+    yield from (shown_path(path) for path in changed if is_manifest(os.path.basename(path)))
 
 
 def _check_without_others(

@@ -473,10 +473,10 @@ def test_a_pull_request_has_one_comment(change: Path, host: Any, machine: Machin
     assert "comment written" in run_job("github with a comment", change, there).log
     assert "comment is up to date" in run_job("github with a comment", change, there).log
     assert len(host.notes) == 2
-    assert "### archlint: 1 new since origin/main" in host.notes[1]
+    assert "### archlint: failed, 1 new finding" in host.notes[1]
     (change / "archlint.yaml").write_text(str(STATES["safe"]), encoding="utf-8")
     assert "comment replaced" in run_job("github with a comment", change, there).log
-    assert "### archlint: no finding is new since origin/main" in host.notes[1]
+    assert "### archlint: passed, nothing to report" in host.notes[1]
     (change / "archlint.toml").write_text("broken", encoding="utf-8")
     assert run_job("github with a comment", change, there).exit_code == 2
     assert "this change was not judged" in host.notes[1]
@@ -502,11 +502,13 @@ def test_a_merge_request_has_a_comment(change: Path, host: Any, machine: Machine
     script = "\n".join(gitlab_job(TEMPLATES["gitlab-comment.yml"])["script"])
     result = with_host(machine, host, tmp_path).run(SH, script, change)
     assert result.returncode == 0, result.stdout
-    assert "1 new since origin/main" in host.notes[1]
+    assert "### archlint: passed, 1 new finding" in host.notes[1]
     assert ("POST", "/projects/42/merge_requests/7/notes") in host.asked
 
 
-@pytest.mark.parametrize(("project", "code", "said"), [("42", 0, "Reason: a trial"), ("43", 1, "1 new since")])
+@pytest.mark.parametrize(
+    ("project", "code", "said"), [("42", 0, "Reason: a trial"), ("43", 1, "failed, 1 new finding")]
+)
 def test_a_merge_request_accepts_a_risk_unless_it_is_from_a_fork(
     project: str, code: int, said: str, change: Path, host: Any, machine: Machine, tmp_path: Path
 ) -> None:
