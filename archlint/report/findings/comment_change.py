@@ -39,10 +39,10 @@ def _removes_data(edit: ListedEdit) -> bool:
     return edit.effect == "replaced" or (edit.kind == "gone" and not edit.field and edit.noun in _HOLDS_DATA)
 
 
-def untold_edits(since: Since, told: Container[ListedEdit]) -> list[ListedEdit]:
+def unmentioned_edits(since: Since, mentioned: Container[ListedEdit]) -> list[ListedEdit]:
     """Return the edits that no finding tells, nor a line on a finding that is no longer judged."""
     explained = {edit for unjudged in since.no_longer_judged for edit in unjudged.edits}
-    return [edit for edit in by_importance(since.edits) if edit not in told and edit not in explained]
+    return [edit for edit in by_importance(since.edits) if edit not in mentioned and edit not in explained]
 
 
 def lines_to_look_at(report: Report, since: Since, edits: Sequence[ListedEdit], writer: Writer) -> Iterator[str]:

@@ -56,7 +56,7 @@ class Findings:
         if left_out := len(rest) - len(lines):
             count = counted(left_out, "finding")
             blocks.append(f"No room for {count}, none worse than these (--format concise lists all).")
-        return blocks, {edit for group in whole for edit in self._edits_told_by(group)}
+        return blocks, {edit for group in whole for edit in self._edits_named_by(group)}
 
     def _whole(self, group: Fold) -> str:
         finding = group.finding
@@ -137,7 +137,7 @@ class Findings:
             candidates = list(filter(fits, candidates)) or candidates
         return candidates[0] if len(candidates) == 1 else None
 
-    def _edits_told_by(self, group: Fold) -> Iterator[ListedEdit]:
+    def _edits_named_by(self, group: Fold) -> Iterator[ListedEdit]:
         for finding in (group.finding, *group.others):
             yield from filter(None, (self._listed(edit, finding) for edit in finding.edits))
             yield from self.edits_in_message(finding)

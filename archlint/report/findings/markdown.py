@@ -65,9 +65,9 @@ class _Comment:
         self.findings = Findings(report, self.writer)
         self.groups = fold_similar(report.findings)
         open_groups = [group for group in self.groups if not self._is_only_information(group)]
-        self.finding_blocks, self.told = self.findings.blocks(open_groups, _ROOM_FOR_FINDINGS)
+        self.finding_blocks, self.mentioned = self.findings.blocks(open_groups, _ROOM_FOR_FINDINGS)
         folded_groups = [group for group in self.groups if self._is_only_information(group)]
-        folded_blocks, self.told_in_fold = self.findings.blocks(folded_groups, _ROOM_FOR_A_LIST)
+        folded_blocks, self.mentioned_in_fold = self.findings.blocks(folded_groups, _ROOM_FOR_A_LIST)
         self.information = _Part(counted(len(folded_groups), "info finding"), folded_blocks)
         self.outcome = closing.outcome(report, options.fail_on)
         self.verdict = re.split(r"[:,.]", self.outcome)[0].lower()
@@ -142,10 +142,10 @@ class _Change(_Comment):
         self.since = since
         accepted = (finding for finding, _ in accepted_by_change(report))
         in_accepted = (edit for finding in accepted for edit in self.findings.edits_in_message(finding))
-        untold = comment_change.untold_edits(since, {*self.told, *in_accepted})
-        self.to_look_at = list(comment_change.lines_to_look_at(report, since, untold, self.writer))
-        plain = (edit for edit in untold if not comment_change.needs_a_look(edit))
-        self.other_edits = [edit for edit in plain if edit not in self.told_in_fold]
+        unmentioned = comment_change.unmentioned_edits(since, {*self.mentioned, *in_accepted})
+        self.to_look_at = list(comment_change.lines_to_look_at(report, since, unmentioned, self.writer))
+        plain = (edit for edit in unmentioned if not comment_change.needs_a_look(edit))
+        self.other_edits = [edit for edit in plain if edit not in self.mentioned_in_fold]
 
     def blocks(self) -> list[str]:
         report = self.report
