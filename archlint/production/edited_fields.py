@@ -7,6 +7,8 @@ from archlint.records import dataclass
 
 UNPUBLISHED = "unpublished"
 """The effect of an edit that ends the last publish to the topic `name`. `shown` names who still consumes it."""
+UNCONSUMED = "unconsumed"
+"""The effect of an edit after which nothing reads the topic `name`. `shown` names who still fills it."""
 
 
 @dataclass(frozen=True, slots=True)

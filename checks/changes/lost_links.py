@@ -9,7 +9,7 @@ from archlint.checks.changes.losses import listed
 from archlint.checks.summaries import fitting
 from archlint.plugin import WARNING, Trait, Unknown, check, either
 from archlint.production.changes import Revisions
-from archlint.production.edited_fields import UNPUBLISHED, EditedField
+from archlint.production.edited_fields import UNCONSUMED, UNPUBLISHED, EditedField
 from archlint.production.findings import FileFinding, key_in_file
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.links import AddressLink, Consumer, Link, Links, MountLink, QueueLink
@@ -39,7 +39,8 @@ def link_lost(revisions: Revisions | EditedField) -> Iterator[FileFinding]:
 
     - a queue or topic that is still written, and whose last consumer is deleted, disabled or scaled to 0. The same
       holds for the last worker of an application's background jobs;
-    - in a manifest, the last publish to a topic that another team's system consumes;
+    - in a manifest, a publish that moves to a topic which nothing consumes, and the last publish to a topic that
+      another team's system consumes;
     - an address in a variable, flag or mounted file that led to a port of its target, and now names another port, or a
       local host that no file defines;
     - a database, cache or broker that no longer mounts any volume.
@@ -84,7 +85,10 @@ def link_lost(revisions: Revisions | EditedField) -> Iterator[FileFinding]:
           db: {image: "postgres:17", volumes: ["data:/var/lib/postgresql/data"], environment: {PGPORT: 5433}}
     """
     if isinstance(revisions, EditedField):
-        yield from [_lost_publisher_finding(revisions)] if revisions.effect == UNPUBLISHED else []
+        if revisions.effect == UNPUBLISHED:
+            yield _lost_publisher_finding(revisions)
+        elif revisions.effect == UNCONSUMED:
+            yield _lost_consumer_finding(revisions)
         return
     before = revisions.before.links
     after = revisions.after.links
@@ -153,6 +157,22 @@ def _unread_queue_finding(queue: QueueLink, writers: Sequence[str], consumers: S
         "anything else: its messages are never handled",
         quoted=(queue.name,),
         remedy=either(f"Keep {names} consuming it", "Stop its writers first"),
+    )
+
+
+def _lost_consumer_finding(field: EditedField) -> FileFinding:
+    if field.field == "consumes":
+        problem = f"is still written by {field.shown}, and is no longer consumed by {field.owner} or anything else"
+        remedy = either(f"Keep {field.owner} consuming it", "Stop its writers first")
+    else:
+        problem = f"now gets the messages of {field.owner}, and nothing consumes it"
+        remedy = either(f"Let the consumers read {field.name} too", "Keep the old publish until they do")
+    return FileFinding(
+        at=field.at,
+        rule="consumer",
+        summary=fitting(f"{field.name} is left without a consumer", "a topic is left without a consumer"),
+        message=f"{field.name} {problem}: its messages are never handled",
+        remedy=remedy,
     )
 
 

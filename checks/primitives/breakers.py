@@ -20,7 +20,7 @@ from archlint.analysis.requests.slo_scope import is_critical, window_of
 from archlint.analysis.requests.units import causes_of, is_always_made, request_makes, restriction_of
 from archlint.analysis.technology import served_at
 from archlint.analysis.timing.retry_policy import try_limit
-from archlint.analysis.timing.slow_targets import time_held
+from archlint.analysis.timing.slow_targets import time_waited
 from archlint.checks.summaries import fitted
 from archlint.plugin import (
     INFO,
@@ -189,7 +189,7 @@ def _holds_all_slots(call: Call, analyses: Analyses) -> bool:
     """
     if limits_calls(call) or call.spec.deadline == "propagated":
         return False
-    hold_time, rate = time_held(call, analyses.retries), analyses.load.of_call(call)
+    hold_time, rate = time_waited(call, analyses.retries), analyses.load.of_call(call)
     slots, count = stated(call.caller.spec, "capacity.concurrency"), analyses.capacity.most_at_peak(call.caller)
     if isinstance(hold_time, Unknown) or isinstance(rate, Unknown) or isinstance(count, Unknown) or slots is None:
         return False

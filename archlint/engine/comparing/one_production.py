@@ -94,6 +94,10 @@ def compare(
         from archlint.engine.comparing.deciding.manifest_findings import ManifestFindings
 
         comparison.add_findings(ManifestFindings(comparison).findings(hiding_manifests))
+    if sides.edits.may_end_a_consume:
+        from archlint.engine.comparing.deciding.lost_consumers import lost_consumers
+
+        comparison.add_findings(list(lost_consumers(comparison)))
     if sides.joined is not None:
         from archlint.engine.comparing.teams.lost_publishers import lost_publishers
 

@@ -46,6 +46,8 @@ class ListedEdit:
     """Whether what is renamed goes to another manifest."""
     is_stated: bool = True
     """Whether a manifest states it. Else it follows from deployment files."""
+    former_owner: str = ""
+    """The other component or link that had the value `before`, and whose work the owner takes over."""
 
     @property
     def owners(self) -> str:
@@ -60,6 +62,9 @@ class ListedEdit:
         """Return the edit of a field in words, such as "`replicas` of web goes from 3 to 1"."""
         subject = f"`{self.field}` of {self.owners}" if self.field else self.owners
         origin = f" ({self.origin})" if self.origin else ""
+        if self.former_owner:
+            now = "not stated" if self.after is None else f"{self.after}{origin}"
+            return f"{subject} is {now} ({self.former_owner} had {self.before or 'no value'})"
         if self.after is None:
             default = f", so it is {self.default}" if self.default else ""
             return f"{subject} is no longer stated (it was {self.before}){default}"

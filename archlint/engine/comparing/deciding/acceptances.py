@@ -99,7 +99,7 @@ def _no_longer_accepted(older: Report, matching: Matching) -> Iterator[ReportedF
     accepted = (old for old in older.findings if old.suppressed and old.suppressed.by in ("inline", "waiver"))
     for old in (*accepted, *older.subsumed):
         place = old.system, route_steps(old.path)
-        if matching.is_gone(old) or matching.pairing.moved(*place) != place:
+        if matching.is_gone(old) or matching.has_moved(old) or matching.pairing.moved(*place) != place:
             yield old
 
 

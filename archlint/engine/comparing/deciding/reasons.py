@@ -223,6 +223,11 @@ def _is_unchanged(address: Address | None, revisions: Revisions) -> bool:
     return False
 
 
+def _is_unused(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the finding only says that nothing uses a component. That adds no risk."""
+    return Trait.UNUSED_COMPONENT in finding.traits
+
+
 def _only_has_new_caller(finding: ReportedFinding, change: JudgedChange) -> bool:
     """Return whether a missing practice got more severe only because a new component uses its unchanged component."""
     # A missing practice is info until a flow needs its component, and a draft finds flows automatically.
@@ -277,6 +282,8 @@ REASONS = (
     Reason("its files were not read before", _was_unread),
     Reason("its value was not known before", _was_unknown),
     Reason("this alarm was missing before too", _follows_from_first_alarms),
+    # No risk at all. A part comes one commit before its first use, and goes one commit after its last.
+    Reason("it is not used yet, or no longer", _is_unused),
     # Last, because these risks do grow. Both hold only for missing practices.
     Reason("it is unchanged, and only has a new user", _only_has_new_caller),
     Reason("two or more of its siblings do the same", _is_like_siblings),

@@ -94,7 +94,7 @@ def _effect_of_deletion(old: Field, kind: str, keys: tuple[str, ...]) -> Effect 
     if any(row.kind == "note" for row in _rows_for(kind, keys)):
         return None
     found = list(_safeguard_rows(old, kind, keys))
-    if not found:
+    if not found or any(row.kind == "deleted" for row in _rows_for(kind, keys)):
         return Effect("deleted")
     row = min(row for row, _, _ in found)
     outermost = [entry for entry in found if not entry[1]] or found
@@ -121,10 +121,10 @@ def _becomes_unknown(change: ChangedField) -> bool:
     """Return whether a technology that archlint knows gives way to one that it does not know."""
     if change.old is None or change.new is None:
         return False
-    return is_known_technology(change.old) and not is_known_technology(change.new)
+    return _is_known_technology(change.old) and not _is_known_technology(change.new)
 
 
-def is_known_technology(field: Field) -> bool:
+def _is_known_technology(field: Field) -> bool:
     component = element_at(field.version, field.path[:2])
     return isinstance(component, Component) and known_technology(component) is not None
 

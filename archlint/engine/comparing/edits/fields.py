@@ -18,9 +18,12 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.edits.lines import ChangedFile
     from archlint.engine.comparing.loading.versions import Version
     from archlint.engine.comparing.matching.systems import Pair
+    from archlint.engine.comparing.matching.takeovers import Takeover
     from archlint.manifest.text.problems import Path
 
 SETTINGS = "settings"
+LINKING_KEYS = frozenset({*EDGE_KEYS, "operations", "to", "from", "on", "any_of"})
+"""The keys that hold links, or name their ends."""
 _UNNAMED_SECTIONS = ("system", "as_of", "topology", "operations", "verification", "guards")
 _COLLECTIONS = frozenset({*EDGE_KEYS, SETTINGS, "operations", "guards"})
 """If one of these comes or goes, each thing in it is an edit of its own."""
@@ -92,6 +95,14 @@ def differences(pair: Pair) -> list[ChangedField]:
     """Return what differs in a system, each at the outermost place. A part that comes or goes is one change."""
     walk = _Walk(pair)
     return [*walk.sections(), *walk.parts(), *walk.removed_parts()]
+
+
+def differences_from(takeover: Takeover, pair: Pair) -> list[ChangedField]:
+    """Return what a component or link states otherwise than the older one whose work it does, apart from links."""
+    old, new = takeover.old, takeover.new
+    whole = ChangedField(takeover.route, old, new, Spot(old.version, old.path), Spot(new.version, new.path))
+    changes = _Walk(pair).compare_mappings(whole, old, new)
+    return [change for change in changes if change.route[len(takeover.route)] not in LINKING_KEYS]
 
 
 def single_values(pair: Pair, changes: Iterable[ChangedField]) -> dict[Route, ChangedField]:
@@ -169,7 +180,7 @@ class _Walk:
             elif not pairing.is_unchanged(former, part):
                 old, new = pairing.old_field(former), pairing.new_field(part)
                 spots = Spot(old.version, old.path), Spot(version, path)
-                yield from self._compare_mappings(ChangedField(part.route, old, new, *spots), old, new)
+                yield from self.compare_mappings(ChangedField(part.route, old, new, *spots), old, new)
 
     def removed_parts(self) -> Iterator[ChangedField]:
         pairing = self._pairing
@@ -189,7 +200,7 @@ class _Walk:
         sides = [field for field in (old, new) if field]
         is_open = len(sides) == 2 or key in _COLLECTIONS
         if is_open and all(field.is_mapping for field in sides):
-            yield from self._compare_mappings(change, old, new)
+            yield from self.compare_mappings(change, old, new)
         elif is_open and all(field.items for field in sides):
             yield from self._compare_items(change)
         elif old is None or new is None or not self._is_same(key, old, new):
@@ -197,7 +208,7 @@ class _Walk:
         elif _origin_text(old) != _origin_text(new) and new.origin is not None:
             yield ChangedField(change.route, old, new, change.old_spot, change.new_spot, has_other_value=False)
 
-    def _compare_mappings(self, change: ChangedField, old: Field | None, new: Field | None) -> Iterator[ChangedField]:
+    def compare_mappings(self, change: ChangedField, old: Field | None, new: Field | None) -> Iterator[ChangedField]:
         before, after = (field.inner if field else {} for field in (old, new))
         for key in after | before:
             if key == TOPICS and len(change.route) == 2:  # they are parts of their own
@@ -216,7 +227,7 @@ class _Walk:
         for item in self._pairing.paired_items(change.old, change.new, self._pair.name):
             spots = _spot_of_item(change.old_spot, item.old), _spot_of_item(change.new_spot, item.new)
             inner = ChangedField((*change.route, item.step), item.old, item.new, *spots)
-            yield from self._compare_mappings(inner, item.old, item.new) if item.old and item.new else (inner,)
+            yield from self.compare_mappings(inner, item.old, item.new) if item.old and item.new else (inner,)
 
     def _is_same(self, key: str, old: Field, new: Field) -> bool:
         if old.is_mapping or new.is_mapping or old.is_list or new.is_list:

@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import cached_property
 
-from archlint.analysis.technology import does
-from archlint.engine.comparing.edits.effects import MEASURABLE, Effect, effect_of, is_known_technology, safeguards_in
+from archlint.analysis.technology import does, known_technology
+from archlint.engine.comparing.edits.effects import MEASURABLE, Effect, effect_of, safeguards_in
 from archlint.engine.comparing.edits.fields import ChangedField
 from archlint.engine.comparing.edits.owners import owner_of
+from archlint.engine.comparing.loading.rewriting import Spot
 from archlint.engine.comparing.loading.values import element_at
-from archlint.engine.comparing.matching.parts import references_in
+from archlint.engine.comparing.matching.parts import Part, references_in
 from archlint.engine.findings.fingerprint import COMPONENT, Route
 from archlint.manifest.text.tree import value_at
 from archlint.system.elements import Component, stated
@@ -51,7 +52,7 @@ class ChangeJudge:
         if effect is None:
             return Effect("eased", "origin") if _is_newly_doubted(change) else None
         if effect.kind == "replaced":
-            return effect if _needs_new_table(change) and not self._has_other_technology(change) else None
+            return effect if _needs_new_table(change) and not _with_other_technology(change) else None
         if effect.kind == "eased" and self._is_of_other_key(change):
             return None
         if effect.kind == "weakened" and self._is_given_otherwise(change, effect):
@@ -62,28 +63,14 @@ class ChangeJudge:
         """Return whether the figure is of a partition key that takes the place of another."""
         return change.route[-2:-1] == ("partition_key",) and (*change.route[:-1], "name") in self._changes
 
-    def _has_other_technology(self, change: ChangedField) -> bool:
-        """Return whether the component gets another technology that archlint knows, and not only another version."""
-        edit = self._changes.get((*change.route[:2], "technology"))
-        if edit is None or edit.new is None or not is_known_technology(edit.new):
-            return False
-        return edit.old is None or edit.old.text.partition("@")[0] != edit.new.text.partition("@")[0]
-
-    def _moves_to_provider(self, change: ChangedField) -> bool:
-        spot = change.new_spot
-        component = element_at(spot.version, spot.path[:2]) if spot else None
-        if not isinstance(component, Component) or not self._has_other_technology(change):
-            return False
-        # Imported here: few changes replace a technology, and the hook must start fast.
-        from archlint.analysis.replication.failover import spreads_itself
-
-        return spreads_itself(component)
-
     def _is_given_otherwise(self, change: ChangedField, effect: Effect) -> bool:
-        """Return whether another field now gives a safeguard that goes, or a provider that now runs the component."""
-        is_backup = effect.name == "backups"
-        if change.new is None and effect.name and not is_backup and self._moves_to_provider(change):
-            return True
+        """Return whether another field now gives a safeguard that goes, or a new technology."""
+        if change.new is None and effect.name and (component := _with_other_technology(change)):
+            # Imported here: few changes replace a technology, and the hook must start fast.
+            from archlint.engine.comparing.edits.brought_safeguards import safeguards_brought_by
+
+            if effect.name in safeguards_brought_by(component):
+                return True
         if change.new is None and _is_stated_by_settings(change):
             return True
         if change.new is not None and change.new.data != "none":
@@ -99,12 +86,40 @@ class ChangeJudge:
 
 def _parts_near(change: ChangedField) -> list[Route]:
     """Return the route of the change's component; for a link, that of its target in its place."""
-    field = change.either
-    owner = owner_of(field.path)
-    if not owner.is_link:
+    if not owner_of(change.spot.path).is_link:
         return [change.route[:2]]
-    references = references_in(value_at(field.version.merged, owner.path), field.version)
-    return [target.route[:2] for key, target in references if key in ("to", "from")]
+    spot = Spot(change.either.version, change.either.path) if change.either.is_whole else change.spot
+    return [target.route[:2] for target in _targets_at(spot)]
+
+
+def _targets_at(spot: Spot) -> list[Part]:
+    """Return the targets of the link that a spot is in."""
+    references = references_in(value_at(spot.version.merged, owner_of(spot.path).path), spot.version)
+    return [target for key, target in references if key in ("to", "from")]
+
+
+def _with_other_technology(change: ChangedField) -> Component | None:
+    """Return the component that gives a field its effect, if it has another technology now that archlint knows.
+
+    Another version is no other technology.
+    """
+    if change.old_spot is None or change.new_spot is None:
+        return None
+    old = _component_behind(change.old_spot)
+    new = _component_behind(change.new_spot)
+    if old is None or new is None or known_technology(new) is None:
+        return None
+    technologies = {str(stated(component.spec, "technology")).partition("@")[0] for component in (old, new)}
+    return new if len(technologies) > 1 else None
+
+
+def _component_behind(spot: Spot) -> Component | None:
+    """Return the component that a spot is in. For a topic or a link to one, that is the broker."""
+    name = str(spot.path[1]) if spot.path[1:] else ""
+    if owner_of(spot.path).is_link:
+        own = (target for target in _targets_at(spot) if target.system == spot.version.name)
+        name = next((target.route[1] for target in own), "")
+    return spot.version.system.components.get(name) if spot.version.system else None
 
 
 def _is_stated_by_settings(deleted: ChangedField) -> bool:

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.edits.effects import effect_of, safeguards_in
-from archlint.engine.comparing.edits.fields import SETTINGS, ChangedField, line_of_deletion
+from archlint.engine.comparing.edits.fields import LINKING_KEYS, SETTINGS, ChangedField, line_of_deletion
 from archlint.engine.comparing.edits.lines import ChangedFile, safe_to_show
 from archlint.engine.comparing.edits.owners import Owner, ends_of, label_of, owner_of
 from archlint.engine.comparing.edits.stated_edits import JudgedEdit, StatedEdits
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from archlint.files.revision import Difference
 
 _MAX_VALUE_LENGTH = 160
-_LISTED_APART = frozenset({*EDGE_KEYS, TOPICS, "operations", "to", "from", "on", "any_of"})
+_LISTED_APART = LINKING_KEYS | {TOPICS}
 _ONLY_FOR_CHECKS = frozenset({SETTINGS, "billing", "no_effect"})
 """A draft has these fields in such numbers that they would bury the others."""
 
@@ -74,7 +74,7 @@ class EditList:
         change, owner = edit.change, edit.owner
         version = edit.shown_at.version
         route = format_route(edit.shown_at.path, version.merged)
-        file, line = self._line(change)
+        file, line = self._line(replace(change, old=None) if edit.former_owner else change)
         return ListedEdit(
             kind=_kind(change.old, change.new, "changed"),
             system=edit.pair.name,
@@ -93,6 +93,7 @@ class EditList:
             unchanged_source=self._unchanged_source(edit),
             links=() if owner.keys else tuple(_links(owner, change.either)),
             is_stated=edit.is_stated,
+            former_owner=edit.former_owner,
         )
 
     def _line(self, change: ChangedField) -> tuple[str, int]:

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.edits.effects import Effect
-from archlint.engine.comparing.edits.fields import ChangedField, differences, rollback_of
+from archlint.engine.comparing.edits.fields import ChangedField, differences, differences_from, rollback_of
 from archlint.engine.comparing.edits.judging import ChangeJudge, is_measurement
-from archlint.engine.comparing.edits.owners import Owner, owner_of
+from archlint.engine.comparing.edits.owners import Owner, label_of, owner_of
 from archlint.engine.comparing.loading.rewriting import Rewrite, Spot
 from archlint.engine.comparing.loading.values import Field
 from archlint.engine.comparing.matching.parts import Part, part_at, references_in
@@ -19,16 +19,26 @@ from archlint.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.matching.pairing import Pairing
+    from archlint.engine.comparing.matching.takeovers import Takeover
+
+_OF_THE_CALLER = frozenset({"in", "share", "per_request", "pool"})
+"""These fields of a link depend on the other work of its holder, so they do not move with it."""
 
 
 @dataclass(frozen=True, slots=True)
 class JudgedEdit:
-    """A change of one system with its effect. `is_stated` means that a manifest makes it, and no deployment file."""
+    """A change of one system with its effect. `is_stated` means that a manifest makes it, and no deployment file.
+
+    If the old value is that of another component or link, `former_owner` names it. `is_only_named` means that the owner
+    has only a part of its work, or may have it.
+    """
 
     pair: Pair
     change: ChangedField
     effect: Effect | None
     is_stated: bool
+    former_owner: str = ""
+    is_only_named: bool = False
 
     @property
     def shown_at(self) -> Spot:
@@ -53,6 +63,8 @@ class JudgedEdit:
     def deletes_or_eases(self) -> bool:
         """Return whether the edit deletes or eases a value that can be put back."""
         change = self.change
+        if self.is_only_named:
+            return False
         is_deleted = change.old is not None and change.new is None and self.effect is not None
         return (is_deleted or self.has_effect("eased")) and change.old_spot is not None and change.new_spot is not None
 
@@ -66,7 +78,7 @@ class StatedEdits:
     def __init__(self, pairing: Pairing, is_first: bool) -> None:
         self._is_first = is_first
         self.pairing = pairing
-        self.of = cache(_judge_edits)
+        self.of = cache(self._judge_edits)
         scopes = (side.report.scope.systems for side in (pairing.before, pairing.after))
         self._valid_before, self._valid_after = scopes
 
@@ -91,6 +103,12 @@ class StatedEdits:
     def deleted_or_eased(self) -> list[JudgedEdit]:
         """Return the stated edits that a trial puts back: deleted and eased values, but no retired work."""
         return [edit for edit in self.stated if edit.deletes_or_eases and not self._is_retired(edit)]
+
+    @property
+    def may_end_a_consume(self) -> bool:
+        """Return whether a manifest takes away a link or a part, or stops a service."""
+        stops_service = any(edit.effect and edit.effect.name == "stopped" for edit in self.stated)
+        return bool(self.stated) and (stops_service or self.pairing.may_move_work)
 
     @cached_property
     def has_same_facts(self) -> bool:
@@ -122,6 +140,28 @@ class StatedEdits:
             spot = edit.change.spot
             rewrites += (Rewrite(Spot(spot.version, (*spot.path, *keys)), data) for keys, data in edit.effect.worst)
         return rewrites
+
+    @cached_property
+    def takeovers(self) -> list[Takeover]:
+        """Return the components and links that do the work of other older ones."""
+        if not self.pairing.may_move_work:
+            return []
+        from archlint.engine.comparing.matching.takeovers import Takeovers
+
+        return list(Takeovers(self.pairing).all())
+
+    def _judge_edits(self, pair: Pair) -> list[JudgedEdit]:
+        changes = differences(pair)
+        judge = ChangeJudge(changes)
+        edits = [JudgedEdit(pair, change, judge.effect_of(change), _is_stated(change)) for change in changes]
+        # Each field is named once, also if it takes over from several. A successor counts first.
+        named = {edit.change.route for edit in edits if edit.effect}
+        for takeover in sorted(self.takeovers, key=lambda takeover: not takeover.is_successor):
+            for edit in _lost_in(takeover, pair, changes) if takeover.system == pair.name else ():
+                if edit.change.route not in named:
+                    named.add(edit.change.route)
+                    edits.append(edit)
+        return edits
 
     def _is_retired(self, edit: JudgedEdit) -> bool:
         """Return whether a deleted value goes with the work that it is about, or a flow gives way to others."""
@@ -171,10 +211,19 @@ def _ends_link_of(edit: JudgedEdit, flow: Part) -> bool:
     return any(target == flow for _, target in references_in(link.data, link.version))
 
 
-def _judge_edits(pair: Pair) -> list[JudgedEdit]:
-    changes = differences(pair)
-    judge = ChangeJudge(changes)
-    return [JudgedEdit(pair, change, judge.effect_of(change), _is_stated(change)) for change in changes]
+def _lost_in(takeover: Takeover, pair: Pair, others: Sequence[ChangedField]) -> Iterator[JudgedEdit]:
+    """Yield an edit for each safeguard that a takeover loses. For a successor, also for each other lost fact."""
+    changes = differences_from(takeover, pair)
+    judge = ChangeJudge([*others, *changes])
+    former_owner = label_of(owner_of(takeover.old.path), takeover.old.version)
+    for change in changes:
+        effect = judge.effect_of(change)
+        if effect is None or not _is_stated(change):
+            continue
+        if takeover.is_successor and change.route[len(takeover.route)] not in _OF_THE_CALLER:
+            yield JudgedEdit(pair, change, effect, True, former_owner)
+        elif effect.kind == "weakened":
+            yield JudgedEdit(pair, change, Effect("weakened"), True, former_owner, is_only_named=True)
 
 
 def _is_stated(change: ChangedField) -> bool:

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable
+from collections.abc import Callable, Hashable, Mapping
 from functools import cache, cached_property, partial
 
 from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.comparing.matching.pairing import Pairing
+from archlint.engine.comparing.matching.parts import Part, part_at
 from archlint.engine.comparing.matching.risks import (
     Risk,
     has_less_exposure,
+    is_same_outage,
     is_same_risk_of_host,
     is_worse_for_gate,
     may_be_of_host,
@@ -17,10 +19,11 @@ from archlint.engine.comparing.matching.risks import (
     without_name_of_domain,
 )
 from archlint.engine.comparing.matching.systems import Pair
-from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.findings.fingerprint import replace_names, route_steps
 from archlint.engine.findings.results import ReportedFinding
 from archlint.records import replace
 
+_Risks = list[tuple[Risk, ReportedFinding]]
 _IDENTITIES: tuple[Callable[[Risk], Hashable], ...] = (
     lambda risk: risk,
     # The field is only where a finding stands: `replicas` becomes `replicas.min`.
@@ -49,16 +52,22 @@ class Matching:
         self._pair_between = cache(partial(Pair, self.pairing))
         self.old: dict[str, ReportedFinding] = {}
         older = before.report.with_subsumed
-        self._unmatched = {id(finding): (risk_of(finding, self.pair_of(finding)), finding) for finding in older}
+        old_risks = [(risk_of(finding, self.pair_of(finding)), finding) for finding in older]
+        self._unmatched = {id(finding): (risk, finding) for risk, finding in old_risks}
+        self._moved: set[int] = set()
+        self._replaced: Mapping[Part, Part] = {}
+        self._predecessors: dict[str, list[ReportedFinding]] = {}
         newer = [(risk_of(finding), finding) for finding in after.report.with_subsumed]
         for identity in _IDENTITIES:
             self._match(newer, identity)
         if self.pairing.has_renames:
             self._match(newer, self._without_changed_names)
         self._match_hosts([finding for _, finding in newer])
+        if old_risks and newer and self.pairing.may_move_work:
+            self._match_moved_work(old_risks, newer)
         self.gone = [finding for finding in before.report.findings if self.is_gone(finding)]
 
-    def _match(self, newer: list[tuple[Risk, ReportedFinding]], identity: Callable[[Risk], Hashable]) -> None:
+    def _match(self, newer: _Risks, identity: Callable[[Risk], Hashable]) -> None:
         """Match the unmatched findings of both sides that have the same `identity`, one to one."""
         candidates: dict[Hashable, list[ReportedFinding]] = {}
         for risk, before in self._unmatched.values():
@@ -76,27 +85,85 @@ class Matching:
         return replace(risk, key=self.pairing.without_changed_names(risk.key), field=())
 
     def _match_hosts(self, newer: list[ReportedFinding]) -> None:
-        """Match the unmatched findings on a host that are the same risk under another code or component."""
+        """Match the unmatched findings on a host or provider that are one risk under another code or component."""
         for risk, before in list(self._unmatched.values()):
             if not may_be_of_host(before):
                 continue
             free = (
                 finding for finding in newer if finding.system == risk.system and finding.fingerprint not in self.old
             )
+            pair = self.pair(risk.system)
             for finding in free:
-                if is_same_risk_of_host(finding, before, self.pair(risk.system)):
+                if is_same_outage(finding, before, pair) or is_same_risk_of_host(finding, before, pair):
                     self.old[finding.fingerprint] = before
                     del self._unmatched[id(before)]
                     break
 
+    def _match_moved_work(self, older: _Risks, newer: _Risks) -> None:
+        """Give the findings of a moved link or a replaced component to what takes its place. A merge gets several."""
+        from archlint.engine.comparing.matching.takeovers import Takeovers
+
+        takeovers = Takeovers(self.pairing)
+        self._replaced = takeovers.replaced
+        masks = dict.fromkeys(takeovers.names, "*")
+
+        def identity(risk: Risk) -> Hashable:
+            return risk.system, risk.rule, risk.thing, replace_names(self._without_changed_names(risk).key, masks)
+
+        by_identity: dict[Hashable, list[ReportedFinding]] = {}
+        for risk, before in older:
+            system, thing = takeovers.moved(risk.system, risk.thing)
+            if (system, thing) != (risk.system, risk.thing):
+                by_identity.setdefault(identity(replace(risk, system=system, thing=thing)), []).append(before)
+        for risk, finding in newer if by_identity else ():
+            if predecessors := by_identity.get(identity(risk)):
+                self._inherit(finding, predecessors)
+
+    def _inherit(self, finding: ReportedFinding, predecessors: list[ReportedFinding]) -> None:
+        """Match a finding with an old one of what it replaces. Its own match stays if only that was as bad."""
+        for before in predecessors:
+            self._unmatched.pop(id(before), None)
+            self._moved.add(id(before))
+        own = self.old.get(finding.fingerprint)
+        older = [*predecessors, own] if own else predecessors
+        as_bad = [before for before in older if not is_worse_for_gate(finding, before)]
+        self._predecessors[finding.fingerprint] = as_bad
+        self.old[finding.fingerprint] = as_bad[0] if as_bad else older[-1]
+
     def existed_before(self, finding: ReportedFinding) -> bool:
         """Return whether the older revision has the finding, and it is no worse now."""
         before = self.old.get(finding.fingerprint)
-        return before is not None and not is_worse_for_gate(finding, before)
+        if before is None or is_worse_for_gate(finding, before):
+            return False
+        return not self._is_for_further_flow(finding, self._predecessors.get(finding.fingerprint, [before]))
+
+    def _is_for_further_flow(self, finding: ReportedFinding, older: list[ReportedFinding]) -> bool:
+        """Return whether a successor has a finding of what it replaces, but for a flow that did not have it."""
+        if not finding.harm or all(before.component == finding.component for before in older):
+            return False
+        part = part_at(finding.system, route_steps(finding.path))
+        if part is None or (part in self.pairing.new_parts and not self.pairing.is_stated(part)):
+            return False
+        old_parts = [Part(before.system, part.namespace, before.component) for before in older]
+        # A link that moves between two components that stay, and a finding that only stands elsewhere, replace nothing.
+        if not any(self._gives_way(old, part) for old in old_parts):
+            return False
+        from archlint.engine.comparing.matching.reach import has_further_flow
+
+        return has_further_flow(part, old_parts, self.pairing)
+
+    def _gives_way(self, old: Part, new: Part) -> bool:
+        """Return whether an older component has another name now, or is replaced by the newer."""
+        now = self.pairing.new_part(old)
+        return self._replaced.get(now, now) == new
 
     def is_gone(self, old: ReportedFinding) -> bool:
         """Return whether an old finding has no match in the newer revision."""
         return id(old) in self._unmatched
+
+    def has_moved(self, old: ReportedFinding) -> bool:
+        """Return whether an old finding has gone over to a moved link, or to what replaces its component."""
+        return id(old) in self._moved
 
     def has_eased(self, old: ReportedFinding) -> bool:
         """Return whether the newer revision has the old finding with less exposure."""

@@ -51,7 +51,7 @@ def _partners(old: Sequence[Field], new: Sequence[Field], renamed: Callable[[str
         for name in _names_of(item):
             by_name.setdefault(renamed(name) if _is_link(item) else name, []).append(index)
     candidates = [
-        (-_equal_values(old[old_index], item), index, old_index)
+        (-equal_values(old[old_index], item), index, old_index)
         for index, item in enumerate(new)
         for name in _names_of(item)
         for old_index in by_name.get(name, ())
@@ -77,7 +77,7 @@ def _is_link(item: Field) -> bool:
     return not item.inner.keys().isdisjoint(("to", "from", "on", "any_of"))
 
 
-def _equal_values(old: Field, new: Field) -> float:
+def equal_values(old: Field, new: Field) -> float:
     """Return how many values two items have in common. A key that both state with other values counts a little."""
     before = {keys: leaf.value for keys, leaf in old.leaves()}
     after = {keys: leaf.value for keys, leaf in new.leaves()}

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.loading.values import Field, field_at
 from archlint.engine.comparing.matching.parts import NAMESPACES, TOPICS, Part, references_in, target_of
 from archlint.engine.comparing.matching.renames import pair_by_words
+from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.manifest.text.tree import value_at
 
 if TYPE_CHECKING:
@@ -19,6 +20,7 @@ if TYPE_CHECKING:
 Located = Mapping[Part, tuple["Version", "Path"]]
 _Key = Callable[["_Revision", Part], Hashable]
 _UNPAIRED = "?"
+_CALLING_KEYS = frozenset({"to", "any_of", "from", "on", "entry", "through"})
 
 
 class _Revision:
@@ -55,6 +57,19 @@ class _Revision:
     def users(self, part: Part) -> frozenset[Hashable]:
         """Return the parts that refer to this one, each with the key of its reference."""
         return frozenset(Counter((key, self._label(user)) for key, user in self._users.get(part, ())).items())
+
+    def section(self, part: Part) -> Hashable:
+        return TOPICS if part.broker else self.parts[part][1][0]
+
+    def callers(self, part: Part) -> set[tuple[str, Part]]:
+        """Return the paired parts that send work to this one or to its topics, or read them; each with its key.
+
+        If there is none, any other reference counts, such as `dead_letter`.
+        """
+        topics = (topic for key, topic in self._users.get(part, ()) if key == TOPICS)
+        uses = (use for used in (part, *topics) for use in self._users.get(used, ()))
+        paired = {(key, self.names(user)) for key, user in uses if key != TOPICS and user not in self.unpaired}
+        return {("to" if key == "any_of" else key, user) for key, user in paired if key in _CALLING_KEYS} or paired
 
     def entry(self, part: Part) -> Hashable:
         """Return the entry of a flow, and None for any other part."""
@@ -112,6 +127,7 @@ class Likeness:
         yield self._by_words()
         without_users = self._unique(lambda side, part: None if side.users(part) else "unused")
         yield {old: new for old, new in without_users.items() if self._use_the_same(old, new)}
+        yield self._successors()
 
     def _topics_of_paired_brokers(self) -> dict[Part, Part]:
         followed = {part: self._old.names(part) for part in self._old.unpaired if part.broker in self._pairs}
@@ -138,6 +154,20 @@ class Likeness:
             return False
         return (before <= after or after <= before) and self._are_similar(old, new)
 
+    def _successors(self) -> dict[Part, Part]:
+        """Return the components of any technology that take over all callers of a removed one in their section."""
+        added = {part: self._new.callers(part) for part in self._new.unpaired if part.namespace == COMPONENT}
+        candidates = [
+            (old, new)
+            for old in self._old.unpaired
+            if old.namespace == COMPONENT and (callers := self._old.callers(old))
+            for new in added
+            if self._old.section(old) == self._new.section(new) and callers <= added[new]
+        ]
+        # Queues of one worker have the same callers. They mostly keep their names on a new broker.
+        namesakes = [(old, new) for old, new in candidates if old.route[-1] == new.route[-1]]
+        return _unambiguous(namesakes) or _unambiguous(candidates)
+
     def _by_words(self) -> dict[Part, Part]:
         """Return the pairs within one system whose names share their words."""
         pairs: dict[Part, Part] = {}
@@ -150,6 +180,12 @@ class Likeness:
             new_kinds = {name: self._new.kind(part) for name, part in added.items()}
             pairs |= {removed[old]: added[new] for old, new in pair_by_words(old_kinds, new_kinds).items()}
         return pairs
+
+
+def _unambiguous(candidates: Sequence[tuple[Part, Part]]) -> dict[Part, Part]:
+    """Return the pairs whose parts are in no other pair."""
+    uses = Counter(part for candidate in candidates for part in candidate)
+    return {old: new for old, new in candidates if uses[old] == uses[new] == 1}
 
 
 def _by_key(side: _Revision, key: _Key) -> dict[Hashable, list[Part]]:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from archlint.engine.comparing.loading.values import Field, field_at
 from archlint.engine.comparing.matching.items import PairedItem, pair_items
-from archlint.engine.comparing.matching.parts import NAMESPACES, Part, part_at, parts_of, target_of
+from archlint.engine.comparing.matching.parts import NAMESPACES, Part, part_at, parts_of, references_in, target_of
 from archlint.engine.findings.fingerprint import COMPONENT, Route, replace_names
 from archlint.manifest.text.tree import value_at
 
@@ -75,6 +75,26 @@ class Pairing:
     @property
     def has_renames(self) -> bool:
         return bool(self._renamed or self.systems or self.renamed_others)
+
+    @cached_property
+    def may_move_work(self) -> bool:
+        """Return whether an edited manifest no longer has a part, or a reference of one. Most changes only add."""
+        for old, (version, path) in self.old_parts.items():
+            new = self.new_part(old)
+            if not version.is_written or self.is_unchanged(old, new):
+                continue
+            if new not in self.new_parts:
+                return True
+            new_version, new_path = self.new_parts[new]
+            before = references_in(value_at(version.merged, path), version)
+            after = references_in(value_at(new_version.merged, new_path), new_version)
+            if Counter((key, self.new_part(target)) for key, target in before) - Counter(after):
+                return True
+        return False
+
+    def is_stated(self, new: Part) -> bool:
+        """Return whether a changed manifest has a part of the newer revision, and no deployment file."""
+        return new in self.new_parts and _is_stated(new, self.new_parts)
 
     def renames_in(self, old_system: str) -> Iterator[tuple[Part, Part]]:
         """Yield each part of an older system that gets another name, with what it becomes."""

@@ -155,6 +155,12 @@ def _may_be_one_risk(finding: ReportedFinding, before: ReportedFinding) -> bool:
     return _is_single_instance(finding) and _is_shared_host(before)
 
 
+def is_same_outage(finding: ReportedFinding, before: ReportedFinding, pair: Pair) -> bool:
+    """Return whether both findings are about the loss of one provider. Each stands at one of its callers."""
+    is_same_check = _is_single_instance(finding) and finding.selector == before.selector
+    return is_same_check and bool(finding.lost) and finding.lost == tuple(map(pair.renamed, before.lost))
+
+
 def is_same_risk_of_host(finding: ReportedFinding, before: ReportedFinding, pair: Pair) -> bool:
     """Return whether a new and an old finding are about the same risk of the same host."""
     if not _may_be_one_risk(finding, before) or pair.old is None or pair.new is None:

@@ -1,0 +1,16 @@
+"""Looks up the safeguards that a technology has by itself, so that a manifest does not have to state them."""
+
+from __future__ import annotations
+
+from archlint.analysis.machines import machines_of
+from archlint.analysis.technology import behaves
+from archlint.knowledge.behaviours import BEHAVIOURS
+from archlint.knowledge.parsing import rows_of
+from archlint.system.elements import Component
+
+
+def safeguards_brought_by(component: Component) -> set[str]:
+    """Return the names of the safeguards, as knowledge/manifest_edits.tsv has them."""
+    facts = {f"machines:{machines_of(component)}", *(name for name in BEHAVIOURS if behaves(component, name))}
+    rows = rows_of("brought_safeguards.tsv")
+    return {name for signs, safeguards in rows if facts.intersection(signs.split()) for name in safeguards.split()}
