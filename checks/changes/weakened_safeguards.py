@@ -65,7 +65,8 @@ def safeguard_weakened(change: Revisions | EditedField) -> Iterator[FileFinding]
     seconds; a move to spot machines. It compares the evaluated values of all objects and resources, and those given to
     charts and modules that are not in the repository. A deleted line counts where its default is known. An edited line
     gets one warning, and none if another new warning names that edit. The fields of a manifest are judged in the same
-    way. A safeguard that it no longer states counts as `none`, or as one copy.
+    way. A safeguard that it no longer states counts as `none`, or as one copy, unless a new technology brings it. A
+    component or call that takes the place of another is compared with it.
 
     Why it matters: the deploy succeeds, and nothing looks different until the failure that the safeguard was for.
     Such an edit is often meant for another environment, or left over from a test.
@@ -78,8 +79,8 @@ def safeguard_weakened(change: Revisions | EditedField) -> Iterator[FileFinding]
     cloud keeps the old value of a deleted line until the resource is made again. Counts that an autoscaler
     overrules and disabled parts are not reported. CHG008 has scaling to 0, and limits that fall.
 
-    Sources: archlint/knowledge/safeguards.tsv has the keys, attribute_defaults.tsv the defaults, and
-    manifest_edits.tsv the fields of a manifest.
+    Sources: archlint/knowledge/safeguards.tsv has the keys, attribute_defaults.tsv the defaults, manifest_edits.tsv
+    the fields of a manifest, and brought_safeguards.tsv what a technology brings.
 
     Risky:
         archlint: 1

@@ -55,7 +55,7 @@ def component_unreachable(component: Component, analyses: Analyses) -> Iterator[
     Services are checked only if flows or clients show where requests arrive. Networks are not checked: calls often use
     them without naming them. A run without any service, job, client or flow is not checked. A replica that nothing
     reads does not count as a user of its primary. Among other teams' systems, an unused component is information: it
-    may be offered before its first user comes.
+    may be offered before its first user comes. With `--new-since`, it is listed and stops no change.
 
     Why it matters: if a call is missing from the manifest, all results about paths, load and failures are wrong for
     this component. If nothing uses it, it costs money for nothing.

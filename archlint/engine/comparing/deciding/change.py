@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from functools import cache
+from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.deciding.fixed_findings import Repairs
@@ -19,7 +19,7 @@ from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.files.discovery import shown_path
 from archlint.manifest.text.short_forms import long_form_at
 from archlint.manifest.text.tree import value_at
-from archlint.plugin import WARNING
+from archlint.plugin import WARNING, Trait
 from archlint.records import dataclass
 from archlint.version import BUILT_IN
 
@@ -81,6 +81,12 @@ class JudgedChange:
         self.adds_first_manifest = not had_manifests and request.allow_new_ignores
         self.in_other_parents: set[str] = set()
         """In a merge, the fingerprints of the findings that are not new for another parent."""
+
+    @cached_property
+    def newly_unused(self) -> set[tuple[str, str]]:
+        """Return the system and name of each component that nothing uses only in the newer revision."""
+        unused = (finding for finding in self.after.report.findings if Trait.UNUSED_COMPONENT in finding.traits)
+        return {(finding.system, finding.component) for finding in unused if not self.matching.existed_before(finding)}
 
     def find_edits(self, system: str, link: LinkWithOthers | None = None) -> Edits:
         """Return the edits of one system, in the changed files that a draft has read. `link` is for their trials."""

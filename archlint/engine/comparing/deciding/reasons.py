@@ -224,8 +224,14 @@ def _is_unchanged(address: Address | None, revisions: Revisions) -> bool:
 
 
 def _is_unused(finding: ReportedFinding, change: JudgedChange) -> bool:
-    """Return whether the finding only says that nothing uses a component. That adds no risk."""
-    return Trait.UNUSED_COMPONENT in finding.traits
+    """Return whether the finding says that nothing uses a component, or is on an unchanged one that nothing uses now.
+
+    The risks of an added component are new at once: its first use would find them old.
+    """
+    if Trait.UNUSED_COMPONENT in finding.traits:
+        return True
+    is_unused = (finding.system, finding.component) in change.newly_unused
+    return is_unused and not change.edits(finding.system).touches((COMPONENT, finding.component.partition("/")[0]))
 
 
 def _only_has_new_caller(finding: ReportedFinding, change: JudgedChange) -> bool:
@@ -282,7 +288,7 @@ REASONS = (
     Reason("its files were not read before", _was_unread),
     Reason("its value was not known before", _was_unknown),
     Reason("this alarm was missing before too", _follows_from_first_alarms),
-    # No risk at all. A part comes one commit before its first use, and goes one commit after its last.
+    # Nobody suffers from it. A part comes one commit before its first use, and goes one commit after its last.
     Reason("it is not used yet, or no longer", _is_unused),
     # Last, because these risks do grow. Both hold only for missing practices.
     Reason("it is unchanged, and only has a new user", _only_has_new_caller),

@@ -101,8 +101,9 @@ def differences_from(takeover: Takeover, pair: Pair) -> list[ChangedField]:
     """Return what a component or link states otherwise than the older one whose work it does, apart from links."""
     old, new = takeover.old, takeover.new
     whole = ChangedField(takeover.route, old, new, Spot(old.version, old.path), Spot(new.version, new.path))
+    keys = (takeover.only_keys or frozenset(old.inner | new.inner)) - LINKING_KEYS
     changes = _Walk(pair).compare_mappings(whole, old, new)
-    return [change for change in changes if change.route[len(takeover.route)] not in LINKING_KEYS]
+    return [change for change in changes if change.route[len(takeover.route)] in keys]
 
 
 def single_values(pair: Pair, changes: Iterable[ChangedField]) -> dict[Route, ChangedField]:

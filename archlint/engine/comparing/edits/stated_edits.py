@@ -143,12 +143,19 @@ class StatedEdits:
 
     @cached_property
     def takeovers(self) -> list[Takeover]:
-        """Return the components and links that do the work of other older ones."""
-        if not self.pairing.may_move_work:
-            return []
-        from archlint.engine.comparing.matching.takeovers import Takeovers
+        """Return the components and links that do the work of other older ones, or may do it."""
+        pairing = self.pairing
+        takeovers: list[Takeover] = []
+        if pairing.may_move_work:
+            from archlint.engine.comparing.matching.takeovers import Takeovers
 
-        return list(Takeovers(self.pairing).all())
+            takeovers += Takeovers(pairing).all()
+        services = (part for part, (_, path) in pairing.new_parts.items() if path[0] == "services")
+        if any(pairing.is_stated(part) and part not in pairing.former for part in services):
+            from archlint.engine.comparing.edits.peers import additions_unlike_peers
+
+            takeovers += additions_unlike_peers(pairing)
+        return takeovers
 
     def _judge_edits(self, pair: Pair) -> list[JudgedEdit]:
         changes = differences(pair)

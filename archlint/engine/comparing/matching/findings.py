@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Mapping
+from collections.abc import Callable, Hashable
 from functools import cache, cached_property, partial
+from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.comparing.matching.pairing import Pairing
@@ -22,6 +23,9 @@ from archlint.engine.comparing.matching.systems import Pair
 from archlint.engine.findings.fingerprint import replace_names, route_steps
 from archlint.engine.findings.results import ReportedFinding
 from archlint.records import replace
+
+if TYPE_CHECKING:
+    from archlint.engine.comparing.matching.takeovers import Place
 
 _Risks = list[tuple[Risk, ReportedFinding]]
 _IDENTITIES: tuple[Callable[[Risk], Hashable], ...] = (
@@ -55,7 +59,6 @@ class Matching:
         old_risks = [(risk_of(finding, self.pair_of(finding)), finding) for finding in older]
         self._unmatched = {id(finding): (risk, finding) for risk, finding in old_risks}
         self._moved: set[int] = set()
-        self._replaced: Mapping[Part, Part] = {}
         self._predecessors: dict[str, list[ReportedFinding]] = {}
         newer = [(risk_of(finding), finding) for finding in after.report.with_subsumed]
         for identity in _IDENTITIES:
@@ -104,20 +107,27 @@ class Matching:
         from archlint.engine.comparing.matching.takeovers import Takeovers
 
         takeovers = Takeovers(self.pairing)
-        self._replaced = takeovers.replaced
         masks = dict.fromkeys(takeovers.names, "*")
 
-        def identity(risk: Risk) -> Hashable:
-            return risk.system, risk.rule, risk.thing, replace_names(self._without_changed_names(risk).key, masks)
+        def identity(risk: Risk, place: Place) -> Hashable:
+            return place, risk.rule, replace_names(self._without_changed_names(risk).key, masks)
 
         by_identity: dict[Hashable, list[ReportedFinding]] = {}
+        for risk, finding in newer:
+            by_identity.setdefault(identity(risk, (risk.system, risk.thing)), []).append(finding)
+        inherited: dict[str, tuple[ReportedFinding, list[ReportedFinding]]] = {}
         for risk, before in older:
-            system, thing = takeovers.moved(risk.system, risk.thing)
-            if (system, thing) != (risk.system, risk.thing):
-                by_identity.setdefault(identity(replace(risk, system=system, thing=thing)), []).append(before)
-        for risk, finding in newer if by_identity else ():
-            if predecessors := by_identity.get(identity(risk)):
-                self._inherit(finding, predecessors)
+            place = takeovers.successor_of(risk.system, risk.thing)
+            findings = by_identity.get(identity(risk, place), []) if place else []
+            if not findings and self.is_gone(before):
+                # A risk goes with a part of the work only if it stays one risk.
+                places = takeovers.heirs_of(risk.system, risk.thing)
+                findings = [finding for place in places for finding in by_identity.get(identity(risk, place), ())]
+                findings = findings if len(findings) == 1 else []
+            for finding in findings:
+                inherited.setdefault(finding.fingerprint, (finding, []))[1].append(before)
+        for finding, predecessors in inherited.values():
+            self._inherit(finding, predecessors)
 
     def _inherit(self, finding: ReportedFinding, predecessors: list[ReportedFinding]) -> None:
         """Match a finding with an old one of what it replaces. Its own match stays if only that was as bad."""
@@ -135,27 +145,24 @@ class Matching:
         before = self.old.get(finding.fingerprint)
         if before is None or is_worse_for_gate(finding, before):
             return False
-        return not self._is_for_further_flow(finding, self._predecessors.get(finding.fingerprint, [before]))
+        return not self._is_for_further_flow(finding, before)
 
-    def _is_for_further_flow(self, finding: ReportedFinding, older: list[ReportedFinding]) -> bool:
-        """Return whether a successor has a finding of what it replaces, but for a flow that did not have it."""
-        if not finding.harm or all(before.component == finding.component for before in older):
+    def _is_for_further_flow(self, finding: ReportedFinding, before: ReportedFinding) -> bool:
+        """Return whether a successor has a finding of what it replaces, and a flow that did not reach that."""
+        older = self._predecessors.get(finding.fingerprint, [before])
+        if not finding.harm or all(old.component == finding.component for old in older):
             return False
-        part = part_at(finding.system, route_steps(finding.path))
-        if part is None or (part in self.pairing.new_parts and not self.pairing.is_stated(part)):
+        # The risk of a link or a zone is the same for each component that has it.
+        thing = risk_of(finding).thing
+        part = part_at(finding.system, thing)
+        if part is None or part.route != thing:
             return False
-        old_parts = [Part(before.system, part.namespace, before.component) for before in older]
-        # A link that moves between two components that stay, and a finding that only stands elsewhere, replace nothing.
-        if not any(self._gives_way(old, part) for old in old_parts):
+        is_inherited = finding.fingerprint in self._predecessors
+        if not is_inherited and not (self.pairing.is_stated(part) and self.pairing.has_renames):
             return False
         from archlint.engine.comparing.matching.reach import has_further_flow
 
-        return has_further_flow(part, old_parts, self.pairing)
-
-    def _gives_way(self, old: Part, new: Part) -> bool:
-        """Return whether an older component has another name now, or is replaced by the newer."""
-        now = self.pairing.new_part(old)
-        return self._replaced.get(now, now) == new
+        return has_further_flow(part, [Part(old.system, part.namespace, old.component) for old in older], self.pairing)
 
     def is_gone(self, old: ReportedFinding) -> bool:
         """Return whether an old finding has no match in the newer revision."""

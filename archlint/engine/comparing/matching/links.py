@@ -26,6 +26,10 @@ class Link:
     route: Route
     field: Field
 
+    @property
+    def system(self) -> str:
+        return self.holder.system
+
     def has_access_of(self, other: Link) -> bool:
         """Return whether both links may do the same: it is not stated that one reads and the other writes."""
         accesses = {link.field.inner["access"].value for link in (self, other) if "access" in link.field.inner}
@@ -58,15 +62,21 @@ class Links:
                 item_route = (*route, key, item.step)
                 if item.old and _is_stated(item.old):
                     targets = tuple(map(self._pairing.new_part, _targets(item.old)))
-                    self.old.append(Link(holder, key, targets, item_route, item.old))
-                    self.lost += self.old[-1:] if item.new is None else ()
+                    link = Link(holder, key, targets, item_route, item.old)
+                    self.old.append(link)
+                    if item.new is None:
+                        self.lost.append(link)
                 if item.new and _is_stated(item.new):
-                    self.new.append(Link(holder, key, tuple(_targets(item.new)), item_route, item.new))
-                    self.gained += self.new[-1:] if item.old is None else ()
+                    link = Link(holder, key, tuple(_targets(item.new)), item_route, item.new)
+                    self.new.append(link)
+                    if item.old is None:
+                        self.gained.append(link)
         old_operations = _inner(old, "operations")
         operations = _inner(new, "operations")
         for name in dict.fromkeys(name for side in (old_operations, operations) if side for name in side.inner):
-            self._add_links(holder, (*route, "operations", name), _inner(old_operations, name), _inner(operations, name))
+            self._add_links(
+                holder, (*route, "operations", name), _inner(old_operations, name), _inner(operations, name)
+            )
 
 
 def _inner(mapping: Field | None, key: str) -> Field | None:

@@ -19,6 +19,8 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.loading.values import Field
     from archlint.engine.comparing.matching.pairing import Pairing
 
+Place = tuple[str, Route]
+"""A system, and a route in it."""
 _ROLES = {"datastores": "data", "caches": "data", "brokers": "messages", "networks": "traffic"}
 """A link moves only between targets of one role. Services, jobs, externals and unknown parts share the rest."""
 
@@ -28,6 +30,7 @@ class Takeover:
     """A component or link that does work of an older one. `route` is that of the newer, in `system`.
 
     `is_successor` means that it takes the place of the older. Else it has only a part of the work, or may have it.
+    With `only_keys`, no other fields are compared.
     """
 
     system: str
@@ -35,6 +38,7 @@ class Takeover:
     old: Field
     new: Field
     is_successor: bool
+    only_keys: frozenset[str] | None = None
 
 
 class Takeovers:
@@ -44,14 +48,17 @@ class Takeovers:
         self._pairing = pairing
         self._links = Links(pairing)
         self._old_parts = {pairing.new_part(old): old for old in pairing.old_parts}
-        self.moved_links: dict[Link, Link] = {}
+        self._moved_links: dict[Link, Link] = {}
         """The newer link that each lost link is now."""
         self._takers: dict[Part, list[Part]] = {}
         """The components that get work of each older component."""
         self._follow_entries()
+        # The surest sign first. Each step has only the links that those before it have left.
         self._follow_links(self._has_other_holder)
+        self._follow_links(self._is_behind_new_service)
         self._follow_links(self._has_other_target)
         self._follow_links(self._has_other_ends)
+        self._follow_links(self._goes_to_provider)
         self._follow_new_stores()
         self._follow_dropped_stores()
 
@@ -61,22 +68,29 @@ class Takeovers:
             yield from filter(None, (self._of_component(old, taker) for taker in takers))
         for link in self._links.new:
             for old_link in self._models_of(link):
-                is_same = self.moved_links.get(old_link) == link
-                yield Takeover(link.holder.system, link.route, old_link.field, link.field, is_same)
+                is_same = self._moved_links.get(old_link) == link
+                yield Takeover(link.system, link.route, old_link.field, link.field, is_same)
 
-    def moved(self, system: str, route: Route) -> tuple[str, Route]:
-        """Return where the subject of a route is once its link has moved, or its component is replaced."""
-        for old, link in self.moved_links.items():
-            if old.holder.system == system and route[: len(old.route)] == old.route:
-                return link.holder.system, (*link.route, *route[len(old.route) :])
+    def successor_of(self, system: str, route: Route) -> Place | None:
+        """Return where the subject of a route is now, if its link has moved or its component is replaced."""
+        if old := self._moved_link_at(system, route):
+            return _place_in(self._moved_links[old], old, route)
         part = part_at(system, route)
-        if part is None or part not in self.replaced:
-            return system, route
-        successor = self.replaced[part]
-        return successor.system, (*successor.route, *route[len(part.route) :])
+        return _place_in(self._replaced[part], part, route) if part and part in self._replaced else None
+
+    def heirs_of(self, system: str, route: Route) -> list[Place]:
+        """Return where else the subject of a route may be: in what has a part of its work, or leads to it now."""
+        if old := self._moved_link_at(system, route):
+            return [_place_in(hop, old, route) for hop in self._links.gained if self._leads_to(hop, old)]
+        part = part_at(system, route)
+        return [_place_in(taker, part, route) for taker in self._takers.get(part, ())] if part else []
+
+    def _moved_link_at(self, system: str, route: Route) -> Link | None:
+        links = (link for link in self._moved_links if link.system == system)
+        return next((link for link in links if route[: len(link.route)] == link.route), None)
 
     @cached_property
-    def replaced(self) -> dict[Part, Part]:
+    def _replaced(self) -> dict[Part, Part]:
         """Return the component that has all the work of each older one which is removed, or has lost all callers."""
         left = {target for link in self._links.lost for target in link.targets}
         left -= {target for link in self._links.new for target in link.targets}
@@ -103,11 +117,11 @@ class Takeovers:
 
     def _follow_links(self, may_be_same: Callable[[Link, Link], bool]) -> None:
         """Pair the lost links with the gained links that may be the same, and note who takes over from whom."""
-        gained = [link for link in self._links.gained if link not in self.moved_links.values()]
+        gained = [link for link in self._links.gained if link not in self._moved_links.values()]
         candidates = {
             old: [link for link in gained if link.key == old.key and may_be_same(old, link)]
             for old in self._links.lost
-            if old not in self.moved_links
+            if old not in self._moved_links
         }
         nearest = {old: link for old, links in candidates.items() if (link := _nearest(old, links))}
         for old, links in candidates.items():
@@ -118,16 +132,29 @@ class Takeovers:
         for old, link in nearest.items():
             rivals = [other for other in nearest if nearest[other] == link]
             if old.targets == link.targets or old == _nearest(link, rivals):
-                self.moved_links[old] = link
+                self._moved_links[old] = link
 
     def _has_other_holder(self, old: Link, new: Link) -> bool:
         return old.targets == new.targets and old.has_access_of(new)
+
+    def _is_behind_new_service(self, old: Link, new: Link) -> bool:
+        """Return whether the older holder now calls a new service, which has a new store or provider in its place."""
+        sections = {self._section(link.targets[0]) for link in (old, new)}
+        if len(sections) > 1 or "services" in sections or not old.has_access_of(new):
+            return False
+        hops = (link for link in self._links.gained if link.holder == old.holder and new.holder in link.targets)
+        return self._is_added(new.holder) and self._is_added(new.targets[0]) and any(hops)
 
     def _has_other_target(self, old: Link, new: Link) -> bool:
         return old.holder == new.holder and self._has_same_role(old, new)
 
     def _has_other_ends(self, old: Link, new: Link) -> bool:
         return new.holder in self._takers.get(old.holder, ()) and self._has_same_role(old, new)
+
+    def _goes_to_provider(self, old: Link, new: Link) -> bool:
+        """Return whether a provider, or another system, may now do what a store did."""
+        is_outside = self._section(new.targets[0]) in ("externals", "")
+        return is_outside and old.holder == new.holder and old.has_access_of(new)
 
     def _has_same_role(self, old: Link, new: Link) -> bool:
         roles = (_ROLES.get(self._section(link.targets[0]), "") for link in (old, new))
@@ -136,7 +163,7 @@ class Takeovers:
 
     def _follow_new_stores(self) -> None:
         """Follow the work of a split service to new targets, while the rest of the service keeps the old ones."""
-        unexplained = (link for link in self._links.gained if link not in self.moved_links.values())
+        unexplained = (link for link in self._links.gained if link not in self._moved_links.values())
         for link in [link for link in unexplained if self._is_added(link.targets[0])]:
             for old in self._links.old:
                 if old.key == link.key and self._has_other_ends(old, link):
@@ -153,8 +180,9 @@ class Takeovers:
 
     def _add_takers(self, old: Link, new: Link) -> None:
         self._add_taker(old.holder, new.holder)
-        for target in set(old.targets).difference(new.targets) and old.targets:
-            self._add_taker(target, new.targets[0])
+        for target in old.targets:
+            if target not in new.targets:
+                self._add_taker(target, new.targets[0])
 
     def _add_taker(self, old: Part, new: Part) -> None:
         if old != new and new not in self._takers.setdefault(old, []):
@@ -171,19 +199,19 @@ class Takeovers:
         if before.path[0] != after.path[0] or any(field.version.is_drafted(field.path) for field in (before, after)):
             return None
         # What only gains a link of a component that stays, is what it was.
-        if not self._is_added(taker) and old not in self.replaced and not self._is_used_first(taker):
+        if not self._is_added(taker) and old not in self._replaced and not self._is_used_first(taker):
             return None
-        is_successor = old in self.replaced and self._is_removed(old) and self._is_added(taker)
+        is_successor = old in self._replaced and self._is_removed(old) and self._is_added(taker)
         return Takeover(taker.system, taker.route, before, after, is_successor)
 
     def _models_of(self, link: Link) -> Iterator[Link]:
         """Yield the older links whose work this link does, or may do."""
-        if same := [old for old, new in self.moved_links.items() if new == link]:
+        if same := [old for old, new in self._moved_links.items() if new == link]:
             yield from same
             return
         is_gained = link in self._links.gained
         for old in self._links.old if is_gained else self._links.lost:
-            if old.key != link.key or not (is_gained or old not in self.moved_links):
+            if old.key != link.key or not (is_gained or old not in self._moved_links):
                 continue
             has_holder = link.holder in (old.holder, *self._takers.get(old.holder, ()))
             has_target = link.targets[0] in (*old.targets, *self._takers.get(old.targets[0], ()))
@@ -195,7 +223,7 @@ class Takeovers:
 
     def _leads_to(self, hop: Link, old: Link) -> bool:
         """Return whether a new link leads from the holder of a moved link to its new holder."""
-        moved = self.moved_links.get(old)
+        moved = self._moved_links.get(old)
         return moved is not None and hop.holder == old.holder and moved.holder in hop.targets
 
     def _section(self, part: Part) -> str:
@@ -214,6 +242,11 @@ class Takeovers:
     def _is_used_first(self, part: Part) -> bool:
         """Return whether no link had the component at either end before."""
         return not any(part in (link.holder, *link.targets) for link in self._links.old)
+
+
+def _place_in(new: Link | Part, old: Link | Part, route: Route) -> Place:
+    """Return the place in `new` that a route has in `old`."""
+    return new.system, (*new.route, *route[len(old.route) :])
 
 
 def _nearest(link: Link, others: Iterable[Link]) -> Link | None:

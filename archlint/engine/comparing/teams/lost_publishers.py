@@ -38,7 +38,9 @@ def lost_publishers(comparison: Comparison, joined: JoinedSystems) -> Iterator[R
             others = (consume for consume in topic.consumers if consume.system.name != pair.name)
             if consumes := [consume for consume in others if not _has_moved(consume, added)]:
                 names = listed(list(dict.fromkeys(map(_with_owner, consumes))), most=_MAX_NAMED)
-                yield from findings_at_link(comparison, pair, publishes[old_topic], UNPUBLISHED, full_name(topic), names)
+                yield from findings_at_link(
+                    comparison, pair, publishes[old_topic], UNPUBLISHED, full_name(topic), names
+                )
 
 
 def _may_end_a_publish(route: Route) -> bool:

@@ -98,7 +98,7 @@ WEAKENINGS = {
 def test_a_weakened_or_deleted_safeguard_stops_the_change_once(gate, name):
     old, new, path = WEAKENINGS[name]
     change((old, new))
-    (finding,) = (finding for finding in gate() if finding["code"] != "MAN010")  # a topic that nothing uses now
+    (finding,) = gate()
     assert (finding["code"], finding["path"]) == ("CHG007", path)
     assert [listed["effect"] for listed in gate.report["since"]["edits"] if listed["path"] == path] == ["weakened"]
 

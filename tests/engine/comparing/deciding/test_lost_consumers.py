@@ -1,0 +1,78 @@
+"""Messages that were handled must still be handled, or no longer be sent."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.engine.comparing import test_gate
+from tests.engine.comparing.test_gate import commit, edit
+from tests.engine.teams import teams
+
+gate, repository, company = test_gate.gate, test_gate.repository, teams.company
+pytestmark = pytest.mark.tier("ci")
+
+FILE = "archlint.yaml"
+PUBLISH = ", publishes: [{to: queues/parcels, via: outbox}]"
+CONSUME = ", consumes: [{from: queues/parcels, dedupe: natural}]"
+WORKER = f"  packer: {{replicas: 2{CONSUME}}}\n"
+SHOP = f"""\
+archlint: 1
+system: {{name: shop}}
+flows:
+  order: {{entry: web, peak: 10/s}}
+services:
+  web: {{replicas: 3{PUBLISH}}}
+{WORKER}\
+brokers:
+  queues: {{technology: sqs, topics: {{parcels: {{}}, spare: {{}}}}}}
+"""
+LOADED = SHOP.replace(PUBLISH, "").replace("parcels: {}", "parcels: {load: 5/s}")
+FANNED_OUT = SHOP.replace("to: queues/parcels", "to: news/orders").replace(
+    ", spare: {}}", "}, depends_on: [news/orders]"
+)
+FANNED_OUT += "  news: {technology: sns, topics: {orders: {}}}\n"
+CHANGES = {
+    "the worker goes": (SHOP, [(WORKER, "")], ["queues/parcels"]),
+    "its consume goes": (SHOP, [(CONSUME, "")], ["queues/parcels"]),
+    "it is scaled to 0": (SHOP, [("replicas: 2", "replicas: 0")], ["queues/parcels"]),
+    "the topic is renamed too": (SHOP, [(WORKER, ""), ("parcels", "boxes")], ["queues/boxes"]),
+    "only the consumer moves": (SHOP, [("from: queues/parcels", "from: queues/spare")], ["queues/parcels"]),
+    "only the publisher moves": (SHOP, [("to: queues/parcels", "to: queues/spare")], ["queues/spare"]),
+    "a load fills it": (LOADED, [(WORKER, "")], ["queues/parcels"]),
+    "a subscription fills it": (FANNED_OUT, [(WORKER, "")], ["queues/parcels"]),
+    "the publisher stops too": (SHOP, [(WORKER, ""), (PUBLISH, "")], []),
+    "both move": (SHOP, [("queues/parcels", "queues/spare")], []),
+    "another worker takes over": (SHOP, [("packer", "robot"), ("replicas: 2", "technology: lambda")], []),
+    "another worker stays": (SHOP.replace(WORKER, WORKER + WORKER.replace("packer", "robot")), [(WORKER, "")], []),
+    "it never had one": (SHOP.replace(WORKER, ""), [(", spare: {}", "")], []),
+    "a second publish comes first": (SHOP, [("outbox}", "outbox}, {to: queues/spare, via: outbox}")], []),
+}
+
+
+@pytest.mark.parametrize("name", CHANGES)
+def test_a_filled_topic_keeps_a_consumer(gate, name):
+    before, edits, topics = CHANGES[name]
+    commit({FILE: before})
+    for old, new in edits:
+        edit(FILE, old, new)
+    assert [(finding["code"], finding["message"].split()[0]) for finding in gate()] == [("CHG009", t) for t in topics]
+
+
+def test_the_stop_can_be_accepted_as_its_fix_says(gate):
+    commit({FILE: SHOP})
+    edit(FILE, WORKER, "")
+    (finding,) = gate("--allow-new-ignores")
+    comment = finding["remedy"].split("`")[-2].replace("REASON", "a partner reads the queue now")
+    edit(FILE, "brokers:", f"{comment}\nbrokers:")
+    assert gate("--allow-new-ignores") == []
+
+
+@pytest.mark.parametrize("has_other_consumer", [False, True])
+def test_the_publishers_and_consumers_of_other_teams_count(company, has_other_consumer):
+    stock = teams.STOCK.replace("    latency:", "    consumes: [billing/bus/orders]\n    latency:")
+    company.set_up(files={"stock/archlint.yaml": stock} if has_other_consumer else {})
+    company.edit("billing/archlint.yaml", "    consumes: [{from: bus/orders}]\n", "")
+    messages = [finding["message"] for finding in company.gate("billing")]
+    assert [message.partition(",")[0] for message in messages] == (
+        [] if has_other_consumer else ["bus/orders is still written by shop/web"]
+    )
