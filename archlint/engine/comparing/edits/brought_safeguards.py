@@ -6,11 +6,16 @@ from archlint.analysis.machines import machines_of
 from archlint.analysis.technology import behaves
 from archlint.knowledge.behaviours import BEHAVIOURS
 from archlint.knowledge.parsing import rows_of
-from archlint.system.elements import Component
+from archlint.system.elements import Component, stated
 
 
 def safeguards_brought_by(component: Component) -> set[str]:
     """Return the names of the safeguards, as knowledge/manifest_edits.tsv has them."""
     facts = {f"machines:{machines_of(component)}", *(name for name in BEHAVIOURS if behaves(component, name))}
-    rows = rows_of("brought_safeguards.tsv")
-    return {name for signs, safeguards in rows if facts.intersection(signs.split()) for name in safeguards.split()}
+    if stated(component.spec, "backed_by") is not None:
+        facts.add("backed_by")
+    brought: set[str] = set()
+    for conditions, safeguards in rows_of("brought_safeguards.tsv"):
+        if any(facts.issuperset(condition.split("+")) for condition in conditions.split()):
+            brought.update(safeguards.split())
+    return brought

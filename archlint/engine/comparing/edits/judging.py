@@ -28,6 +28,17 @@ def is_measurement(change: ChangedField) -> bool:
     return effect is None or effect.kind != "eased" or effect.name in MEASURABLE
 
 
+def is_brought_by_technology(change: ChangedField) -> bool:
+    """Return whether a deleted field is a safeguard that the component's new technology has by itself."""
+    if change.new is not None or (component := _with_other_technology(change)) is None:
+        return False
+    # Imported here: few changes replace a technology, and the hook must start fast.
+    from archlint.engine.comparing.edits.brought_safeguards import safeguards_brought_by
+
+    effect = effect_of(change)
+    return effect is not None and effect.name in safeguards_brought_by(component)
+
+
 def _is_newly_doubted(change: ChangedField) -> bool:
     """Return whether a value that was a fact becomes an estimate or a default, or one that nearly all keep."""
     if change.old is None or change.new is None or (new := change.new.origin) is None:
@@ -65,12 +76,8 @@ class ChangeJudge:
 
     def _is_given_otherwise(self, change: ChangedField, effect: Effect) -> bool:
         """Return whether another field now gives a safeguard that goes, or a new technology."""
-        if change.new is None and effect.name and (component := _with_other_technology(change)):
-            # Imported here: few changes replace a technology, and the hook must start fast.
-            from archlint.engine.comparing.edits.brought_safeguards import safeguards_brought_by
-
-            if effect.name in safeguards_brought_by(component):
-                return True
+        if is_brought_by_technology(change):
+            return True
         if change.new is None and _is_stated_by_settings(change):
             return True
         if change.new is not None and change.new.data != "none":

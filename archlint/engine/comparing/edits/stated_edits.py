@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.edits.effects import Effect
 from archlint.engine.comparing.edits.fields import ChangedField, differences, differences_from, rollback_of
-from archlint.engine.comparing.edits.judging import ChangeJudge, is_measurement
+from archlint.engine.comparing.edits.judging import ChangeJudge, is_brought_by_technology, is_measurement
 from archlint.engine.comparing.edits.owners import Owner, label_of, owner_of
 from archlint.engine.comparing.loading.rewriting import Rewrite, Spot
 from archlint.engine.comparing.loading.values import Field
@@ -101,8 +101,9 @@ class StatedEdits:
 
     @cached_property
     def deleted_or_eased(self) -> list[JudgedEdit]:
-        """Return the stated edits that a trial puts back: deleted and eased values, but no retired work."""
-        return [edit for edit in self.stated if edit.deletes_or_eases and not self._is_retired(edit)]
+        """Return the deleted and eased values that a trial puts back: no retired work, nor what a technology brings."""
+        edits = (edit for edit in self.stated if edit.deletes_or_eases)
+        return [edit for edit in edits if not (self._is_retired(edit) or is_brought_by_technology(edit.change))]
 
     @property
     def may_end_a_consume(self) -> bool:

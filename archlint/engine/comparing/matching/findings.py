@@ -157,12 +157,13 @@ class Matching:
         part = part_at(finding.system, thing)
         if part is None or part.route != thing:
             return False
-        is_inherited = finding.fingerprint in self._predecessors
-        if not is_inherited and not (self.pairing.is_stated(part) and self.pairing.has_renames):
+        old_parts = [Part(old.system, part.namespace, old.component) for old in older]
+        is_renamed = self.pairing.is_stated(part) and self.pairing.former.get(part) in old_parts
+        if not is_renamed and finding.fingerprint not in self._predecessors:
             return False
         from archlint.engine.comparing.matching.reach import has_further_flow
 
-        return has_further_flow(part, [Part(old.system, part.namespace, old.component) for old in older], self.pairing)
+        return has_further_flow(part, old_parts, self.pairing)
 
     def is_gone(self, old: ReportedFinding) -> bool:
         """Return whether an old finding has no match in the newer revision."""

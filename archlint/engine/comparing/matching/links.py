@@ -30,6 +30,11 @@ class Link:
     def system(self) -> str:
         return self.holder.system
 
+    @property
+    def target(self) -> Part:
+        """Return the target, or the first of its alternatives."""
+        return self.targets[0]
+
     def has_access_of(self, other: Link) -> bool:
         """Return whether both links may do the same: it is not stated that one reads and the other writes."""
         accesses = {link.field.inner["access"].value for link in (self, other) if "access" in link.field.inner}
@@ -49,7 +54,7 @@ class Links:
         self.lost: list[Link] = []
         self.gained: list[Link] = []
         old_parts = {pairing.new_part(old): old for old in pairing.old_parts}
-        for part in old_parts | pairing.new_parts:
+        for part in dict.fromkeys((*old_parts, *pairing.new_parts)):
             if part.namespace == COMPONENT:
                 old = pairing.old_field(old_parts[part]) if part in old_parts else None
                 new = pairing.new_field(part) if part in pairing.new_parts else None
@@ -84,7 +89,8 @@ def _inner(mapping: Field | None, key: str) -> Field | None:
 
 
 def _is_stated(link: Field) -> bool:
-    return not link.version.is_drafted(link.path)
+    """Return whether a manifest states the link, with a target. An invalid manifest may have none."""
+    return bool(targets_of_link(link.data)) and not link.version.is_drafted(link.path)
 
 
 def _targets(link: Field) -> Iterator[Part]:

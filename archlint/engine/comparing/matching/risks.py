@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.accepted import Accepted
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
+from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.text.tree import value_at
 from archlint.plugin import Trait
 from archlint.records import dataclass
@@ -157,8 +158,10 @@ def _may_be_one_risk(finding: ReportedFinding, before: ReportedFinding) -> bool:
 
 def is_same_outage(finding: ReportedFinding, before: ReportedFinding, pair: Pair) -> bool:
     """Return whether both findings are about the loss of one provider. Each stands at one of its callers."""
-    is_same_check = _is_single_instance(finding) and finding.selector == before.selector
-    return is_same_check and bool(finding.lost) and finding.lost == tuple(map(pair.renamed, before.lost))
+    if not _is_single_instance(finding) or finding.selector != before.selector or not finding.lost:
+        return False
+    is_at_caller = not set(route_steps(finding.path)[2:]).isdisjoint(EDGE_KEYS)
+    return is_at_caller and finding.lost == tuple(map(pair.renamed, before.lost))
 
 
 def is_same_risk_of_host(finding: ReportedFinding, before: ReportedFinding, pair: Pair) -> bool:

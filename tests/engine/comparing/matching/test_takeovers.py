@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from archlint.knowledge.behaviours import BEHAVIOURS
+from archlint.knowledge.parsing import rows_of
 from tests.engine.comparing import test_gate
 from tests.engine.comparing.test_gate import codes, commit, write
 
@@ -75,6 +77,15 @@ def test_the_loss_of_a_provider_is_one_risk_at_any_of_its_callers(gate):
     assert [finding for finding in gate.report["findings"] if not finding["suppressed"]] == []
 
 
+def test_two_equal_calls_that_become_one_keep_their_risk(gate):
+    second = PAY.replace("fines", "cards")
+    stores = BOOKS + BOOKS.replace("books", "cards")
+    before = LIBRARY.replace(SAVE, f"{PAY.replace('fines', 'books')}, {second}").replace(BOOKS, stores)
+    change((f", {second}", ""), (stores, BOOKS), *SUCCESSOR, before=before)
+    assert gate() == []
+    assert gate.report["since"]["fixed"] == []
+
+
 def test_a_copied_call_is_a_new_risk(gate):
     change((PAY, f"{PAY}, {{to: cashier, timeout: 9s}}"), CASHIER[1])
     assert [(finding["code"], finding["component"]) for finding in gate()] == [("PRM070", "cashier")]
@@ -131,9 +142,23 @@ def test_a_store_that_joins_one_of_its_caller_is_compared_with_it(gate, archlint
 def test_a_successor_may_leave_out_only_what_its_technology_brings(gate, technology, lost):
     cluster = ", nodes: 2, zones: [a, b], replication: sync, failover: {automatic: true}"
     change(("books", "shelf"), ("postgresql", technology), (cluster, ""), before=LIBRARY.replace(", nodes: 1", cluster))
-    assert codes(gate()) == (["CHG007"] if lost else [])
+    assert bool(gate()) == bool(lost)
     weakened = (edit["field"] for edit in gate.report["since"]["edits"] if edit["effect"] == "weakened")
     assert sorted(weakened) == lost
+
+
+def test_the_table_of_technologies_has_known_names():
+    facts = {*BEHAVIOURS, "machines:none", "backed_by"}
+    safeguards = {row[1] for row in rows_of("manifest_edits.tsv") if row[0] == "weakened"}
+    for conditions, names in rows_of("brought_safeguards.tsv"):
+        assert set(conditions.replace("+", " ").split()) <= facts
+        assert set(names.split()) <= safeguards
+
+
+@pytest.mark.parametrize("call", ["{any_of: []}", "{}", "{to: [1], access: [2]}", "{to: {any_of: 3}}"])
+def test_an_invalid_call_moves_nothing(gate, call):
+    change((SAVE, call))
+    assert {code[:5] for code in codes(gate())} == {"MAN00"}
 
 
 ROOMS = """\

@@ -120,6 +120,9 @@ MIGRATIONS = {
         [("pages", "hot"), ("redis, nodes: 2", "elasticache, nodes: 2")],
         ((" nodes: 2, replication: async,", "nodes"),),
     ),
+    "a cache without copies": Migration(
+        [("pages", "hot"), ("redis, nodes: 2, replication: async", "memcached, nodes: 4")], ((" nodes: 4,", "nodes"),)
+    ),
     "SQS": Migration(
         [*ON_BUS, (RABBIT, "technology: sqs"), WITHOUT_COPIES, (" acks: all,", "")], (NO_DEAD_LETTERS, NO_OUTBOX)
     ),
