@@ -16,6 +16,6 @@ def safeguards_brought_by(component: Component) -> set[str]:
         facts.add("backed_by")
     brought: set[str] = set()
     for conditions, safeguards in rows_of("brought_safeguards.tsv"):
-        if any(facts.issuperset(condition.split("+")) for condition in conditions.split()):
+        if not facts.isdisjoint(conditions.split()):
             brought.update(safeguards.split())
     return brought

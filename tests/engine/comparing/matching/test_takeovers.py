@@ -83,7 +83,7 @@ def test_two_equal_calls_that_become_one_keep_their_risk(gate):
     before = LIBRARY.replace(SAVE, f"{PAY.replace('fines', 'books')}, {second}").replace(BOOKS, stores)
     change((f", {second}", ""), (stores, BOOKS), *SUCCESSOR, before=before)
     assert gate() == []
-    assert gate.report["since"]["fixed"] == []
+    assert codes(gate.report["since"]["fixed"]) == ["PRM190"]  # it no longer writes to two stores
 
 
 def test_a_copied_call_is_a_new_risk(gate):
@@ -151,7 +151,7 @@ def test_the_table_of_technologies_has_known_names():
     facts = {*BEHAVIOURS, "machines:none", "backed_by"}
     safeguards = {row[1] for row in rows_of("manifest_edits.tsv") if row[0] == "weakened"}
     for conditions, names in rows_of("brought_safeguards.tsv"):
-        assert set(conditions.replace("+", " ").split()) <= facts
+        assert set(conditions.split()) <= facts
         assert set(names.split()) <= safeguards
 
 
