@@ -78,8 +78,8 @@ def no_circuit_breaker(call: Call, analyses: Analyses) -> Iterator[Finding]:
     the second case, if it runs.) Of other calls that a request needs, `circuit_breaker: none` is information. The check
     reports nothing where something else limits the harm: a bulkhead or a pool with an `acquire_timeout` that leaves
     half of the slots free, a bulkhead with a timeout of one second or less, outlier ejection, an adaptive limit, or a
-    queue in which the work waits. A datastore that every request needs is information: they fail either way. So is an
-    external service behind a `timeout`, unless the waits hold all slots, the caller is critical, or a flow
+    queue in which the work waits. A datastore or service that every request needs is information: they fail either way.
+    So is an external service behind a `timeout`, unless the waits hold all slots, the caller is critical, or a flow
     promises 99.99% or more.
 
     Why it matters: without a breaker, each request finds out on its own that a provider is down, and waits its full
@@ -151,7 +151,7 @@ def no_circuit_breaker(call: Call, analyses: Analyses) -> Iterator[Finding]:
 
 def _shows_harm(call: Call, analyses: Analyses) -> bool:
     """Return whether the waits hold all slots, have no end, or hit a critical service or a strict objective."""
-    if _is_essential_store_call(call):
+    if _is_essential_own_call(call):
         return False
     if _holds_all_slots(call, analyses) or not call.has_timeout or is_critical(call.caller):
         return True
@@ -159,9 +159,9 @@ def _shows_harm(call: Call, analyses: Analyses) -> bool:
     return promise is not None and not exceeds(BEYOND_ONE_PROVIDER, promise.value)
 
 
-def _is_essential_store_call(call: Call) -> bool:
-    """Return whether every request needs this call to a datastore. A breaker would only let them fail sooner."""
-    return call.is_hard and is_always_made(call) and isinstance(call.target, Datastore)
+def _is_essential_own_call(call: Call) -> bool:
+    """Return whether every request needs this call to a store or service. A breaker only lets them fail sooner."""
+    return call.is_hard and is_always_made(call) and isinstance(call.target, Datastore | Service)
 
 
 def _needs_a_breaker(call: Call, analyses: Analyses) -> bool:

@@ -29,7 +29,7 @@ def is_measurement(change: ChangedField) -> bool:
 
 
 def is_brought_by_technology(change: ChangedField) -> bool:
-    """Return whether a deleted field is a safeguard that the component's new technology has by itself."""
+    """Return whether a deleted field is a safeguard that the component's new technology brings."""
     if change.new is not None or (component := _with_other_technology(change)) is None:
         return False
     # Imported here: few changes replace a technology, and the hook must start fast.
