@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.checks.linting import found, missing
+from tests.checks.linting import HEAD, found, lint, missing
 
 
 @pytest.mark.parametrize(("profile", "severity"), [("starter", []), ("standard", []), ("strict", ["warning"])])
@@ -20,6 +20,18 @@ def test_a_timeout_is_enough_without_a_breaker_unless_the_objective_is_strict(sl
         f"externals: {{b: {{}}}}\nflows: {{buy: {{entry: a, slo: {slo}}}}}"
     )
     assert [f.severity.label for f in found("PRM090", text)] == [severity]
+
+
+@pytest.mark.parametrize("retries", ["", ", retries: {attempts: 2, backoff: exponential}"])
+@pytest.mark.parametrize(
+    ("target", "share", "severity"),
+    [("}\nexternals: {b: {}", "100%", "warning"), (", b: {}", "50%", "warning"), (", b: {}", "100%", "info")],
+)
+def test_held_slots_are_judged_equally_with_and_without_a_retry(target, share, severity, retries) -> None:
+    call = f"{{to: b, access: read, timeout: 2s, share: {share}, circuit_breaker: none{retries}}}"
+    caller = f"{{replicas: 2, load: {{peak: 90/s}}, capacity: {{concurrency: 8}}, calls: [{call}]}}"
+    findings = lint(f"{HEAD}services: {{a: {caller}{target}}}").with_subsumed  # LAW024 replaces most of them
+    assert [f.severity.label for f in findings if f.code == "PRM090"] == [severity]
 
 
 def test_work_that_waits_in_a_queue_needs_no_breaker() -> None:
