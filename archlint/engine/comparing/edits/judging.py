@@ -142,5 +142,8 @@ def _is_stated_by_settings(deleted: ChangedField) -> bool:
 
 
 def _needs_new_table(change: ChangedField) -> bool:
+    """Return whether a store that keeps its name cannot change its partition key. Another name is a new table."""
+    if change.old_spot is not None and change.old_spot.path[1] != change.spot.path[1]:
+        return False
     store = element_at(change.either.version, change.either.path[:2])
     return isinstance(store, Component) and bool(does(store, "keeps-its-partition-key"))

@@ -230,8 +230,13 @@ def _lost_in(takeover: Takeover, pair: Pair, others: Sequence[ChangedField]) -> 
             continue
         if takeover.is_successor and change.route[len(takeover.route)] not in _OF_THE_CALLER:
             yield JudgedEdit(pair, change, effect, True, former_owner)
-        elif effect.kind == "weakened":
+        elif effect.kind == "weakened" and (effect.name or not _is_figure(change.new)):
             yield JudgedEdit(pair, change, Effect("weakened"), True, former_owner, is_only_named=True)
+
+
+def _is_figure(field: Field | None) -> bool:
+    """Return whether a value is a number or a list. A part of the work may need fewer zones or days than the whole."""
+    return field is not None and type(field.value) in (int, float, tuple)
 
 
 def _is_stated(change: ChangedField) -> bool:

@@ -109,6 +109,12 @@ def test_a_successor_inherits_nothing_for_a_further_flow(gate, technology):
     assert [(finding["code"], finding["component"]) for finding in gate()] == [("LAW120", "shelf")]
 
 
+def test_a_successor_may_have_another_partition_key(gate):
+    before = LIBRARY.replace("postgresql, nodes: 1", "dynamodb, partition_key: isbn")
+    change(("books", "shelf"), ("isbn", "copy_id"), before=before)
+    assert gate() == []
+
+
 def test_a_store_in_another_section_is_no_successor(gate):
     change(("to: books", "to: shelf"), (f"datastores:\n{BOOKS}", "caches:\n  shelf: {technology: redis, nodes: 3}\n"))
     assert "CHG007" not in codes(gate())
