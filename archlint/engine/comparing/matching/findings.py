@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable
 from functools import cache, cached_property, partial
+from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.comparing.matching.pairing import Pairing
+from archlint.engine.comparing.matching.parts import Part, part_at
 from archlint.engine.comparing.matching.risks import (
     Risk,
     has_less_exposure,
+    is_same_outage,
     is_same_risk_of_host,
     is_worse_for_gate,
     may_be_of_host,
@@ -17,10 +20,14 @@ from archlint.engine.comparing.matching.risks import (
     without_name_of_domain,
 )
 from archlint.engine.comparing.matching.systems import Pair
-from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.findings.fingerprint import replace_names, route_steps
 from archlint.engine.findings.results import ReportedFinding
 from archlint.records import replace
 
+if TYPE_CHECKING:
+    from archlint.engine.comparing.matching.takeovers import Place
+
+_Risks = list[tuple[Risk, ReportedFinding]]
 _IDENTITIES: tuple[Callable[[Risk], Hashable], ...] = (
     lambda risk: risk,
     # The field is only where a finding stands: `replicas` becomes `replicas.min`.
@@ -49,16 +56,21 @@ class Matching:
         self._pair_between = cache(partial(Pair, self.pairing))
         self.old: dict[str, ReportedFinding] = {}
         older = before.report.with_subsumed
-        self._unmatched = {id(finding): (risk_of(finding, self.pair_of(finding)), finding) for finding in older}
+        old_risks = [(risk_of(finding, self.pair_of(finding)), finding) for finding in older]
+        self._unmatched = {id(finding): (risk, finding) for risk, finding in old_risks}
+        self._moved: set[int] = set()
+        self._predecessors: dict[str, list[ReportedFinding]] = {}
         newer = [(risk_of(finding), finding) for finding in after.report.with_subsumed]
         for identity in _IDENTITIES:
             self._match(newer, identity)
         if self.pairing.has_renames:
             self._match(newer, self._without_changed_names)
         self._match_hosts([finding for _, finding in newer])
+        if old_risks and newer and self.pairing.may_move_work:
+            self._match_moved_work(old_risks, newer)
         self.gone = [finding for finding in before.report.findings if self.is_gone(finding)]
 
-    def _match(self, newer: list[tuple[Risk, ReportedFinding]], identity: Callable[[Risk], Hashable]) -> None:
+    def _match(self, newer: _Risks, identity: Callable[[Risk], Hashable]) -> None:
         """Match the unmatched findings of both sides that have the same `identity`, one to one."""
         candidates: dict[Hashable, list[ReportedFinding]] = {}
         for risk, before in self._unmatched.values():
@@ -76,27 +88,90 @@ class Matching:
         return replace(risk, key=self.pairing.without_changed_names(risk.key), field=())
 
     def _match_hosts(self, newer: list[ReportedFinding]) -> None:
-        """Match the unmatched findings on a host that are the same risk under another code or component."""
+        """Match the unmatched findings on a host or provider that are one risk under another code or component."""
         for risk, before in list(self._unmatched.values()):
             if not may_be_of_host(before):
                 continue
             free = (
                 finding for finding in newer if finding.system == risk.system and finding.fingerprint not in self.old
             )
+            pair = self.pair(risk.system)
             for finding in free:
-                if is_same_risk_of_host(finding, before, self.pair(risk.system)):
+                if is_same_outage(finding, before, pair) or is_same_risk_of_host(finding, before, pair):
                     self.old[finding.fingerprint] = before
                     del self._unmatched[id(before)]
                     break
 
+    def _match_moved_work(self, older: _Risks, newer: _Risks) -> None:
+        """Give the findings of a moved link or a replaced component to what takes its place. A merge gets several."""
+        from archlint.engine.comparing.matching.takeovers import Takeovers
+
+        takeovers = Takeovers(self.pairing)
+        masks = dict.fromkeys(takeovers.names, "*")
+
+        def identity(risk: Risk, place: Place) -> Hashable:
+            return place, risk.rule, replace_names(self._without_changed_names(risk).key, masks)
+
+        by_identity: dict[Hashable, list[ReportedFinding]] = {}
+        for risk, finding in newer:
+            by_identity.setdefault(identity(risk, (risk.system, risk.thing)), []).append(finding)
+        inherited: dict[str, tuple[ReportedFinding, list[ReportedFinding]]] = {}
+        for risk, before in older:
+            place = takeovers.successor_of(risk.system, risk.thing)
+            findings = by_identity.get(identity(risk, place), []) if place else []
+            if not findings and self.is_gone(before):
+                # A risk goes with a part of the work only if it stays one risk.
+                places = takeovers.heirs_of(risk.system, risk.thing)
+                findings = [finding for place in places for finding in by_identity.get(identity(risk, place), ())]
+                findings = findings if len(findings) == 1 else []
+            for finding in findings:
+                inherited.setdefault(finding.fingerprint, (finding, []))[1].append(before)
+        for finding, predecessors in inherited.values():
+            self._inherit(finding, predecessors)
+
+    def _inherit(self, finding: ReportedFinding, predecessors: list[ReportedFinding]) -> None:
+        """Match a finding with an old one of what it replaces. Its own match stays if only that was as bad."""
+        for before in predecessors:
+            self._unmatched.pop(id(before), None)
+            self._moved.add(id(before))
+        own = self.old.get(finding.fingerprint)
+        older = [*predecessors, own] if own else predecessors
+        as_bad = [before for before in older if not is_worse_for_gate(finding, before)]
+        self._predecessors[finding.fingerprint] = as_bad
+        self.old[finding.fingerprint] = as_bad[0] if as_bad else older[-1]
+
     def existed_before(self, finding: ReportedFinding) -> bool:
         """Return whether the older revision has the finding, and it is no worse now."""
         before = self.old.get(finding.fingerprint)
-        return before is not None and not is_worse_for_gate(finding, before)
+        if before is None or is_worse_for_gate(finding, before):
+            return False
+        return not self._is_for_further_flow(finding, before)
+
+    def _is_for_further_flow(self, finding: ReportedFinding, before: ReportedFinding) -> bool:
+        """Return whether a successor has a finding of what it replaces, and a flow that did not reach that."""
+        older = self._predecessors.get(finding.fingerprint, [before])
+        if not finding.harm or all(old.component == finding.component for old in older):
+            return False
+        # The risk of a link or a zone is the same for each component that has it.
+        thing = risk_of(finding).thing
+        part = part_at(finding.system, thing)
+        if part is None or part.route != thing:
+            return False
+        old_parts = [Part(old.system, part.namespace, old.component) for old in older]
+        is_renamed = self.pairing.is_stated(part) and self.pairing.former.get(part) in old_parts
+        if not is_renamed and finding.fingerprint not in self._predecessors:
+            return False
+        from archlint.engine.comparing.matching.reach import has_further_flow
+
+        return has_further_flow(part, old_parts, self.pairing)
 
     def is_gone(self, old: ReportedFinding) -> bool:
         """Return whether an old finding has no match in the newer revision."""
         return id(old) in self._unmatched
+
+    def has_moved(self, old: ReportedFinding) -> bool:
+        """Return whether an old finding has gone over to a moved link, or to what replaces its component."""
+        return id(old) in self._moved
 
     def has_eased(self, old: ReportedFinding) -> bool:
         """Return whether the newer revision has the old finding with less exposure."""
