@@ -144,6 +144,10 @@ def _check_or_compare(
 
         try_fixes = partial(with_tried_fixes, registry=registry)
         report = check_change(sources, request, judge_for, settings_of, baselines, try_fixes)
+        if report.summary.error or report.summary.warning:
+            from archlint.engine.comparing.accepting.hints import with_hints
+
+            report = with_hints(report)  # last: only now is it known which findings name which others
         return _with_accepted_risks(report, sources, request, None)
     report = _audit(sources, request, settings_of, registry, baselines)
     if request.others is NO_OTHERS:

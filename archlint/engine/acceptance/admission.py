@@ -1,6 +1,6 @@
 """Decides which ignores and waivers count: all, or with `--new-since` only those that the older revision has too.
 
-With `--allow-new-ignores`, a new one counts if it is exact: it names one check and one place, and has a reason.
+With `--allow-new-ignores`, a new one counts if it is exact: it is for one place, and has a reason.
 """
 
 from __future__ import annotations
@@ -70,5 +70,5 @@ def not_counted_row(label: str, standing: Standing) -> EvidenceRow:
     """Return the evidence row that says why a new ignore or waiver does not suppress a finding."""
     text = "only by this change, which does not count"
     if standing == "not-exact":
-        text += f": name one check and one thing, and give a reason in place of {PLACEHOLDER}"
+        text += f": name one thing, and give a reason in place of {PLACEHOLDER}"
     return EvidenceRow(label, text, "", text, is_refusal=True)

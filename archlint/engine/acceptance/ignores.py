@@ -18,16 +18,17 @@ from archlint.engine.acceptance.admission import (
     Standing,
     not_counted_row,
 )
+from archlint.engine.acceptance.ignore_syntax import parse_ignore
 from archlint.engine.acceptance.reach import is_shared
 from archlint.engine.acceptance.suppression import deciding_suppression
-from archlint.engine.acceptance.targets import Target, Targets, shortened
+from archlint.engine.acceptance.targets import Target, Targets
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, UNKNOWN_REFERENCE
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site
 from archlint.engine.reporting.building import system_name_in
 from archlint.manifest.routes import RouteError, parse_route, resolve
-from archlint.manifest.text.comments import MARK, Comment, directives
+from archlint.manifest.text.comments import Comment, directives
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.spans import Lines
@@ -35,24 +36,12 @@ from archlint.records import dataclass
 from archlint.system.elements import Path, System
 from archlint.system.suppressions import Ignore, Mistake
 
-_DIRECTIVE = re.compile(r"ignore\[([^\[\]]*)\](.*)")
-_SYNTAX_REMEDY = "Write `# archlint: ignore[CODE, ...] reason`."
 _SUBJECT_IN_A_SYSTEM = re.compile(r"[\w.-]+/[\w./-]+:\s")
 """Starts the reason of an ignore that accepts what a change does in another system. It is never unused."""
 _BROKEN_REFERENCE = (UNKNOWN_REFERENCE, MANIFEST_ERRORS[UNKNOWN_REFERENCE].name)
-_SEPARATORS = " \t:;,-–—"
 _BLANK_OR_COMMENT = re.compile(r"[ \t]*(?:#[^\r\n]*)?")
 _SKIPPED_LINES = re.compile(rf"(?:{_BLANK_OR_COMMENT.pattern}(?:\r\n|\r|\n))+")
 """Lines that are blank, or comments."""
-
-
-@dataclass(frozen=True, slots=True)
-class _ParsedComment:
-    """The names and the reason in an ignore comment, or what is wrong with it."""
-
-    names: tuple[str, ...] = ()
-    reason: str = ""
-    mistake: Mistake | None = None
 
 
 @dataclass(slots=True)
@@ -164,10 +153,12 @@ class Ignores:
 
     def _register_comment(self, text: CommentedText, comment: Comment) -> Ignore:
         """Parse a comment into an Ignore, and register its valid names under the line that it acts on."""
-        parsed, system = _parse(comment), text.system
+        parsed = parse_ignore(comment.text, comment.mark)
+        reason = _without_secrets(parsed.reason)
+        system = text.system
         line = _line_after(comment, text) if comment.alone else comment.place.line
         resolved = [(name, self._targets.ignored(name)) for name in parsed.names]
-        is_for_others = _SUBJECT_IN_A_SYSTEM.match(parsed.reason) is not None
+        is_for_others = _SUBJECT_IN_A_SYSTEM.match(reason) is not None
         if is_for_others:  # the gate applies it to a reference that the change breaks
             resolved = [(name, target) for name, target in resolved if name not in _BROKEN_REFERENCE]
         mistakes = [target for _, target in resolved if isinstance(target, Mistake)]
@@ -178,10 +169,10 @@ class Ignores:
             place=comment.place,
             line=line,
             names=parsed.names,
-            reason=parsed.reason,
+            reason=reason,
             mistakes=tuple([parsed.mistake, *mistakes] if parsed.mistake else mistakes),
         )
-        exact = EXACT if len(resolved) == 1 and parsed.reason and parsed.reason != PLACEHOLDER else ""
+        exact = EXACT if reason and reason != PLACEHOLDER else ""
         # An ignore for one production is not the one that all of them had.
         reach = "shared" if self._shared_file(ignore, system.name) else ""
         for name, target in resolved:
@@ -203,43 +194,8 @@ def _line_after(comment: Comment, text: CommentedText) -> int | None:
     return text.lines.position(skipped.end())[0]
 
 
-def _parse(comment: Comment) -> _ParsedComment:
-    """Return the names and the reason in an archlint comment, or its mistake."""
-    match = _DIRECTIVE.fullmatch(comment.text)
-    if comment.mark != MARK:
-        return _ParsedComment(
-            mistake=Mistake(f"`{comment.mark}` is not how an archlint comment begins", _SYNTAX_REMEDY)
-        )
-    if match is None:
-        return _ParsedComment(mistake=_syntax_mistake(comment.text))
-    names = tuple(dict.fromkeys(name.strip() for name in match[1].split(",") if name.strip()))
-    if not names:
-        return _ParsedComment(mistake=Mistake("The ignore names no check in its brackets", _SYNTAX_REMEDY))
-    if match[2].startswith("[") or MARK in match[2]:
-        text = shortened(comment.text)
-        return _ParsedComment(
-            mistake=Mistake(f"`{text}` has more than one ignore", "Put all checks into one pair of brackets.")
-        )
-    return _ParsedComment(names, _without_secrets(match[2].lstrip(_SEPARATORS)))
-
-
 def _without_secrets(reason: str) -> str:
     """Return a reason without credentials. Its subject is no name of a secret, as in `shop/auth: agreed`."""
     subject = _SUBJECT_IN_A_SYSTEM.match(reason)
     start = subject.end() if subject else 0
     return reason[:start] + without_credentials(reason[start:])
-
-
-def _syntax_mistake(text: str) -> Mistake:
-    """Return the mistake that explains why a comment's text is no valid `ignore[...]`."""
-    if not text:
-        return Mistake(f"There is no command after `{MARK}`", _SYNTAX_REMEDY)
-    if not re.match(r"ignore(?![\w-])", text):
-        return Mistake(f"`{shortened(text)}` is not an archlint command", _SYNTAX_REMEDY)
-    if re.match(r"ignore[ \t]+\[", text):
-        return Mistake("There is a space between `ignore` and its brackets", "Remove the space.")
-    if text.startswith("ignore["):
-        if "]" in text:
-            return Mistake("The ignore has brackets inside its brackets", "Use one pair of brackets.")
-        return Mistake("The ignore has no closing bracket", "Add the closing bracket.")
-    return Mistake("The ignore names no check in brackets", _SYNTAX_REMEDY)

@@ -6,6 +6,7 @@ import os
 from collections.abc import Iterable
 
 from archlint.engine.findings.sites import Site
+from archlint.files.boundary import contains
 from archlint.files.paths import relative_path
 from archlint.records import dataclass
 
@@ -102,5 +103,5 @@ def is_shared(file: str, site: Site, sites: Iterable[Site]) -> bool:
 
 
 def is_inside(path: str, folder: str) -> bool:
-    """Return whether the path is the folder, or lies below it."""
-    return os.path.join(os.path.realpath(path), "").startswith(os.path.join(os.path.realpath(folder), ""))
+    """Return whether the path is the folder, or lies below it, once links are followed."""
+    return contains(os.path.realpath(folder), os.path.realpath(path))

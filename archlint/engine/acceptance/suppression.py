@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Protocol
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.findings.results import Cause, EvidenceRow, Report, ReportedFinding, Suppressed
+from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.reporting.causes import recount_findings
 from archlint.records import replace
 
@@ -32,12 +32,15 @@ def suppressed(report: Report, suppressors: Sequence[Suppressor]) -> Report:
     """
     if not suppressors:
         return report
-    subsumed = [(finding, _mark_if_suppressed(finding, suppressors)) for finding in report.subsumed]
-    findings = _suppress_consequences([_mark_if_suppressed(finding, suppressors) for finding in report.findings])
+    given = report.with_subsumed
+    marked = _extend_to_same_causes(given, [_mark_if_suppressed(finding, suppressors) for finding in given])
+    findings = tuple(marked[: len(report.findings)])
+    subsumed = list(zip(given, marked, strict=True))[len(findings) :]
     while uncovered := _uncovered_findings(findings, [marked for _, marked in subsumed if marked.hidden_by]):
         findings = tuple(sorted((*findings, *uncovered), key=lambda finding: (*finding.order, finding.key)))
         subsumed = [pair for pair in subsumed if not any(pair[1] is finding for finding in uncovered)]
-    hidden = tuple(finding for finding, _ in subsumed)
+    # A later suppressor may uncover a finding, which must then still have its ignore.
+    hidden = tuple(new if new.hidden_by and _is_accepted_in_writing(new) else old for old, new in subsumed)
     findings = tuple(_with_earlier_acceptance(finding, suppressors) for finding in findings)
     return replace(report, findings=findings, subsumed=hidden, summary=recount_findings(report.summary, findings))
 
@@ -88,31 +91,36 @@ def _mark_if_suppressed(finding: ReportedFinding, suppressors: Sequence[Suppress
 
 
 def deciding_suppression(suppressions: Sequence[Suppressed]) -> Suppressed | None:
-    """Return the first suppression, or None. A shared ignore or waiver gives way to one that is for this place."""
-    if not suppressions or not suppressions[0].shared_in:
+    """Return the first suppression, or None. One that is shared or extended gives way to one for this place."""
+    if not suppressions or not (suppressions[0].shared_in or suppressions[0].is_extended):
         return next(iter(suppressions), None)
     written = [suppression for suppression in suppressions if suppression.by in ("inline", "waiver")]
-    return min(written, key=lambda suppression: (bool(suppression.shared_in), not suppression.is_new))
+    return min(written, key=lambda way: (way.is_extended, bool(way.shared_in), not way.is_new))
 
 
-def _suppress_consequences(findings: Sequence[ReportedFinding]) -> tuple[ReportedFinding, ...]:
-    """Return the findings with the consequences of an ignored or waived cause suppressed too.
+def _extend_to_same_causes(
+    given: Sequence[ReportedFinding], marked: Sequence[ReportedFinding]
+) -> Sequence[ReportedFinding]:
+    """Return the marked findings, with those suppressed too whose cause an ignore or a waiver has just accepted.
 
-    To accept a cause, such as a single host, accepts the findings of the same check on all that it affects, unless they
-    are more severe. A baseline does not do this: a new component on that host is a new finding.
+    A baseline accepts no cause: a new component on a single host is a new finding.
     """
-    accepted_findings = filter(_is_accepted_in_writing, findings)
-    accepted: dict[Cause, ReportedFinding] = {
-        (finding.code, finding.system, finding.path): finding for finding in accepted_findings
-    }
+    accepted = [new for old, new in zip(given, marked, strict=True) if new is not old and _is_accepted_in_writing(new)]
+    if not accepted:
+        return marked
+    from archlint.engine.acceptance.one_cause import AcceptedCauses
 
-    def inherit_suppression(finding: ReportedFinding) -> ReportedFinding:
-        cause = accepted.get((finding.code, *finding.causes[0])) if finding.is_consequence else None
-        if cause is None or finding.suppressed is not None or finding.severity > cause.severity:
+    causes = AcceptedCauses(accepted)
+
+    def extend(finding: ReportedFinding) -> ReportedFinding:
+        covering = [] if finding.suppressed else [other.suppressed for other in causes.covering(finding)]
+        # In the gate, only an ignore that the change adds reaches a place that it adds.
+        suppression = max(filter(None, covering), key=lambda suppression: suppression.is_new, default=None)
+        if suppression is None:
             return finding
-        return replace(finding, suppressed=cause.suppressed)
+        return replace(finding, suppressed=replace(suppression, is_extended=suppression.by == "inline"))
 
-    return tuple(map(inherit_suppression, findings))
+    return list(map(extend, marked))
 
 
 def with_findings(report: Report, findings: Iterable[ReportedFinding]) -> Report:

@@ -74,7 +74,10 @@ def compare_production(
     report = suppressed(report, suppressors)
     # 6. Say what is worse and what is fixed. Each finding that still counts gets its edits, and how to accept it.
     report = comparison.add_edits_and_summary(report)
-    report = replace(report, findings=tuple(map(acceptances.with_hint, report.findings)))
+    if report.summary.error or report.summary.warning:
+        from archlint.engine.comparing.accepting.hints import with_needed_ignores
+
+        report = with_needed_ignores(report, suppressors, acceptances.needed_ignore)
     # 7. Name the checks that failed on the older side, the notes that are old, and the systems that were not read.
     report = mark_older_notes(_with_older_faults(report, comparison), comparison)
     needed = _needed_systems(comparison, request.others)

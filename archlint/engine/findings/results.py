@@ -127,6 +127,7 @@ class Suppressed:
 
     `is_new`: by an ignore or a waiver that the change adds. `at` and `owner` are those of a waiver. `shared_in` is
     the file of an ignore or a waiver that names no production, and also acts in another production or project.
+    `is_extended`: the ignore stands at another place of the finding's cause.
     """
 
     by: str
@@ -136,6 +137,20 @@ class Suppressed:
     at: float | None = None
     shared_in: str = ""
     owner: str = field(default="", compare=False)
+    is_extended: bool = field(default=False, compare=False)
+
+
+@dataclass(frozen=True, slots=True)
+class NeededIgnore:
+    """An ignore that lets a stopped change pass. It goes above `line` of `file`.
+
+    One that names its `subject` has neither: it may stand in any file that the change touches.
+    """
+
+    selector: str
+    file: str = ""
+    line: int = 0
+    subject: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -258,7 +273,12 @@ class ReportedFinding:
     limit: float | None = None
     former_key: str = ""
     how_to_accept: str = ""
-    """The sentence that replaces the gate's advice to write an ignore."""
+    """With `--new-since`: the sentences that say what to write to accept it. At the end of a run they also cover its
+    repeats and what it hides, and `remedy` ends with them."""
+    needed_ignores: tuple[NeededIgnore, ...] = ()
+    """The ignores that accept it and what it hides, until they become a part of `how_to_accept`."""
+    module_call: tuple[str, int] | None = None
+    """The file and line of the innermost call of a module that deploys what it is about."""
     quoted: tuple[str, ...] = ()
     """The names and values of deployment files that the message prints."""
 
@@ -292,6 +312,11 @@ class ReportedFinding:
     def selector(self) -> str:
         """Return what to write in an ignore for only this risk: `LIM190/cpu-limit`, or the bare code."""
         return f"{self.code}/{self.rule}" if self.rule else self.code
+
+    @property
+    def names(self) -> set[str]:
+        """Return the names by which an ignore or a waiver can mean its check."""
+        return {self.code, self.name, self.selector}
 
     @property
     def annotated(self) -> tuple[str, Place]:

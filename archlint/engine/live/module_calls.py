@@ -32,7 +32,7 @@ def places_of_calls(way: Sequence[Origin]) -> Iterator[Origin]:
 def ignorable_at_calls(finding: ReportedFinding, way: Sequence[Origin]) -> ReportedFinding:
     """Return the finding with the lines of the calls among those at which an ignore accepts it."""
     lines = [(call.file.name, call.place.line) for call in places_of_calls(way)]
-    return replace(finding, ignorable_at=(*finding.ignorable_at, *lines)) if lines else finding
+    return replace(finding, ignorable_at=(*finding.ignorable_at, *lines), module_call=lines[0]) if lines else finding
 
 
 def moved_to_call(finding: ReportedFinding, origin: Origin, way: Sequence[Origin]) -> ReportedFinding:

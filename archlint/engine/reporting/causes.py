@@ -1,7 +1,8 @@
 """Merges findings that have the same cause: the worst finding is shown, and names the others as repeats.
 
 Findings are merged when a report is read, after ignores, waivers and baselines have acted on each one. So each keeps
-its own place and fingerprint, and a repeat is shown again as soon as the finding that named it is gone or accepted.
+its own place and fingerprint, and a repeat is shown again as soon as the finding that named it is gone.
+`acceptance/one_cause.py` says which repeats are accepted with it.
 """
 
 from __future__ import annotations
@@ -76,6 +77,11 @@ def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
 def source_line_cause(code: str, key: str, file: str, place: Place) -> Cause:
     """Return the cause key for a default, an anchor or a template line that gives many components one risk."""
     return code, key, file, place.line, place.column
+
+
+def is_source_line_cause(cause: Cause) -> bool:
+    """Return whether `source_line_cause` has made the key. No other ends with a number."""
+    return isinstance(cause[-1], int)
 
 
 def _declared_causes(raised: Raised) -> Iterator[Cause]:

@@ -36,7 +36,7 @@ def waivers_of(finding: ReportedFinding, ways: Sequence[Element], today: datetim
     routes = {route_steps(route_of(way)) for way in ways}
     for number, spec in enumerate(system.manifest.waivers):
         waiver = Waiver(system, ("waivers", number), spec, today)
-        is_named = spec.check in _names_of(finding) and spec.path is not None and route_steps(spec.path) in routes
+        is_named = spec.check in finding.names and spec.path is not None and route_steps(spec.path) in routes
         is_filled_in = waiver.holds and spec.reason != PLACEHOLDER and not spec.productions
         if is_named and is_filled_in and not has_worsened(finding.exposure, spec.at):
             yield waiver
@@ -52,7 +52,7 @@ class OwnAcceptances:
 
     def of(self, finding: ReportedFinding, system: System) -> Suppressed | None:
         """Return how the system accepts a finding in another one, or None if it does not."""
-        ignores = [ignore for ignore in self._ignores_of(system) if not _names_of(finding).isdisjoint(ignore.names)]
+        ignores = [ignore for ignore in self._ignores_of(system) if not finding.names.isdisjoint(ignore.names)]
         if not ignores and not system.manifest.waivers:
             return None
         subject = subject_of(finding, self._linked.workspace)
@@ -82,8 +82,3 @@ class OwnAcceptances:
             return True
         is_of_other_link = len(ignore.path) > 2 and ignore.path[2] in _LINKS
         return not is_of_other_link and any(way.path[:2] == ignore.path[:2] for way in ways)
-
-
-def _names_of(finding: ReportedFinding) -> set[str]:
-    """Return the names by which an ignore or a waiver can mean the finding."""
-    return {finding.code, finding.name, finding.selector}

@@ -15,11 +15,13 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import PLACEHOLDER, not_counted_row
 from archlint.engine.acceptance.reach import Reach, is_inside, reach_of_file
-from archlint.engine.findings.results import EvidenceRow, ReportedFinding, Suppressed
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import EvidenceRow, NeededIgnore, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site
+from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS
 from archlint.engine.running.worse import has_worsened
 from archlint.manifest.text.credentials import without_credentials
-from archlint.plugin import Severity, Trait
+from archlint.plugin import Trait
 from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
@@ -27,14 +29,12 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.loading.versions import Data, Version
     from archlint.engine.request import Request
 
-IGNORE = re.compile(r"(?:^|\s)(?:#|//)\s*archlint: ignore\[\s*([\w/-]+)\s*\][\s:;,-]*(.*?)\s*$")
-
 
 @dataclass(frozen=True, slots=True)
 class _NewAcceptance:
     """An ignore or a waiver that the change adds. `lines` has the file and line that a comment acts on."""
 
-    check: str
+    checks: tuple[str, ...]
     text: str
     how: Suppressed
     file: str
@@ -63,23 +63,23 @@ class ChangeAcceptances:
         if any(self._acceptances_of(finding)):
             yield not_counted_row("ignored", "not-exact" if self._request.allow_new_ignores else "not-allowed")
 
-    def with_hint(self, finding: ReportedFinding) -> ReportedFinding:
-        """Return a new warning or error with the ignore comment that would accept it, if new ignores are allowed."""
-        if finding.suppressed or finding.severity < Severity.WARNING:
-            return finding
-        if finding.how_to_accept:
-            return replace(finding, remedy=f"{finding.remedy} {finding.how_to_accept}".lstrip())
-        if not self._request.allow_new_ignores or Trait.NOT_IGNORABLE in finding.traits:
-            return finding
-        file, line = self._line_for_ignore(finding)
+    def needed_ignore(self, finding: ReportedFinding) -> NeededIgnore | None:
+        """Return the ignore that would accept a new finding, or None if no ignore can."""
+        if not self._request.allow_new_ignores or not self._can_be_ignored(finding):
+            return None
         if finding.code in self._codes or self._has_no_own_line(finding):
-            location, text = "in a file that this change touches", f"{_subject_name(finding)}: {PLACEHOLDER}"
-        elif finding.harm and not file.endswith(".json"):
-            location, text = f"above {file}:{line}", PLACEHOLDER
-        else:
-            return finding
-        hint = f"To accept it, write {location}: `# archlint: ignore[{finding.selector}] {text}`."
-        return replace(finding, remedy=f"{finding.remedy} {hint}".lstrip())
+            return NeededIgnore(finding.selector, subject=_subject_name(finding))
+        file, line = self._line_for_ignore(finding)
+        return None if file.endswith(".json") else NeededIgnore(finding.selector, file, line)
+
+    def _can_be_ignored(self, finding: ReportedFinding) -> bool:
+        if finding.code in MANIFEST_ERRORS:
+            return bool(finding.elsewhere)
+        return Trait.NOT_IGNORABLE not in finding.traits and finding.code not in self._codes_of_acceptances
+
+    @cached_property
+    def _codes_of_acceptances(self) -> frozenset[str]:
+        return self._comparison.after.report.codes_visiting(*ACCEPTANCE_SUBJECTS)
 
     def _line_for_ignore(self, finding: ReportedFinding) -> tuple[str, int]:
         """Return the file and line above which an ignore accepts the finding, and as few others as possible."""
@@ -103,7 +103,7 @@ class ChangeAcceptances:
         """Yield the new ignores and waivers of the finding's check that are on its line or name its subject."""
         for acceptance in self._acceptances if finding.code in self._codes or finding.elsewhere else ():
             is_on_line = not finding.is_removed and (finding.file, finding.place.line) in acceptance.lines
-            if acceptance.check not in (finding.code, finding.name, finding.selector):
+            if finding.names.isdisjoint(acceptance.checks):
                 continue
             if has_worsened(finding.exposure, acceptance.how.at):
                 continue
@@ -134,17 +134,13 @@ class ChangeAcceptances:
 
     def _new_comments(self) -> Iterator[_NewAcceptance]:
         """Yield the ignore comments in the changed files that none of these files had before."""
+        from archlint.engine.acceptance.ignore_syntax import written_ignores
+
         for name in self._comparison.changed:
-            file = self._comparison.file(name)
-            for line, text in enumerate(file.new, 1):
-                if (
-                    "archlint:" in text
-                    and (match := IGNORE.search(text))
-                    and match[0].strip() not in self._old_comment_lines
-                ):
-                    suppression = Suppressed("inline", match[2], is_new=True)
-                    acts_on = line if text[: match.start()].strip() else line + 1
-                    yield _NewAcceptance(match[1], match[2], suppression, name, ((name, acts_on),))
+            for ignore in written_ignores(self._comparison.file(name).new):
+                if ignore.text not in self._old_comment_lines:
+                    suppression = Suppressed("inline", ignore.reason, is_new=True)
+                    yield _NewAcceptance(ignore.names, ignore.reason, suppression, name, ((name, ignore.acts_on),))
 
     @cached_property
     def _old_comment_lines(self) -> str:
@@ -161,7 +157,8 @@ class ChangeAcceptances:
                 suppression = Suppressed("waiver", reason, str(waiver["until"]), is_new=True, at=waiver.get("at"))
                 text = f"{waiver.get('path', '')} {reason}"
                 productions = tuple(waiver.get("productions", ()))
-                yield _NewAcceptance(str(waiver["check"]), text, suppression, version.document.name, (), productions)
+                checks = (str(waiver["check"]),)
+                yield _NewAcceptance(checks, text, suppression, version.document.name, (), productions)
 
 
 def added_waivers(old: Version | None, new: Version, today: datetime.date) -> Iterator[Data]:

@@ -7,7 +7,7 @@ import re
 from collections.abc import Container
 from pathlib import Path
 
-from archlint.engine.comparing.accepting.new_ignores import IGNORE
+from archlint.engine.acceptance.ignore_syntax import written_ignores
 from archlint.engine.live.ignoring import comments_in
 from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
@@ -25,17 +25,15 @@ def without_spent_ignores(source: Source, names: Container[str]) -> Source:
     """
     text, problem = decode_text(source.content)
     lines = [] if problem else _LINE.findall(text)  # bytes that are no text would be lost
-    matches = (IGNORE.search(line.rstrip()) for line in lines)
-    ignores = {index: ignore for index, ignore in enumerate(matches) if ignore and ignore[1] in names}
+    ignores = [ignore for ignore in written_ignores(lines) if all(name in names for name in ignore.names)]
     comments = comments_in(ParsedFile(source.name, text)) if ignores else []
-    commented = {comment.place.line - 1 for comment in comments}  # in a heredoc or a block of text, it is data
+    commented = {comment.place.line for comment in comments}  # in a heredoc or a block of text, it is data
     merged_text = _text_in_default_branch(source.name) if ignores else ""
-    spent = {
-        index: ignore for index, ignore in ignores.items() if index in commented and ignore[0].strip() in merged_text
-    }
-    for index, ignore in spent.items():
-        code = lines[index][: ignore.start()].rstrip()
-        lines[index] = code and code + lines[index][len(lines[index].rstrip("\r\n")) :]
+    spent = [ignore for ignore in ignores if ignore.line in commented and ignore.text in merged_text]
+    for ignore in spent:
+        line = lines[ignore.line - 1]
+        code = line.partition(ignore.text)[0].rstrip()
+        lines[ignore.line - 1] = code and code + line[len(line.rstrip("\r\n")) :]
     return Source(source.name, encoded_like(source.content, "".join(lines))) if spent else source
 
 

@@ -1,4 +1,4 @@
-"""Follows the older ignores and waivers through a change that shares them, moves them, or leaves them unused."""
+"""Follows the older ignores and waivers through a change that widens them, moves them, or leaves them unused."""
 
 from __future__ import annotations
 
@@ -19,15 +19,34 @@ if TYPE_CHECKING:
 
 
 def narrow_shared_acceptances(comparison: Comparison) -> None:
-    """Show the findings that are new in this production, and that only a shared ignore or waiver accepts."""
-    findings = comparison.after.report.findings
-    if any(finding.suppressed and finding.suppressed.shared_in for finding in findings):
-        comparison.set_findings(_narrowed_if_new(finding, comparison) for finding in findings)
+    """Show the new findings that are accepted only by an ignore or a waiver for another production or place."""
+    report = comparison.after.report
+    ways = (finding.suppressed for finding in report.findings)
+    if any(way and (way.shared_in or way.is_extended) for way in ways):
+        comparison.set_findings(_narrowed_if_new(finding, comparison) for finding in report.findings)
 
 
 def _narrowed_if_new(finding: ReportedFinding, comparison: Comparison) -> ReportedFinding:
-    narrowed = _without_shared_acceptance(finding, comparison)
+    narrowed = _without_shared_acceptance(_without_extended_ignore(finding, comparison), comparison)
     return narrowed if narrowed is not finding and comparison.is_new(narrowed) else finding
+
+
+def _without_extended_ignore(finding: ReportedFinding, change: Comparison) -> ReportedFinding:
+    """Return the finding unsuppressed if the change adds it as a further place to the cause of an older ignore."""
+    accepted = finding.suppressed
+    if accepted is None or not accepted.is_extended or accepted.is_new:
+        return finding
+    old = change.matching_as_written.old.get(finding.fingerprint)
+    if old is not None and old.suppressed is not None:
+        return finding
+    return _shown_again(finding, "ignored", change)
+
+
+def _shown_again(finding: ReportedFinding, label: str, change: Comparison, advice: str = "") -> ReportedFinding:
+    """Return the finding unsuppressed, with an evidence row on how far its ignore or waiver reaches."""
+    text = f"only for what had this risk at {change.revision.revision}"
+    evidence = (*finding.evidence, EvidenceRow(label, text, "", text))
+    return replace(finding, suppressed=None, evidence=evidence, remedy=f"{finding.remedy} {advice}".strip())
 
 
 def _without_shared_acceptance(finding: ReportedFinding, change: Comparison) -> ReportedFinding:
@@ -46,9 +65,7 @@ def _without_shared_acceptance(finding: ReportedFinding, change: Comparison) -> 
             return replace(finding, suppressed=replace(accepted, is_new=True))
         label = "ignored"
         advice = f"The ignore in {accepted.shared_in} covers only what it covered before."
-    text = f"only for what had this risk at {change.revision.revision}"
-    evidence = (*finding.evidence, EvidenceRow(label, text, "", text))
-    return replace(finding, suppressed=None, evidence=evidence, remedy=f"{finding.remedy} {advice}".lstrip())
+    return _shown_again(finding, label, change, advice)
 
 
 def _adds_reason(change: Comparison, name: str, reason: str | None) -> bool:
@@ -74,6 +91,9 @@ def _as_accepted_before(finding: ReportedFinding, matching: Matching) -> Reporte
     if finding.suppressed is None or old is None or is_worse_for_gate(finding, old):
         return finding
     is_same = replace(finding.suppressed, is_new=False) == old.suppressed
+    # A new ignore for a further place decides nothing on the places that were accepted before.
+    if finding.suppressed.is_extended and old.suppressed is not None:
+        is_same = True
     return replace(finding, suppressed=old.suppressed) if is_same and finding.suppressed.by == "inline" else finding
 
 
@@ -86,9 +106,7 @@ def _with_unused_as_info(report: Report, older: Report, matching: Matching) -> R
     ]
     if not unused:
         return report
-    names = {
-        name for old in _no_longer_accepted(older, matching) for name in (old.code, old.name, old.selector, old.key)
-    }
+    names = {name for old in _no_longer_accepted(older, matching) for name in (*old.names, old.key)}
     lowered = {id(finding) for finding in unused if accepted_name(finding) in names}
     findings = (replace(finding, severity=INFO) if id(finding) in lowered else finding for finding in report.findings)
     return replace(report, findings=tuple(findings))

@@ -2,22 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
+from archlint.engine.acceptance.ignore_syntax import written_ignores
 from archlint.engine.acceptance.suppression import with_findings
 from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.comparing.matching.risks import has_less_exposure, is_worse_for_gate
 from archlint.engine.comparing.teams.broken_references import broken_by_change, reference_of, removal_edits
-from archlint.engine.comparing.teams.own_ignores import ignores_at
 from archlint.engine.comparing.teams.own_waivers import advise_waiver, find_accepting_waiver
 from archlint.engine.findings.between_systems import link_towards, routes_around, subject_of
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.places import place_of_field
-from archlint.engine.findings.results import Edit, RelatedPlace, Report, ReportedFinding
+from archlint.engine.findings.results import Edit, RelatedPlace, Report, ReportedFinding, Suppressed
 from archlint.engine.teams.moving import is_their_own_matter, moved, remark_on_other_teams, with_other_teams
 from archlint.engine.teams.own_acceptances import waivers_of, ways_between
+from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Place
 from archlint.plugin import WARNING
 from archlint.records import replace
@@ -95,7 +96,14 @@ class Authors:
         # What has not moved out of a copy is the other team's alone.
         findings = [finding for finding in placed if finding.file not in self._copies]
         notes = dict.fromkeys((*report.notes, *filter(None, map(self._note_on_old_error, report.findings))))
-        return replace(with_findings(report, findings), notes=tuple(notes))
+        return replace(with_findings(report, findings), notes=tuple(notes), subsumed=tuple(self._place_hidden(report)))
+
+    def _place_hidden(self, report: Report) -> Iterator[ReportedFinding]:
+        """Yield the subsumed findings. Those that an ignore can uncover are placed as the shown ones are."""
+        for finding in report.subsumed:
+            placed = self._place_for_author(finding) if finding.hidden_by else finding
+            if placed is not None:
+                yield replace(placed, hidden_by=()) if placed.file in self._copies else placed
 
     @cached_property
     def _files(self) -> dict[str, str]:
@@ -218,9 +226,10 @@ class Authors:
         if way is not None and (has_grown or self._outgrows_a_waiver(finding)):
             return replace(finding, how_to_accept=advise_waiver(finding, way, comparison.request.today))
         file = comparison.file(finding.file)
-        for comment, suppression in ignores_at(finding, file.new, finding.place.line):
-            if any(comment in line for line in file.old):
-                return replace(finding, suppressed=suppression)
+        for ignore in written_ignores(file.new):
+            is_here = ignore.acts_on == finding.place.line and ignore.is_for(finding)
+            if is_here and any(ignore.text in line for line in file.old):
+                return replace(finding, suppressed=Suppressed("inline", without_credentials(ignore.reason) or None))
         return finding
 
     def _is_excused(self, error: ReportedFinding) -> bool:

@@ -1,0 +1,50 @@
+"""Decides which further findings an ignore or a waiver accepts: those of its check with the same cause."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from archlint.engine.findings.results import Cause, ReportedFinding
+from archlint.engine.reporting.causes import is_source_line_cause
+
+
+class AcceptedCauses:
+    """The findings that an ignore or a waiver accepts at their own place, by their causes."""
+
+    def __init__(self, accepted: Iterable[ReportedFinding] = ()) -> None:
+        self._by_cause: dict[Cause, list[ReportedFinding]] = {}
+        for finding in accepted:
+            self.add(finding)
+
+    def add(self, accepted: ReportedFinding) -> None:
+        for cause in ((accepted.system, accepted.path), *accepted.causes):
+            self._by_cause.setdefault((accepted.code, *cause), []).append(accepted)
+
+    def covering(self, finding: ReportedFinding) -> Iterator[ReportedFinding]:
+        """Yield the accepted findings whose ignore or waiver accepts this finding too."""
+        for cause in finding.causes:
+            for accepted in self._by_cause.get((finding.code, *cause), ()):
+                if finding.severity > accepted.severity:
+                    continue
+                if _follows_from(finding, accepted) or _is_other_place(finding, accepted, cause):
+                    yield accepted
+
+
+def _follows_from(finding: ReportedFinding, accepted: ReportedFinding) -> bool:
+    """Return whether the accepted finding stands at the cause of the other, as a host does for all that runs on it."""
+    return finding.is_consequence and finding.causes[0] == (accepted.system, accepted.path)
+
+
+def _is_other_place(finding: ReportedFinding, accepted: ReportedFinding, cause: Cause) -> bool:
+    """Return whether a finding is the ignored risk at another place of this cause."""
+    # A waiver says by its `path` how far it reaches.
+    if accepted.suppressed is None or accepted.suppressed.by != "inline" or cause not in accepted.causes:
+        return False
+    if (finding.system, finding.rule, finding.key) != (accepted.system, accepted.rule, accepted.key):
+        return False
+    # A line of a template or module takes its own ignore. One at a call or a release is for that alone.
+    is_shared_line = is_source_line_cause(cause) and finding.excerpt is not None
+    if is_shared_line or finding.module_call != accepted.module_call:
+        return False
+    # To accept a risk of an admin tool says nothing about the checkout.
+    return finding.component == accepted.component or finding.priority <= accepted.priority
