@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime
 import os
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -47,6 +47,8 @@ def command(
     Exit codes: 0 written, 1 the manifest has errors, 2 wrong usage or deployment files that cannot be read.
     """
     from archlint.engine.request import Request
+    from archlint.engine.known_checks.read_settings import settings_of_plugins
+    from archlint.engine.registration import load_registry
     from archlint.engine.teams.exporting import export_text
 
     if "-" in paths:
@@ -68,13 +70,14 @@ def command(
     checked = replace(request, paths=(source.name,), baseline=settings.baseline(), rules=settings.rules())
     accepted, gaps = _accepted_risks(checked, system.name, output)
     catalogue, site = workspace.analyses.knowledge, workspace.mistakes.scope.sites[system.name]
-    text = export_text(system.document, request.today, catalogue, site, accepted)
+    of_plugins = settings_of_plugins(load_registry(rules=checked.rules, deferred=True))
+    text = export_text(system.document, request.today, catalogue, site, accepted, of_plugins)
     if output is None:
         to_stdout(text, "utf-8")
     else:
         _refuse_other_file(output, system.name)
         to_file(output, text)
-    show_notes([*_notes(system, catalogue, output), *gaps])
+    show_notes([*_notes(system, catalogue, of_plugins, output), *gaps])
     return exit_codes.CLEAN
 
 
@@ -136,11 +139,11 @@ def _refuse_other_file(path: str, system: str) -> None:
         raise UsageError(f"nothing is written: {path} is no export of {system}. Name another place, or delete it")
 
 
-def _notes(system: System, catalogue: Catalogue, output: str | None) -> Iterator[str]:
+def _notes(system: System, catalogue: Catalogue, of_plugins: Container[str], output: str | None) -> Iterator[str]:
     """Yield what the teams that read the export will miss."""
     from archlint.engine.teams.exporting import settings_left_out
 
-    if keys := settings_left_out(system.document, catalogue):
+    if keys := settings_left_out(system.document, catalogue, of_plugins):
         yield f"settings that no check reads, or that may be secret, are left out: {listed(keys, most=len(keys))}"
     if output is not None and not is_manifest(os.path.basename(output)):
         yield f"a folder in `others` gives only files that are named like {system.name}.archlint.yaml"

@@ -101,6 +101,7 @@ def check_linked(
         # Only systems give questions: no manifest can answer for an unknown value of an object.
         report = _add_questions(report, outcomes, linked, settings_of)
         if trial is None:
+            report = replace(report, notes=(*report.notes, *_notes_on_blocks(linked, registry)))
             own = [system for system in systems if not system.is_other]
             ceilings = [ceiling for system in own for ceiling in uncompared_ceilings(system, analyses)]
             unknown = [name for system in own for name in without_limits(system, analyses)]
@@ -125,6 +126,15 @@ def check_linked(
             targets = Targets(registry, analyses.knowledge, settings_of)
             report = apply_ignores_and_waivers(report, checked, targets, checker.run, admits)
     return report, checker
+
+
+def _notes_on_blocks(linked: Linked, registry: Registry) -> Iterator[str]:
+    """Yield the notes on the `x-` keys of the own manifests that may be meant as components."""
+    for document in (file.document for file in linked.files):
+        if document.extensions and not document.is_other:
+            from archlint.manifest.unread_parts import notes_on_unread_parts
+
+            yield from notes_on_unread_parts(document, registry.owners)
 
 
 def _reach_of_change(analyses: Analyses, request: Request) -> Callable[[Element], bool] | None:

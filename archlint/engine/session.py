@@ -52,7 +52,7 @@ def run(request: Request, registry: Registry | None = None) -> Report:
     if (alone := _check_without_others(request, settings_of, registry)) is not None:
         sources, report = alone
     else:
-        request, sources = _read_manifests(request, notes.append)
+        request, sources = _read_manifests(request, registry, notes.append)
         report = _check_or_compare(sources, request, settings_of, registry)
     notes += request.configurations.left_out if request.configurations else []
     notes += filter(None, [note_on_age(request.today)]) if report.since is None else ()
@@ -90,7 +90,7 @@ def _check_without_others(
     return sources, replace(report, notes=(*notes, *report.notes))
 
 
-def _read_manifests(request: Request, note: Note) -> tuple[Request, list[Source]]:
+def _read_manifests(request: Request, registry: Registry, note: Note) -> tuple[Request, list[Source]]:
     """Return what `read_with_others` does. An audit that has no other system in sight does not import it."""
     if request.revision is None and not _names_others(request, ()):
         sources = read_sources(request, note)
@@ -99,7 +99,7 @@ def _read_manifests(request: Request, note: Note) -> tuple[Request, list[Source]
         note = ignore_note  # the same search follows
     from archlint.engine.teams.reading import read_with_others
 
-    return read_with_others(request, note)
+    return read_with_others(request, note, registry=registry)
 
 
 def _names_others(request: Request, sources: Sequence[Source]) -> bool:

@@ -228,7 +228,20 @@ class Repository:
             return _decode_line(process.stdout)
         if revision == HEAD:
             raise UsageError("there is no commit yet to compare with")
-        raise UsageError(f"git knows no revision `{revision}` here; in a shallow clone, {FETCH_ALL}")
+        raise UsageError(f"git knows no revision `{revision}` here; {self._how_to_get(revision)}")
+
+    def in_remotes(self, revision: str) -> list[str]:
+        """Return the names that a revision has in the fetched remotes, such as `origin/main` for `main`."""
+        remotes = os.fsdecode(self._git("remote").stdout).split()
+        return list(filter(self.has, (f"{remote}/{revision}" for remote in remotes)))
+
+    def _how_to_get(self, revision: str) -> str:
+        """Return what to do about a revision that the repository does not have."""
+        if names := self.in_remotes(revision):
+            return f"name one of {', '.join(f'`{name}`' for name in names)}"
+        if self.is_shallow():
+            return f"in a shallow clone, {FETCH_ALL}"
+        return "`git branch --all` lists the branches, and `git fetch` gets those of the remote"
 
     def _refuse_old_git(self) -> None:
         """Raise UsageError if git is too old."""

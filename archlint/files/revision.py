@@ -281,9 +281,23 @@ def revision_of(name: str, places: Iterable[str]) -> Revision:
         return _before_push(checkout, newer_commit)
     if in_hook:
         name = base_of_hook(repository, os.environ)
+    if name != HEAD:
+        name = _local_or_remote(checkout, name)
     base = "" if name == HEAD and not checkout.head else checkout.base(name, newer_commit)
     is_in_merge = name == HEAD and not newer_commit
     return Revision(name, base, Newer(checkout, newer_commit, in_hook, base), None if is_in_merge else ())
+
+
+def _local_or_remote(checkout: Checkout, name: str) -> str:
+    """Return the name, or `origin/main` for a `main` that only one remote has. A clone in CI has no local one."""
+    try:
+        checkout.resolve(name)
+    except UsageError:
+        names = checkout.repository.in_remotes(name)
+        if len(names) != 1:
+            raise
+        return names[0]
+    return name
 
 
 def _before_push(checkout: Checkout, pushed: str) -> Revision:

@@ -69,6 +69,8 @@ class CommentedText:
 
     That is the line of the finding's component, or the one on which a live manifest states its field or its call.
     """
+    call_around: Callable[[int], int | None] = lambda line: None
+    """Returns the line of the call of a module that has an argument on this line."""
 
 
 def commented_manifest(system: System) -> CommentedText:
@@ -105,9 +107,18 @@ class Ignores:
         self._admits = admits
         self._names_by_line: dict[tuple[str, int | None], list[_IgnoredName]] = {}
         self._line_finders: list[tuple[str, Callable[[ReportedFinding], int | None]]] = []
+        self._in_calls: list[tuple[_IgnoredName, tuple[str, int]]] = []
         for text in texts:
             self._line_finders += [(text.system.document.name, find_line) for find_line in text.line_finders]
             text.system.ignores = [self._register_comment(text, comment) for comment in text.comments]
+
+    def widen_to_calls(self, report: Report) -> None:
+        """Let an ignore at an argument of a module act for the whole call, unless its own line has such a finding."""
+        findings = report.with_subsumed if self._in_calls else ()
+        matched = {id(ignored) for finding in findings for ignored in self._matching_names(finding)}
+        for ignored, call in self._in_calls:
+            if id(ignored) not in matched:
+                self._names_by_line.setdefault(call, []).append(ignored)
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         """Return how the first ignore that counts suppresses the finding, or None. Mark all that match as used."""
@@ -146,10 +157,18 @@ class Ignores:
         """Record in each ignore the names that matched no finding, if the run would have found one there."""
         for ignored in (ignored for group in self._names_by_line.values() for ignored in group):
             ignore = ignored.ignore
-            if ignored.used or self._shared_file(ignore, ignore.system.name):  # another production may need it
+            if ignored.used or ignored.name in ignore.unused:
+                continue
+            if self._shared_file(ignore, ignore.system.name):  # another production may need it
                 continue
             if self._targets.decided(ignored.target, ignore.system, route_of(ignore), report):
                 ignore.unused += (ignored.name,)
+
+    @property
+    def lasting(self) -> list[Ignore]:
+        """Return the ignores that hold until they are deleted: not those that are malformed, or for one change."""
+        ignores = (ignored.ignore for group in self._names_by_line.values() for ignored in group)
+        return list({id(ignore): ignore for ignore in ignores}.values())
 
     def _register_comment(self, text: CommentedText, comment: Comment) -> Ignore:
         """Parse a comment into an Ignore, and register its valid names under the line that it acts on."""
@@ -157,6 +176,7 @@ class Ignores:
         reason = _without_secrets(parsed.reason)
         system = text.system
         line = _line_after(comment, text) if comment.alone else comment.place.line
+        call = None if line is None else text.call_around(line)
         resolved = [(name, self._targets.ignored(name)) for name in parsed.names]
         is_for_others = _SUBJECT_IN_A_SYSTEM.match(reason) is not None
         if is_for_others:  # the gate applies it to a reference that the change breaks
@@ -165,7 +185,7 @@ class Ignores:
         ignore = Ignore(
             system=system,
             text=f"{comment.mark} {comment.text}",
-            path=(None if line is None else text.path_on(line)) or system.path,
+            path=(None if line is None else text.path_on(line) or text.path_on(call or line)) or system.path,
             place=comment.place,
             line=line,
             names=parsed.names,
@@ -178,9 +198,10 @@ class Ignores:
         for name, target in resolved:
             if isinstance(target, Target):
                 standing = self._admits(("ignore", system.name, route_of(ignore), str(target), reach, exact))
-                self._names_by_line.setdefault((system.document.name, line), []).append(
-                    _IgnoredName(ignore, name, target, standing, used=is_for_others)
-                )
+                ignored = _IgnoredName(ignore, name, target, standing, used=is_for_others)
+                self._names_by_line.setdefault((system.document.name, line), []).append(ignored)
+                if call is not None:
+                    self._in_calls.append((ignored, (system.document.name, call)))
         return ignore
 
 

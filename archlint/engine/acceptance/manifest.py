@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 
 from archlint.engine.acceptance.admission import Admits
+from archlint.engine.acceptance.dates import notes_on_dates
 from archlint.engine.acceptance.ignores import CommentedText, Ignores, commented_manifest
 from archlint.engine.acceptance.suppression import suppressed, with_findings
 from archlint.engine.acceptance.targets import Targets
@@ -32,7 +33,7 @@ def apply_ignores_and_waivers(
     report = suppressed(report, [ignores, waivers])
     ignores.settle(report)
     waivers.settle(report)
-    return _check_acceptances(report, checked, run_checks)
+    return _check_acceptances(_with_notes(report, ignores), checked, run_checks)
 
 
 def apply_ignores(
@@ -45,9 +46,16 @@ def apply_ignores(
 ) -> Report:
     """Return the report with the ignore comments of these other files applied, and with the findings about them."""
     ignores = Ignores(texts, targets, report.scope.sites, admits)
+    ignores.widen_to_calls(report)
     report = suppressed(report, [ignores])
     ignores.settle(report)
-    return _check_acceptances(report, checked, run_checks)
+    return _check_acceptances(_with_notes(report, ignores), checked, run_checks)
+
+
+def _with_notes(report: Report, ignores: Ignores) -> Report:
+    """Return the report with the notes on the dates in its own ignores."""
+    own = (ignore for ignore in ignores.lasting if not ignore.system.is_other)
+    return replace(report, notes=tuple(dict.fromkeys((*report.notes, *notes_on_dates(own)))))
 
 
 def _check_acceptances(report: Report, checked: Checked, run_checks: RunChecks) -> Report:

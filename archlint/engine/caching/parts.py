@@ -70,6 +70,7 @@ class ReportPart:
     verdict: SystemResult | None
     ties: tuple[str, ...]
     faults: tuple[Fault, ...]
+    notes: tuple[str, ...]
 
 
 def parts_of(
@@ -100,7 +101,8 @@ def parts_of(
             )
         ties = tuple(sorted(other.document.name for source, other in checker.ties if source is system))
         file, name = document.name, system_name_in(document.data)
-        yield ReportPart(file, name, tuple(findings[file]), tuple(subsumed[file]), verdict, ties, report.faults)
+        notes = tuple(note for note in report.notes if note.startswith(f"{file}:"))
+        yield ReportPart(file, name, tuple(findings[file]), tuple(subsumed[file]), verdict, ties, report.faults, notes)
 
 
 def _group_by_file(findings: Iterable[ReportedFinding]) -> dict[str, list[ReportedFinding]]:
@@ -144,6 +146,7 @@ def join_parts(
         sources={source.name: quotable_text(decode(source.content)[0]) for source in sources},
         rules=registry.rules(checks),
         scope=_merge_scopes(parts, frozenset(check.code for check in checks), settings_of, sources),
+        notes=tuple(note for part in parts for note in part.notes),
         subsumed=tuple(finding for part in parts for finding in part.subsumed),
         uncompared_ceilings=tuple(ceiling for verdict in verdicts for ceiling in verdict.uncompared_ceilings),
         without_limits=tuple(name for verdict in verdicts for name in verdict.without_limits),

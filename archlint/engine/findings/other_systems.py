@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from archlint.engine.findings.fingerprint import fingerprint
 from archlint.files.discovery import Source
 from archlint.records import dataclass
 
@@ -9,8 +10,15 @@ EXPORTED = "x-exported"
 """The key under which an export has its date."""
 ACCEPTED = "x-accepted"
 """The key under which an export lists the risks that its team has accepted."""
+LEFT_OUT = "x-left-out"
+"""The key under which an export has a digest of the key of each setting that it leaves out."""
 DRAFTED = "x-drafted"
 """The key that marks the export of a live manifest. It lists the components whose files state all their settings."""
+
+
+def digest_of_key(key: str) -> str:
+    """Return what an export has in place of a setting. Only a reader that knows the key can recognise it."""
+    return fingerprint(LEFT_OUT, "", "", key)
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,7 +15,7 @@ from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.judging import SystemChecker, all_checks, empty_system
 from archlint.engine.known_checks.registry import Registry
 from archlint.engine.live.joining import Joined
-from archlint.engine.live.module_calls import places_of_calls
+from archlint.engine.live.module_calls import calls_by_argument_line, places_of_calls
 from archlint.engine.reporting.building import Checked
 from archlint.engine.request import Request
 from archlint.importers.expanders.hcl import comments as of_hcl
@@ -83,7 +83,11 @@ class FileIgnores:
         analyses = Analyses(workspace.systems, catalogue, request.today)
         checker = SystemChecker(systems, settings_of, analyses, request.check_timeout, self.registry.distributions)
         line_of = partial(_component_line, file, self.draft)
-        texts = [CommentedText(system, file.text, file.lines, comments, paths.get, [line_of]) for system in systems]
+        calls = calls_by_argument_line(file, self.draft.production.ways_through_calls().values())
+        texts = [
+            CommentedText(system, file.text, file.lines, comments, paths.get, [line_of], calls.get)
+            for system in systems
+        ]
         checked = Checked([], workspace, checks, request.today, settings_of=settings_of)
         targets = Targets(self.registry, catalogue, settings_of, self.system)
         report = apply_ignores(report, checked, texts, targets, checker.run, self.admits)

@@ -13,11 +13,12 @@ from itertools import pairwise
 
 from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding, with_sentence
 from archlint.importers.reading.excerpts import excerpt_of
-from archlint.production.parts import Origin
+from archlint.production.parts import Origin, SourceFile
 from archlint.records import replace
 
 _BLOCK = re.compile(r'^(\w++)[ \t]++"?+([\w-]*+)[^\r\n]*\{', re.MULTILINE)
 _END_OF_BLOCK = re.compile(r"^\}", re.MULTILINE)
+_LINE_END = re.compile(r"\r\n|\r|\n")
 _VARIABLE = re.compile(r"\bvar\.([\w-]+)")
 _ASSIGNMENT = re.compile(r"(?<![\w-])([\w-]++)[ \t]*+=[^#\r\n]*")
 
@@ -27,6 +28,24 @@ def places_of_calls(way: Sequence[Origin]) -> Iterator[Origin]:
     for call in reversed(way[:-1]):
         yield call
         yield from call.aliases
+
+
+def calls_by_argument_line(file: SourceFile, ways: Iterable[Sequence[Origin]]) -> dict[int, int]:
+    """Return the line of each call in this file, by the lines of its arguments. These are indented below it."""
+    calls = {call.place.line for way in ways for call in places_of_calls(way) if call.file.name == file.name}
+    lines = _LINE_END.split(file.text) if calls else []
+    by_argument: dict[int, int] = {}
+    for call in sorted(calls):
+        for number, line in enumerate(lines[call:], call + 1):
+            is_code = line.strip() and not line.lstrip().startswith(("#", "//"))
+            if is_code and _indentation(line) <= _indentation(lines[call - 1]):
+                break
+            by_argument[number] = call
+    return by_argument
+
+
+def _indentation(line: str) -> int:
+    return len(line) - len(line.lstrip())
 
 
 def ignorable_at_calls(finding: ReportedFinding, way: Sequence[Origin]) -> ReportedFinding:

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import datetime
-from collections.abc import Iterator
+from collections.abc import Container, Iterator, Mapping
 from contextlib import suppress
 
-from archlint.engine.findings.other_systems import EXPORTED, OtherSystem, Unread
+from archlint.engine.findings.other_systems import EXPORTED, LEFT_OUT, OtherSystem, Unread, digest_of_key
 from archlint.engine.request import Request
 from archlint.engine.teams.links import Described
 from archlint.engine.texts import join_with_files
@@ -27,8 +27,8 @@ MAX_AGE = datetime.timedelta(days=30)
 _LANGUAGE_VERSION = 1
 
 
-def plain_copy(manifest: Described, request: Request) -> Source | Unread:
-    """Return the manifest as a plain one. `request` reads the deployment files of a live manifest."""
+def plain_copy(manifest: Described, request: Request, of_plugins: Container[str]) -> Source | Unread:
+    """Return the manifest as a plain one. A live one is exported: `request` reads its deployment files."""
     if unread := why_invalid(manifest):
         return unread
     if FROM not in (manifest.loaded.document.data or {}):
@@ -41,7 +41,7 @@ def plain_copy(manifest: Described, request: Request) -> Source | Unread:
     except UsageError:  # its message may quote their files
         reason = f"the deployment files of {manifest.file} give no whole system"
         return Unread(manifest.name, reason, "use its export, or ask its team to run `archlint check`")
-    text = export_text(joined.document, request.today, load_catalogue(request))
+    text = export_text(joined.document, request.today, load_catalogue(request), of_plugins=of_plugins)
     return Source(manifest.file, text.encode(), is_other=True)
 
 
@@ -59,6 +59,18 @@ def why_invalid(manifest: Described) -> Unread | None:
         return Unread(manifest.name, f"{manifest.file} is for a newer archlint", "update archlint")
     reason = f"{manifest.file} is invalid, or for a newer archlint"
     return Unread(manifest.name, reason, f"`archlint check --isolated {shell_words(manifest.file)}` says why")
+
+
+def missing_settings(manifest: Described, of_plugins: Mapping[str, str]) -> Unread | None:
+    """Return what an export leaves out of the settings that plug-ins read, or None. `of_plugins` has their readers."""
+    digests = manifest.loaded.document.extensions.get((LEFT_OUT,))
+    keys = sorted(key for key in of_plugins if digest_of_key(key) in digests) if isinstance(digests, list) else []
+    if not keys:
+        return None
+    readers = listed(sorted({of_plugins[key] for key in keys}), most=4)
+    names = listed([f"`{key}`" for key in keys], most=4)
+    reason = f"its export leaves out settings that are needed by {readers}: {names}"
+    return Unread(manifest.name, reason, f"ask its team to run `archlint export` with {readers}")
 
 
 def describe_copy(manifest: Described, today: datetime.date, catalogue: Catalogue) -> OtherSystem:

@@ -6,7 +6,7 @@ People paste whole configuration files under `settings`. A secret of an unknown 
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from functools import cache
 from typing import TYPE_CHECKING
 
@@ -24,11 +24,13 @@ if TYPE_CHECKING:
 _PLAIN_VALUE = re.compile(r"[\w.-]{1,40}")
 
 
-def settings_that_are_read(settings: Mapping[str, Value], catalogue: Catalogue) -> dict[str, Value]:
-    """Return the settings that a check reads. A command line keeps only such options."""
+def settings_that_are_read(
+    settings: Mapping[str, Value], catalogue: Catalogue, of_plugins: Container[str]
+) -> dict[str, Value]:
+    """Return the settings that a built-in check or a plug-in reads. A command line keeps only such options."""
     kept: dict[str, Value] = {}
     for name, value in settings.items():
-        if _is_read(name, catalogue) or _is_read_by_its_words(name, value):
+        if name in of_plugins or _is_read(name, catalogue) or _is_read_by_its_words(name, value):
             kept[name] = value
             continue
         options = [(key, inner) for _, key, inner in with_options({name: value}) if _is_read(key, catalogue)]

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import datetime
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
 from operator import attrgetter
 from typing import Any
 
 from archlint.engine.acceptance.reach import Reach
-from archlint.engine.findings.other_systems import ACCEPTED, DRAFTED, EXPORTED, AcceptedRisk
+from archlint.engine.findings.other_systems import ACCEPTED, DRAFTED, EXPORTED, LEFT_OUT, AcceptedRisk, digest_of_key
 from archlint.engine.findings.sites import Site
 from archlint.engine.teams.accepted_risks import as_stated
 from archlint.engine.teams.exported_settings import settings_that_are_read
@@ -42,15 +42,18 @@ def export_text(
     catalogue: Catalogue,
     site: Site | None = None,
     accepted: Iterable[AcceptedRisk] = (),
+    of_plugins: Container[str] = (),
 ) -> str:
     """Return the text of the export of a valid manifest. A live one must be joined with its files.
 
     `site` says which production these describe. `accepted` are the risks that it accepts, also in other systems.
+    `of_plugins` are the keys of the settings that plug-ins read.
     """
-    data = _public(_with_settings_that_are_read(_with_origins(document), catalogue), ())
+    data = _public(_with_settings_that_are_read(_with_origins(document), catalogue, of_plugins), ())
     data["system"] = {"name": data["system"]["name"], **data["system"]}  # readers find it without parsing
     data["waivers"] = list(_waivers_for(data.get("waivers", ()), site))
     data[ACCEPTED] = [_public(as_stated(risk), (ACCEPTED, 0)) for risk in sorted(accepted, key=attrgetter("identity"))]
+    data[LEFT_OUT] = sorted(map(digest_of_key, settings_left_out(document, catalogue, of_plugins)))
     head = {"archlint": data["archlint"], EXPORTED: today.isoformat(), "as_of": data.get("as_of", today.isoformat())}
     if document.layers is not None:
         head[DRAFTED] = sorted(document.layers.configured)
@@ -58,19 +61,21 @@ def export_text(
     return "".join(f"{line}\n" for key, value in sections.items() for line in _lines(key, value, 0))
 
 
-def settings_left_out(document: Document, catalogue: Catalogue) -> list[str]:
+def settings_left_out(document: Document, catalogue: Catalogue, of_plugins: Container[str]) -> list[str]:
     """Return the keys of settings that an export does not have, each once, without credentials."""
     keys: set[str] = set()
     for _, settings in settings_in(document.data or {}, ()):
-        keys |= settings.keys() - _public_settings(settings, catalogue).keys()
+        keys |= settings.keys() - _public_settings(settings, catalogue, of_plugins).keys()
     return sorted(set(map(without_credentials, keys)))
 
 
-def _with_settings_that_are_read(data: dict[str, Any], catalogue: Catalogue) -> dict[str, Any]:
+def _with_settings_that_are_read(
+    data: dict[str, Any], catalogue: Catalogue, of_plugins: Container[str]
+) -> dict[str, Any]:
     """Return the data with only the public settings."""
     tree = TreeCopy(data)
     for holder, settings in settings_in(data, ()):
-        tree.put((*holder, "settings"), _public_settings(settings, catalogue))
+        tree.put((*holder, "settings"), _public_settings(settings, catalogue, of_plugins))
     return tree.data
 
 
@@ -84,9 +89,9 @@ def settings_in(value: object, path: Path) -> Iterator[tuple[Path, dict[str, Any
             yield from settings_in(inner, (*path, key))
 
 
-def _public_settings(settings: dict[str, Any], catalogue: Catalogue) -> dict[str, Any]:
+def _public_settings(settings: dict[str, Any], catalogue: Catalogue, of_plugins: Container[str]) -> dict[str, Any]:
     """Return the settings that some check reads, unless they hold a credential or a local path."""
-    read = settings_that_are_read(settings, catalogue)
+    read = settings_that_are_read(settings, catalogue, of_plugins)
     return {key: value for key, value in read.items() if not _is_secret_setting(key, str(value))}
 
 

@@ -8,9 +8,10 @@ from contextlib import suppress
 from itertools import accumulate
 
 from archlint.engine.findings.other_systems import NO_OTHERS, Others, OtherSystem, Unread
+from archlint.engine.known_checks.registry import Registry
 from archlint.engine.linting import load_catalogue
 from archlint.engine.request import Imports, Request
-from archlint.engine.teams.copies import describe_copy, plain_copy, why_invalid
+from archlint.engine.teams.copies import describe_copy, missing_settings, plain_copy, why_invalid
 from archlint.engine.teams.links import Described, first_of_each_name, joined_with, one_of_each_system, renamed_systems
 from archlint.engine.teams.paths import exclusions, manifests_in, other_paths
 from archlint.engine.teams.repository import RepositoryManifests
@@ -26,12 +27,12 @@ _VALIDATED_BYTES = 50_000
 
 
 def read_with_others(
-    request: Request, note: Note = ignore_note, *, with_copies: bool = True
+    request: Request, note: Note = ignore_note, *, with_copies: bool = True, registry: Registry | None = None
 ) -> tuple[Request, list[Source]]:
     """Return the request with its `others`, and the manifests to link: the own ones, then the copies.
 
     With `--new-since`, a linked manifest of the repository counts as an own one if the change touches it.
-    Without `with_copies`, the paths of `others` are not read.
+    Without `with_copies`, the paths of `others` are not read. `registry` has the checks that will run.
     """
     request, sources = _own_or_deleted_manifests(request, note)
     if request.stand_in is not None:
@@ -46,7 +47,8 @@ def read_with_others(
     if changed:
         request = replace(request, paths=(*(request.paths or (os.curdir,)), *(manifest.file for manifest in changed)))
         own += changed
-    others = _read_linked([manifest for manifest in linked if manifest not in changed], own, repository, request)
+    unchanged = [manifest for manifest in linked if manifest not in changed]
+    others = _read_linked(unchanged, own, repository, request, registry)
     removed = tuple(repository.removed_systems([*own, *linked]))
     known = {manifest.name for manifest in (*own, *linked, *repository.older_own)}
     unlinked = (manifest for manifest in candidates if manifest not in linked and manifest in copies)
@@ -105,7 +107,11 @@ def _named_copies(request: Request, own: Sequence[Described]) -> tuple[list[Desc
 
 
 def _read_linked(
-    linked: Sequence[Described], own: Sequence[Described], repository: RepositoryManifests, request: Request
+    linked: Sequence[Described],
+    own: Sequence[Described],
+    repository: RepositoryManifests,
+    request: Request,
+    registry: Registry | None,
 ) -> Others:
     """Return the plain copies of the linked manifests, and why the others of them cannot be read."""
     if not linked:
@@ -116,14 +122,21 @@ def _read_linked(
         for_checkouts, configurations=request.configurations, exclude=request.exclude, environment=request.environment
     )
     catalogue = load_catalogue(request)
+    of_plugins: dict[str, str] = {}
+    if registry is not None and registry.distributions:
+        from archlint.engine.known_checks.read_settings import settings_of_plugins
+
+        of_plugins = settings_of_plugins(registry)
     copies = []
     read = []
     unread = []
     for manifest in linked:
         is_sibling = manifest in repository.siblings
-        copy = plain_copy(manifest, replace(for_siblings, tree=request.tree) if is_sibling else for_checkouts)
+        reader = replace(for_siblings, tree=request.tree) if is_sibling else for_checkouts
+        copy = plain_copy(manifest, reader, of_plugins)
+        if gap := copy if isinstance(copy, Unread) else missing_settings(manifest, of_plugins):
+            unread.append(_with_links(gap, manifest, [*own, *repository.older_own], linked))
         if isinstance(copy, Unread):
-            unread.append(_with_links(copy, manifest, [*own, *repository.older_own], linked))
             continue
         copies.append(copy)
         read.append(OtherSystem(manifest.name) if is_sibling else describe_copy(manifest, request.today, catalogue))

@@ -18,12 +18,16 @@ _CANDIDATE = re.compile(
 )
 """Also matches misspelt directives, which would otherwise be ignored without a message."""
 _COMMENT = re.compile(r"(?<![^\s])#")
+_CODE = re.compile(r"""#[ \t]*+(?:-[ \t]|[\w."'/-]++[ \t]*+(?::\s|=|\{|"))""")
+"""Matches a comment that starts like a line of YAML or HCL."""
+_OF_A_TOOL = re.compile(r"#[ \t]*+(?i:[\w-]*(?:ignore|lint|semgrep|scan)|no(?:qa|sec|sonar)|pragma|renovate)\b")
+"""Matches the comments of other tools that also start like that, such as `# tflint-ignore: rule`."""
 _FROM_HASH_TO_LINE_END = re.compile(r"#([^\r\n]*)")
 
 
 @dataclass(frozen=True, slots=True)
 class Comment:
-    """A comment. `text` is what follows `mark`; `alone` is a line with nothing else.
+    """A comment. `text` is what follows `mark`; `alone` is a line with nothing but comments.
 
     In a comment for archlint, `mark` is MARK, or what somebody wrote for it.
     """
@@ -83,17 +87,19 @@ def directives_in(text: str, lines: Lines, in_scalar: Callable[[int], bool]) -> 
 def _comment_of_match(
     candidate: re.Match[str], text: str, lines: Lines, in_scalar: Callable[[int], bool]
 ) -> Comment | None:
-    """Return the comment that a match is; None if the match is inside a value or another comment."""
+    """Return the comment that a match is, also after another comment; None if the match is inside a value."""
     start = candidate.start()
     line_start = lines.begin(lines.position(start)[0])
-    for mark in _COMMENT.finditer(text, line_start, start + 1):
-        if not in_scalar(mark.start()):
-            if mark.start() < start:
-                return None  # the candidate stands inside another comment
-            is_alone = not text[line_start:start].strip()
-            end = start + len(candidate[0].rstrip())
-            return Comment(candidate[2].rstrip(), lines.place(start, end), is_alone, candidate[1].rstrip())
-    return None
+    marks = (mark.start() for mark in _COMMENT.finditer(text, line_start, start + 1))
+    first = next((mark for mark in marks if not in_scalar(mark)), None)
+    if first is None:
+        return None
+    is_alone = not text[line_start:first].strip()
+    # An ignore that is commented out with its line must not act on the next one.
+    if first < start and is_alone and _CODE.match(text, first) and not _OF_A_TOOL.match(text, first):
+        return None
+    end = start + len(candidate[0].rstrip())
+    return Comment(candidate[2].rstrip(), lines.place(start, end), is_alone, candidate[1].rstrip())
 
 
 def _is_in_scalar(index: int, spans: SpanIndex) -> bool:

@@ -24,6 +24,9 @@ def narrow_shared_acceptances(comparison: Comparison) -> None:
     ways = (finding.suppressed for finding in report.findings)
     if any(way and (way.shared_in or way.is_extended) for way in ways):
         comparison.set_findings(_narrowed_if_new(finding, comparison) for finding in report.findings)
+    if any(finding.suppressed for finding in report.subsumed):
+        subsumed = tuple(_narrowed_if_new(finding, comparison) for finding in report.subsumed)
+        comparison.after.report = replace(comparison.after.report, subsumed=subsumed)
 
 
 def _narrowed_if_new(finding: ReportedFinding, comparison: Comparison) -> ReportedFinding:

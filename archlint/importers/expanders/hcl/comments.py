@@ -8,6 +8,7 @@ from archlint.manifest.text.comments import Comment, directives_in
 from archlint.production.parts import SourceFile
 
 ENDINGS = (".tf", ".tofu", ".tfvars", ".hcl")
+_SLASHES_BEFORE_MARK = re.compile(r"(?<!\S)//(?=[ \t]*archlint)")
 _BLOCK = re.compile(r"/\*([^\r\n*]*)\*/(?=[ \t]*(?:[\r\n]|\Z))")
 
 
@@ -18,7 +19,7 @@ def comments_of(file: SourceFile) -> list[Comment]:
     from archlint.importers.expanders.hcl.language.parsing import comment_starts
 
     starts = set(comment_starts(file.text))
-    characters = list(file.text)
+    characters = list(_SLASHES_BEFORE_MARK.sub("# ", file.text))  # also after another comment
     for start in starts:
         if file.text.startswith("//", start):
             characters[start : start + 2] = "# "
