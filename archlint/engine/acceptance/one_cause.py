@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from archlint.engine.findings.results import Cause, ReportedFinding
 from archlint.engine.reporting.causes import is_source_line_cause
+from archlint.records import replace
 
 
 class AcceptedCauses:
@@ -19,6 +20,15 @@ class AcceptedCauses:
     def add(self, accepted: ReportedFinding) -> None:
         for cause in ((accepted.system, accepted.path), *accepted.causes):
             self._by_cause.setdefault((accepted.code, *cause), []).append(accepted)
+
+    def extend_to(self, finding: ReportedFinding) -> ReportedFinding:
+        """Return the finding suppressed if its cause is accepted, and else as it is."""
+        covering = [] if finding.suppressed else [accepted.suppressed for accepted in self.covering(finding)]
+        # In the gate, only an ignore that the change adds reaches a place that it adds.
+        suppression = max(filter(None, covering), key=lambda suppression: suppression.is_new, default=None)
+        if suppression is None:
+            return finding
+        return replace(finding, suppressed=replace(suppression, is_extended=suppression.by == "inline"))
 
     def covering(self, finding: ReportedFinding) -> Iterator[ReportedFinding]:
         """Yield the accepted findings whose ignore or waiver accepts this finding too."""

@@ -33,7 +33,13 @@ def suppressed(report: Report, suppressors: Sequence[Suppressor]) -> Report:
     if not suppressors:
         return report
     given = report.with_subsumed
-    marked = _extend_to_same_causes(given, [_mark_if_suppressed(finding, suppressors) for finding in given])
+    marked = [_mark_if_suppressed(finding, suppressors) for finding in given]
+    # A baseline accepts no cause: a new component on a single host is a new finding.
+    accepted = [new for old, new in zip(given, marked, strict=True) if new is not old and _is_accepted_in_writing(new)]
+    if accepted:
+        from archlint.engine.acceptance.one_cause import AcceptedCauses
+
+        marked = list(map(AcceptedCauses(accepted).extend_to, marked))
     findings = tuple(marked[: len(report.findings)])
     subsumed = list(zip(given, marked, strict=True))[len(findings) :]
     while uncovered := _uncovered_findings(findings, [marked for _, marked in subsumed if marked.hidden_by]):
@@ -96,31 +102,6 @@ def deciding_suppression(suppressions: Sequence[Suppressed]) -> Suppressed | Non
         return next(iter(suppressions), None)
     written = [suppression for suppression in suppressions if suppression.by in ("inline", "waiver")]
     return min(written, key=lambda way: (way.is_extended, bool(way.shared_in), not way.is_new))
-
-
-def _extend_to_same_causes(
-    given: Sequence[ReportedFinding], marked: Sequence[ReportedFinding]
-) -> Sequence[ReportedFinding]:
-    """Return the marked findings, with those suppressed too whose cause an ignore or a waiver has just accepted.
-
-    A baseline accepts no cause: a new component on a single host is a new finding.
-    """
-    accepted = [new for old, new in zip(given, marked, strict=True) if new is not old and _is_accepted_in_writing(new)]
-    if not accepted:
-        return marked
-    from archlint.engine.acceptance.one_cause import AcceptedCauses
-
-    causes = AcceptedCauses(accepted)
-
-    def extend(finding: ReportedFinding) -> ReportedFinding:
-        covering = [] if finding.suppressed else [other.suppressed for other in causes.covering(finding)]
-        # In the gate, only an ignore that the change adds reaches a place that it adds.
-        suppression = max(filter(None, covering), key=lambda suppression: suppression.is_new, default=None)
-        if suppression is None:
-            return finding
-        return replace(finding, suppressed=replace(suppression, is_extended=suppression.by == "inline"))
-
-    return list(map(extend, marked))
 
 
 def with_findings(report: Report, findings: Iterable[ReportedFinding]) -> Report:

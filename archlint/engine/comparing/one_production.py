@@ -104,6 +104,10 @@ def compare(
     narrow_shared_acceptances(comparison)
     follow_older_acceptances(comparison)
     drop_repeated_findings(comparison)  # last: it needs all new findings
+    if comparison.after.drafts:
+        from archlint.engine.comparing.accepting.one_edit import join_findings_of_one_edit
+
+        join_findings_of_one_edit(comparison)
     return comparison
 
 

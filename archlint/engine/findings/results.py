@@ -144,7 +144,7 @@ class Suppressed:
 class NeededIgnore:
     """An ignore that lets a stopped change pass. It goes above `line` of `file`.
 
-    One that names its `subject` has neither: it may stand in any file that the change touches.
+    If it names its `subject`, it may stand in any file that the change touches. A deleted subject has no line.
     """
 
     selector: str

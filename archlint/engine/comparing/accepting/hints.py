@@ -93,10 +93,13 @@ def _identity(finding: ReportedFinding) -> tuple[object, ...]:
 
 def _hint(findings: Sequence[ReportedFinding]) -> str:
     """Return the sentences with all ignores and waivers that the findings need. Each place gets one comment."""
+    ignores = [ignore for finding in findings for ignore in finding.needed_ignores]
+    lines = {(ignore.file, ignore.line) for ignore in ignores if not ignore.subject}
     selectors: dict[NeededIgnore, dict[str, None]] = {}
-    for finding in findings:
-        for ignore in finding.needed_ignores:
-            selectors.setdefault(replace(ignore, selector=""), {})[ignore.selector] = None
+    for ignore in ignores:
+        is_at_line = (ignore.file, ignore.line) in lines
+        place = NeededIgnore("", ignore.file, ignore.line) if is_at_line else NeededIgnore("", subject=ignore.subject)
+        selectors.setdefault(place, {})[ignore.selector] = None
     comments = ", and ".join(_placed_comment(place, names) for place, names in selectors.items())
     waivers = (finding.how_to_accept for finding in findings)
     return _joined((f"To accept it, write {comments}." if comments else "", *waivers))

@@ -68,7 +68,8 @@ class ChangeAcceptances:
         if not self._request.allow_new_ignores or not self._can_be_ignored(finding):
             return None
         if finding.code in self._codes or self._has_no_own_line(finding):
-            return NeededIgnore(finding.selector, subject=_subject_name(finding))
+            line = 0 if finding.is_removed else finding.place.line
+            return NeededIgnore(finding.selector, finding.file, line, _subject_name(finding))
         file, line = self._line_for_ignore(finding)
         return None if file.endswith(".json") else NeededIgnore(finding.selector, file, line)
 

@@ -31,6 +31,7 @@ _MAX_LINE_LENGTH = 4000
 _MAX_HEADING_DISTANCE = 200
 _LINE_END = re.compile(r"\r\n|\r|\n")
 _COMMENT = re.compile(r"(?:^|\s)(?:#|//).*")
+_IGNORE_LINE = re.compile(r"[\s#/*{-]*archlint: ignore\[")
 _ASSIGNMENT = re.compile(
     r"""(?:^[\s-]*|[{,]\s*)["']?([A-Za-z_][\w./-]*)["']?\s*(?::\s|=(?!=))\s*"""
     r"""("[^"]*"|'[^']*'|\{\{.*|(?![\s{]|\[\s{0,9}\{)(?:\$\{[^{}]*\}|[^,}])+)"""
@@ -72,7 +73,12 @@ class ChangedFile:
     @cached_property
     def deleted(self) -> dict[int, int]:
         """Return for each old line that is deleted or replaced the nearest line in the new file."""
-        return {line: max(1, min(new.start, len(self.new))) for old, new in self._hunks for line in old}
+        return {line: nearest for old, new in self._hunks for nearest in [self._first_code_line(new)] for line in old}
+
+    def _first_code_line(self, hunk: range) -> int:
+        """Return the first new line of a hunk that is no ignore, or the line after it. An ignore moves no edit."""
+        line = next((line for line in hunk if not _IGNORE_LINE.match(self.new[line - 1])), hunk.stop)
+        return max(1, min(line, len(self.new)))
 
     @cached_property
     def values(self) -> dict[int, list[ChangedValue]]:

@@ -1,0 +1,72 @@
+"""One stop, one round: the ignores that a stop prints, pasted where it says, let the change pass."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+import yaml
+
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.testing import _NEXT_FILE
+from tests.engine.comparing.test_gate import FILES, codes, commit, gate, repository, write  # noqa: F401
+from tests.fixture_cases import all_cases
+
+# ruff: noqa: F811
+pytestmark = pytest.mark.tier("ci")
+
+ALLOW = "--allow-new-ignores"
+MANIFEST = "archlint.yaml"
+HINT = re.compile(r"(?:above (\S+):(\d+)|in a file that this change touches): `([^`]*)`")
+NOT_IGNORABLE = {*MANIFEST_ERRORS, *(f"MAN0{number}" for number in range(11, 17))}
+RISKY = [case for case in all_cases() if case.fires and case.code not in NOT_IGNORABLE]
+
+
+def hints(findings: list[dict]) -> list[tuple[str, str, str]]:
+    """Return the file, the line and the comment of each printed ignore."""
+    return list(dict.fromkeys(hint for finding in findings for hint in HINT.findall(finding["remedy"] or "")))
+
+
+def paste(findings: list[dict], touched: str = MANIFEST) -> None:
+    """Write each printed ignore with a reason. One without a line goes to the top of `touched`."""
+    for file, line, comment in sorted(hints(findings), key=lambda hint: -int(hint[1] or 0)):
+        path = Path(file or touched)
+        lines = path.read_text(encoding="utf-8").split("\n")
+        index = int(line or 1) - 1
+        margin = re.match(" *", lines[index])[0]
+        lines.insert(index, margin + comment.replace("REASON", "we take that risk"))
+        path.write_text("\n".join(lines), encoding="utf-8")
+
+
+def revisions_of(case) -> tuple[dict[str, str], dict[str, str]]:
+    """Return the files before and after a change that adds the risk of a fixture."""
+    manifest, *rest = (part and part.decode() for part in _NEXT_FILE.split(case.manifest.read_bytes()))
+    files = list(zip(rest[::3], rest[1::3], rest[2::3], strict=True))
+    new = {MANIFEST: manifest} | {name: text for name, is_old, text in files if not is_old}
+    if old := {name: text for name, is_old, text in files if is_old}:
+        return new | old, new
+    name = yaml.safe_load(manifest)["system"]["name"]
+    return {MANIFEST: manifest if files else f"archlint: 1\nsystem: {{name: {name}}}\n"}, new
+
+
+@pytest.mark.tier("ci", one_in=16)
+@pytest.mark.parametrize("case", RISKY, ids=str)
+def test_the_printed_ignores_let_each_risk_pass(gate, case):
+    old, new = revisions_of(case)
+    commit(old)
+    write(new)
+    options = (ALLOW, "--today", str(case.today))
+    paste(gate(*options))
+    assert set(codes(gate(*options))) <= NOT_IGNORABLE
+
+
+@pytest.mark.tier("ci", one_in=8)
+@pytest.mark.parametrize("case", [case for case in RISKY if case.has_files], ids=str)
+def test_the_printed_ignores_let_each_risk_pass_without_a_manifest(gate, case):
+    old, new = revisions_of(case)
+    del old[MANIFEST], new[MANIFEST]
+    commit(old)
+    write(new)
+    paste(gate(*FILES, ALLOW), next(name for name in new if new[name] != old.get(name)))
+    assert gate(*FILES, ALLOW) == []
