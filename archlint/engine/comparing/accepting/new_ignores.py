@@ -1,7 +1,8 @@
 """Applies the ignores and waivers that a change adds for findings of the checks of changes.
 
-The subject of such a finding may be deleted, and so have no line for a comment. The ignore may therefore be in any file
-that the change touches, if its reason names the subject. An ignore or a waiver holds only for the change that adds it.
+The subject of such a finding may be deleted, and so have no line for a comment. Neither has one in JSON, or in another
+system. The ignore may therefore be in any file that the change touches, if its reason names the subject. Such an ignore
+or waiver holds only for the change that adds it.
 """
 
 from __future__ import annotations
@@ -28,6 +29,20 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.new_findings import Comparison
     from archlint.engine.comparing.loading.versions import Data, Version
     from archlint.engine.request import Request
+
+_WITHOUT_HASH_COMMENTS = (
+    ".json",
+    ".jsonc",
+    ".bicep",
+    ".bicepparam",
+    ".xml",
+    ".js",
+    ".ts",
+    ".go",
+    ".java",
+    ".kt",
+    ".cs",
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,8 +85,9 @@ class ChangeAcceptances:
         if finding.code in self._codes or self._has_no_own_line(finding):
             line = 0 if finding.is_removed else finding.place.line
             return NeededIgnore(finding.selector, finding.file, line, _subject_name(finding))
-        file, line = self._line_for_ignore(finding)
-        return None if file.endswith(".json") else NeededIgnore(finding.selector, file, line)
+        if _takes_no_comment(finding):
+            return NeededIgnore(finding.selector, subject=_name_in_its_file(finding))
+        return NeededIgnore(finding.selector, *self._line_for_ignore(finding))
 
     def _can_be_ignored(self, finding: ReportedFinding) -> bool:
         if finding.code in MANIFEST_ERRORS:
@@ -102,7 +118,8 @@ class ChangeAcceptances:
 
     def _acceptances_of(self, finding: ReportedFinding) -> Iterator[_NewAcceptance]:
         """Yield the new ignores and waivers of the finding's check that are on its line or name its subject."""
-        for acceptance in self._acceptances if finding.code in self._codes or finding.elsewhere else ():
+        may_be_named = finding.code in self._codes or finding.elsewhere or _takes_no_comment(finding)
+        for acceptance in self._acceptances if may_be_named else ():
             is_on_line = not finding.is_removed and (finding.file, finding.place.line) in acceptance.lines
             if finding.names.isdisjoint(acceptance.checks):
                 continue
@@ -179,6 +196,11 @@ def _owner_of(file: str, site: Site, sites: Iterable[Site]) -> Site:
     return max(around, key=lambda other: (file in other.files, len(os.path.realpath(other.project))), default=site)
 
 
+def _takes_no_comment(finding: ReportedFinding) -> bool:
+    """Return whether the finding stands in a deployment file in which `#` starts no comment."""
+    return finding.excerpt is not None and finding.file.endswith(_WITHOUT_HASH_COMMENTS)
+
+
 def _subject_name(finding: ReportedFinding) -> str:
     """Return the address of the finding's subject, or the finding's key if it has no address.
 
@@ -189,13 +211,21 @@ def _subject_name(finding: ReportedFinding) -> str:
     return finding.key if finding.address is None else str(finding.address)
 
 
+def _name_in_its_file(finding: ReportedFinding) -> str:
+    """Return a name such as `stack.json/orders`. An ignore for a name of this form is never reported as unused."""
+    name = finding.component or str(finding.address or finding.path)
+    return re.sub(r"[^\w./-]+", "-", f"{os.path.basename(finding.file)}/{name}")
+
+
 def _subject_pattern(finding: ReportedFinding) -> re.Pattern[str]:
     """Return a pattern that finds the finding's address or route as a whole name in a text.
 
     `db.orders` matches neither `db.orders2` nor `module.a.db.orders`.
     """
     names = (_subject_name(finding), *([finding.path] if finding.path else ()))
-    return re.compile(rf"(?<![\w./-])({'|'.join(map(re.escape, names))})(?![\w\[/-]|\.\w)")
+    if _takes_no_comment(finding):
+        names += (_name_in_its_file(finding),)
+    return re.compile(rf"(?<![\w./-])({'|'.join(map(re.escape, filter(None, names)))})(?![\w\[/-]|\.\w)")
 
 
 def _has_reason(acceptance: _NewAcceptance, finding: ReportedFinding) -> bool:

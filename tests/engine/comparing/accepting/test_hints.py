@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 import re
+import shutil
 from pathlib import Path
 
 import pytest
@@ -10,7 +12,7 @@ import yaml
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.testing import _NEXT_FILE
-from tests.engine.comparing.test_gate import FILES, codes, commit, gate, repository, write  # noqa: F401
+from tests.engine.comparing.test_gate import FILES, GATE, codes, commit, gate, repository, write  # noqa: F401
 from tests.fixture_cases import all_cases
 
 # ruff: noqa: F811
@@ -18,6 +20,8 @@ pytestmark = pytest.mark.tier("ci")
 
 ALLOW = "--allow-new-ignores"
 MANIFEST = "archlint.yaml"
+NOTES = "decisions.md"
+ROOT = Path(__file__).parents[4]
 HINT = re.compile(r"(?:above (\S+):(\d+)|in a file that this change touches): `([^`]*)`")
 NOT_IGNORABLE = {*MANIFEST_ERRORS, *(f"MAN0{number}" for number in range(11, 17))}
 RISKY = [case for case in all_cases() if case.fires and case.code not in NOT_IGNORABLE]
@@ -50,23 +54,47 @@ def revisions_of(case) -> tuple[dict[str, str], dict[str, str]]:
     return {MANIFEST: manifest if files else f"archlint: 1\nsystem: {{name: {name}}}\n"}, new
 
 
+@pytest.fixture
+def stops(archlint):
+    """Gives the findings that stop the change. Some fixtures have no verdict, or a broken file."""
+
+    def run(*options: str) -> list[dict]:
+        findings = json.loads(archlint(*GATE, ALLOW, *options).out)["findings"]
+        return [finding for finding in findings if finding["severity"] != "info" and not finding["suppressed"]]
+
+    return run
+
+
 @pytest.mark.tier("ci", one_in=16)
 @pytest.mark.parametrize("case", RISKY, ids=str)
-def test_the_printed_ignores_let_each_risk_pass(gate, case):
+def test_the_printed_ignores_accept_each_risk(stops, case):
     old, new = revisions_of(case)
     commit(old)
     write(new)
-    options = (ALLOW, "--today", str(case.today))
-    paste(gate(*options))
-    assert set(codes(gate(*options))) <= NOT_IGNORABLE
+    paste(stops("--today", str(case.today)))
+    assert set(codes(stops("--today", str(case.today)))) <= NOT_IGNORABLE
 
 
 @pytest.mark.tier("ci", one_in=8)
 @pytest.mark.parametrize("case", [case for case in RISKY if case.has_files], ids=str)
-def test_the_printed_ignores_let_each_risk_pass_without_a_manifest(gate, case):
+def test_the_printed_ignores_accept_each_risk_without_a_manifest(stops, case):
     old, new = revisions_of(case)
     del old[MANIFEST], new[MANIFEST]
     commit(old)
-    write(new)
-    paste(gate(*FILES, ALLOW), next(name for name in new if new[name] != old.get(name)))
-    assert gate(*FILES, ALLOW) == []
+    write(new | {NOTES: ""})
+    paste(stops(*FILES), NOTES)
+    assert stops(*FILES) == []
+
+
+SOURCES = ("cloudformation", "compose", "helm", "kubernetes", "kustomize", "serverless")
+DEPLOYMENTS = [ROOT / "examples" / "bookshop", ROOT / "examples" / "notes"]
+DEPLOYMENTS += [ROOT / "fixtures" / "imports" / source for source in SOURCES]
+
+
+@pytest.mark.tier("ci", one_in=4)
+@pytest.mark.parametrize("folder", DEPLOYMENTS, ids=lambda folder: folder.name)
+def test_the_printed_ignores_accept_all_risks_of_a_new_deployment(stops, folder):
+    commit({NOTES: ""})
+    shutil.copytree(folder, "deploy", ignore=shutil.ignore_patterns("*.draft.yaml", MANIFEST))
+    paste(stops(*FILES), NOTES)
+    assert stops(*FILES) == []
