@@ -46,9 +46,9 @@ def command(
     It has the values of the deployment files, the accepted risks and the date, and no secret, comment or local path.
     Exit codes: 0 written, 1 the manifest has errors, 2 wrong usage or deployment files that cannot be read.
     """
-    from archlint.engine.request import Request
     from archlint.engine.known_checks.read_settings import settings_of_plugins
     from archlint.engine.registration import load_registry
+    from archlint.engine.request import Request
     from archlint.engine.teams.exporting import export_text
 
     if "-" in paths:

@@ -31,7 +31,9 @@ def test_a_comment_alone_on_its_line_is_found() -> None:
         "a: x# archlint: ignore[X]\n",
         "archlint: 1\n",
         "a: 1 # see archlint: ignore[X]\n",
-        "a: 1 # old # archlint: ignore[X]\n",
+        "# a: 1 # archlint: ignore[X]\nb: 1\n",
+        "# - a # archlint: ignore[X]\nb: 1\n",
+        "a: 1 # write `# archlint: ignore[X]`\n",
         "# archlint is here\na: 1\n",
         "# archlint ignore this part\na: 1\n",
         "# Archlint: see below\na: 1\n",
@@ -61,6 +63,15 @@ def test_directives_are_found_wherever_comments_stand(source: str, line: int) ->
     (comment,) = found(source)
     assert comment.text == "x"
     assert comment.place.line == line
+
+
+@pytest.mark.parametrize(
+    "other", ["# old", "#tfsec:ignore:aws-rds", "# checkov:skip=CKV_1: why", "# noqa: E501", "# tflint-ignore: rule"]
+)
+@pytest.mark.parametrize("start", ["a: 1 ", "a: 1\n"])
+def test_a_directive_after_another_comment_is_found(start: str, other: str) -> None:
+    (comment,) = found(f"{start}{other} # archlint: ignore[X] why\n")
+    assert (comment.text, comment.alone) == ("ignore[X] why", start.endswith("\n"))
 
 
 def test_an_unreadable_manifest_has_no_directives() -> None:

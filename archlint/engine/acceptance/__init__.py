@@ -1,9 +1,10 @@
 """Accepts findings by ignore comments, waivers and baselines.
 
 Each ignore, waiver or baseline entry that matches a finding counts as used; the first is named.
+An ignore also accepts the other places of its cause (`one_cause.py`).
 
 A run knows the `Site` of each system: its project and its production. `Reach` (reach.py) decides whether an ignore, a
-waiver or an entry applies there. One that names no production is shared; the gate (`shared_acceptances.py`) keeps it to
+waiver or an entry applies there. One that names no production is shared; the gate (`deciding/acceptances.py`) keeps it to
 what it covered at the older revision.
 
 A fingerprint is `v1:` and 16 hex digits of SHA-256 over the code, the system, the route and the check's own key. No

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from archlint.engine.findings.results import Cause, ReportedFinding
-from archlint.engine.reporting.causes import is_source_line_cause
+from archlint.engine.reporting.causes import is_cause_of_target, is_source_line_cause
 from archlint.records import replace
 
 
@@ -56,5 +56,7 @@ def _is_other_place(finding: ReportedFinding, accepted: ReportedFinding, cause: 
     is_shared_line = is_source_line_cause(cause) and finding.excerpt is not None
     if is_shared_line or finding.module_call != accepted.module_call:
         return False
-    # To accept a risk of an admin tool says nothing about the checkout.
-    return finding.component == accepted.component or finding.priority <= accepted.priority
+    if finding.component == accepted.component:
+        return True
+    # Each caller of a dependency has its own timeout. And a risk of an admin tool says nothing about the checkout.
+    return not is_cause_of_target(cause) and finding.priority <= accepted.priority

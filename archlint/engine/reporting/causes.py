@@ -84,6 +84,11 @@ def is_source_line_cause(cause: Cause) -> bool:
     return isinstance(cause[-1], int)
 
 
+def is_cause_of_target(cause: Cause) -> bool:
+    """Return whether all callers of one dependency share the cause."""
+    return str(cause[-1]).startswith(_TARGET_CAUSE_PREFIX)
+
+
 def _declared_causes(raised: Raised) -> Iterator[Cause]:
     """Yield the keys of the causes that the check lists in `causes` and the finding lists in `shares`."""
     element = raised.finding.at
@@ -168,7 +173,7 @@ def _repeats_by_main_finding(findings: Sequence[ReportedFinding]) -> _Repeats:
         else:
             repeats.setdefault(id(main_finding), []).append(finding)
             for cause in finding.causes:
-                if str(cause[-1]).startswith(_TARGET_CAUSE_PREFIX):
+                if is_cause_of_target(cause):
                     main_by_cause.setdefault(cause, main_finding)
     return repeats
 

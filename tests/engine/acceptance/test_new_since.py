@@ -284,8 +284,21 @@ def test_what_is_no_revision_does_not_reach_git(
 @pytest.mark.parametrize("revision", ["nowhere", "main..HEAD", "main:shop.archlint.yaml", "^main", "0" * 40])
 def test_a_revision_that_is_unknown_says_how_to_get_it(registry: Registry, revision: str) -> None:
     commit(shop=SHOP)
-    with pytest.raises(UsageError, match=r"git knows no revision `.*` here; in a shallow clone, .*`fetch-depth: 0`"):
+    with pytest.raises(UsageError, match=r"git knows no revision `.*` here; `git branch --all` .* `git fetch` gets"):
         run(registry, since=revision)
+
+
+def test_a_branch_that_only_a_remote_has_is_found(registry: Registry) -> None:
+    commit(shop=SHOP)
+    git("remote", "add", "origin", ".")
+    git("update-ref", "refs/remotes/origin/release", "HEAD")
+    assert run(registry, since="release").since.revision == "origin/release"
+    git("remote", "add", "upstream", ".")
+    git("update-ref", "refs/remotes/upstream/release", "HEAD")
+    with pytest.raises(UsageError, match=r"name one of `origin/release`, `upstream/release`$"):
+        run(registry, since="release")
+    git("branch", "release")
+    assert run(registry, since="release").since.revision == "release"
 
 
 def test_a_shallow_clone_without_a_common_commit_says_how_to_get_it(registry: Registry, repository: Path) -> None:

@@ -156,3 +156,22 @@ BASELINE = {
         },
     ],
 }
+
+
+@pytest.mark.parametrize("layout", LAYOUTS)
+def test_an_ignore_at_an_argument_accepts_that_call_alone(archlint, layout):
+    files, caller, place = LAYOUTS[layout]
+    write(files | {caller: files[caller].replace('  name = "wiki"', f'  {IGNORE}  name = "wiki"')})
+    assert reported(archlint) == [("LAW120", *place)]
+
+
+def test_an_ignore_at_an_argument_with_its_own_finding_accepts_no_other_of_the_call(archlint):
+    module = database()[MODULE] + SOUND.replace("true", "false", 1)
+    write({MODULE: module, "main.tf": call("wiki").replace("}", f"  {IGNORE}  ha = false\n}}")})
+    assert [(code, file) for code, file, _ in reported(archlint)] == [("LAW120", MODULE)]
+
+
+@pytest.mark.parametrize("other", ["#tfsec:ignore:aws-rds #", "// nosemgrep: rds //", "# checkov:skip=CKV_1: why //"])
+def test_an_ignore_after_the_comment_of_another_tool_counts(archlint, other):
+    write({"main.tf": SOUND.replace("= 14", f"= 0 {other} archlint: ignore[OPS010] loaded each night")})
+    assert reported(archlint) == []

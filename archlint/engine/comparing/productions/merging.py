@@ -114,8 +114,11 @@ def _merge_equal_findings(named_findings: Sequence[tuple[str, ReportedFinding]])
     """Yield equal findings of several productions once, with the names of these productions in the message."""
     equal: dict[object, tuple[ReportedFinding, list[str]]] = {}
     for name, finding in named_findings:
-        _, names = equal.setdefault((_equality_key(finding), finding.suppressed), (finding, []))
-        names.append(name)
+        key = _equality_key(finding), finding.suppressed
+        first, names = equal.get(key, (finding, []))
+        # In each production it may hide other findings, or share the ignore of another place.
+        needed = tuple(dict.fromkeys((*first.needed_ignores, *finding.needed_ignores)))
+        equal[key] = replace(first, needed_ignores=needed), [*names, name]
     owners: dict[object, str] = {}
     for finding, names in equal.values():
         if finding.suppressed is not None:

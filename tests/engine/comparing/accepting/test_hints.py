@@ -12,7 +12,7 @@ import yaml
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.testing import _NEXT_FILE
-from tests.engine.comparing.test_gate import FILES, GATE, codes, commit, gate, repository, write  # noqa: F401
+from tests.engine.comparing.test_gate import FILES, GATE, SOUND, codes, commit, edit, gate, repository, write  # noqa: F401
 from tests.fixture_cases import all_cases
 
 # ruff: noqa: F811
@@ -98,3 +98,69 @@ def test_the_printed_ignores_accept_all_risks_of_a_new_deployment(stops, folder)
     shutil.copytree(folder, "deploy", ignore=shutil.ignore_patterns("*.draft.yaml", MANIFEST))
     paste(stops(*FILES), NOTES)
     assert stops(*FILES) == []
+
+
+API = """\
+archlint: 1
+system: {name: tickets}
+flows:
+  buy: {entry: api, peak: 1500/s, slo: 99.9%}
+services:
+  api:
+    replicas: 4
+    capacity: {per_replica: 800/s}
+    calls:
+      - {to: orders, access: read, timeout: 1s}
+datastores:
+  orders:
+    nodes: 2
+    replication: sync
+    failover: {automatic: true, time: 10s}
+    backup: {every: 1d, retention: 14d}
+"""
+
+
+def test_the_findings_of_one_line_get_one_comment(gate):
+    commit({MANIFEST: API})
+    edit(MANIFEST, "replicas: 4", "replicas: 1")
+    stop = gate(ALLOW)
+    assert hints(stop) == [(MANIFEST, "7", "# archlint: ignore[LAW130,LAW120] REASON")]
+    paste(stop)
+    assert gate(ALLOW) == []
+    assert gate() != []
+
+
+def test_the_ignore_of_a_hidden_finding_is_printed_too(gate):
+    commit({MANIFEST: API.replace("peak: 1500/s", "peak: 100/s")})
+    edit(MANIFEST, "peak: 100/s", "peak: 2900/s")
+    stop = gate(ALLOW)
+    shown = {finding["code"] for main in stop for finding in (main, *main.get("repeats", ()))}
+    assert "LAW130" not in shown
+    assert any("LAW130" in comment for *_, comment in hints(stop))
+    paste(stop)
+    assert gate(ALLOW) == []
+
+
+def test_an_ignore_between_two_edits_does_not_part_them(gate):
+    commit({MANIFEST: API})
+    edit(MANIFEST, API[API.index("    failover") :], "    backup: none\n")
+    paste(gate(ALLOW))
+    assert gate(ALLOW) == []
+
+
+def test_an_ignore_that_names_its_subject_may_name_several_checks(gate):
+    commit({"main.tf": SOUND + SOUND.replace("orders", "users")})
+    write({"main.tf": "# archlint: ignore[CHG001, CHG007] aws_db_instance.users: it is empty\n" + SOUND})
+    assert gate(*FILES, ALLOW) == []
+    edit("main.tf", "it is empty", "REASON")
+    assert codes(gate(*FILES, ALLOW)) == ["CHG001"]
+
+
+def test_a_finding_in_json_is_accepted_in_another_file(gate):
+    database = {"Type": "AWS::RDS::DBInstance", "Properties": {"Engine": "postgres", "BackupRetentionPeriod": 7}}
+    commit({"stack.json": json.dumps({"Resources": {"Orders": database}}, indent=1), "main.tf": SOUND})
+    edit("stack.json", ": 7", ": 0")
+    stop = gate(*FILES, ALLOW)
+    assert [file for file, *_ in hints(stop)] == [""]
+    paste(stop, "main.tf")
+    assert gate(*FILES, ALLOW) == []
