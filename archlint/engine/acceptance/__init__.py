@@ -4,8 +4,8 @@ Each ignore, waiver or baseline entry that matches a finding counts as used; the
 An ignore also accepts the other places of its cause (`one_cause.py`).
 
 A run knows the `Site` of each system: its project and its production. `Reach` (reach.py) decides whether an ignore, a
-waiver or an entry applies there. One that names no production is shared; the gate (`deciding/acceptances.py`) keeps it to
-what it covered at the older revision.
+waiver or an entry applies there. One that names no production is shared; the gate (`deciding/acceptances.py`) keeps it
+to what it covered at the older revision.
 
 A fingerprint is `v1:` and 16 hex digits of SHA-256 over the code, the system, the route and the check's own key. No
 file name, line, figure or message is part of it, so a baseline survives edits. A finding in deployment files has `v2:`,

@@ -30,7 +30,7 @@ class ParsedIgnore:
 
 @dataclass(frozen=True, slots=True)
 class WrittenIgnore:
-    """An ignore comment in any file. `text` is the rest of the `line` that has it, and it acts on the line `acts_on`."""
+    """An ignore comment in any file. `text` is the rest of its `line`. It acts on the line `acts_on`."""
 
     text: str
     names: tuple[str, ...]

@@ -22,17 +22,18 @@ services:
       # more
   admin:
     replicas: 2
-    calls: [{to: orders, access: write}]
+    calls: [{to: staff, access: write}]
     publishes: [{to: bus/mails, via: direct}]
 datastores:
   orders: {technology: postgresql}
+  staff: {technology: postgresql}
 brokers:
   bus: {technology: sqs, topics: {mails: {}, bills: {}, stock: {}, audit: {}}}
 """
 DEFAULT = """\
 archlint: 1
 system: {name: shop}
-defaults: {services: {replicas: 1}}
+defaults: {service: {replicas: 1}}
 flows:
   buy: {entry: web, slo: 99.99%}
 services:
