@@ -52,7 +52,7 @@ def run(request: Request, registry: Registry | None = None) -> Report:
     if (alone := _check_without_others(request, settings_of, registry)) is not None:
         sources, report = alone
     else:
-        request, sources = _read_manifests(request, registry, notes.append)
+        request, sources = _read_manifests(request, notes.append, registry)
         report = _check_or_compare(sources, request, settings_of, registry)
     notes += request.configurations.left_out if request.configurations else []
     notes += filter(None, [note_on_age(request.today)]) if report.since is None else ()
@@ -90,7 +90,7 @@ def _check_without_others(
     return sources, replace(report, notes=(*notes, *report.notes))
 
 
-def _read_manifests(request: Request, registry: Registry, note: Note) -> tuple[Request, list[Source]]:
+def _read_manifests(request: Request, note: Note, registry: Registry | None = None) -> tuple[Request, list[Source]]:
     """Return what `read_with_others` does. An audit that has no other system in sight does not import it."""
     if request.revision is None and not _names_others(request, ()):
         sources = read_sources(request, note)
