@@ -232,6 +232,8 @@ class Repository:
 
     def in_remotes(self, revision: str) -> list[str]:
         """Return the names that a revision has in the fetched remotes, such as `origin/main` for `main`."""
+        if re.match(rf"{HEAD}\b", revision):  # `origin/HEAD~1` is not what `HEAD~1` means
+            return []
         remotes = os.fsdecode(self._git("remote").stdout).split()
         return list(filter(self.has, (f"{remote}/{revision}" for remote in remotes)))
 

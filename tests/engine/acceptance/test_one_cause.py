@@ -73,3 +73,14 @@ def test_places_that_a_later_change_adds_are_new_and_need_one_ignore(gate):
     paste(stop)
     assert gate(ALLOW) == []
     assert codes(gate()) == ["PRM190"]
+
+
+@pytest.mark.tier("ci")
+def test_a_place_that_a_later_change_adds_to_an_ignored_line_is_new(gate):
+    commit({MANIFEST: ignoring("PRM190", "publishes: [")})
+    edit(MANIFEST, "via: direct}]", "via: direct}, {to: bus/stock, via: direct}]")
+    stop = gate(ALLOW)
+    assert codes(stop) == ["PRM190"]
+    paste(stop)
+    assert gate(ALLOW) == []
+    assert codes(gate()) == ["PRM190"]

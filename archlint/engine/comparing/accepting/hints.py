@@ -101,7 +101,7 @@ def _hint(findings: Sequence[ReportedFinding]) -> str:
         place = NeededIgnore("", ignore.file, ignore.line) if is_at_line else NeededIgnore("", subject=ignore.subject)
         selectors.setdefault(place, {})[ignore.selector] = None
     comments = ", and ".join(_placed_comment(place, names) for place, names in selectors.items())
-    waivers = (finding.how_to_accept for finding in findings)
+    waivers = (finding.how_to_accept for finding in findings if finding.severity >= WARNING)
     return _joined((f"To accept it, write {comments}." if comments else "", *waivers))
 
 

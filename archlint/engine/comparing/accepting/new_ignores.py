@@ -30,19 +30,7 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.loading.versions import Data, Version
     from archlint.engine.request import Request
 
-_WITHOUT_HASH_COMMENTS = (
-    ".json",
-    ".jsonc",
-    ".bicep",
-    ".bicepparam",
-    ".xml",
-    ".js",
-    ".ts",
-    ".go",
-    ".java",
-    ".kt",
-    ".cs",
-)
+_WITHOUT_HASH_COMMENTS = (".json", ".jsonc", ".bicep", ".bicepparam", ".xml", ".js", ".ts", ".go", ".java", ".cs")
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,6 +9,7 @@ from archlint.engine.acceptance.admission import PLACEHOLDER
 from archlint.engine.comparing.matching.risks import is_worse_for_gate
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.engine.findings.results import EvidenceRow
+from archlint.manifest.text.credentials import without_credentials
 from archlint.plugin import INFO, Trait
 from archlint.records import replace
 
@@ -21,8 +22,7 @@ if TYPE_CHECKING:
 def narrow_shared_acceptances(comparison: Comparison) -> None:
     """Show the new findings that are accepted only by an ignore or a waiver for another production or place."""
     report = comparison.after.report
-    ways = (finding.suppressed for finding in report.findings)
-    if any(way and (way.shared_in or way.is_extended) for way in ways):
+    if any(finding.suppressed for finding in report.findings):
         comparison.set_findings(_narrowed_if_new(finding, comparison) for finding in report.findings)
     if any(finding.suppressed for finding in report.subsumed):
         subsumed = tuple(_narrowed_if_new(finding, comparison) for finding in report.subsumed)
@@ -30,19 +30,50 @@ def narrow_shared_acceptances(comparison: Comparison) -> None:
 
 
 def _narrowed_if_new(finding: ReportedFinding, comparison: Comparison) -> ReportedFinding:
-    narrowed = _without_shared_acceptance(_without_extended_ignore(finding, comparison), comparison)
+    narrowed = _without_shared_acceptance(_without_older_ignore(finding, comparison), comparison)
     return narrowed if narrowed is not finding and comparison.is_new(narrowed) else finding
 
 
-def _without_extended_ignore(finding: ReportedFinding, change: Comparison) -> ReportedFinding:
-    """Return the finding unsuppressed if the change adds it as a further place to the cause of an older ignore."""
+def _without_older_ignore(finding: ReportedFinding, change: Comparison) -> ReportedFinding:
+    """Return the finding unsuppressed if the change adds it as a further place to what an older ignore accepts."""
     accepted = finding.suppressed
-    if accepted is None or not accepted.is_extended or accepted.is_new:
+    if accepted is None or accepted.by != "inline" or accepted.is_new:
         return finding
     old = change.matching_as_written.old.get(finding.fingerprint)
     if old is not None and old.suppressed is not None:
         return finding
+    if accepted.is_extended:
+        return _shown_again(finding, "ignored", change)
+    if not _joins_a_line(finding, change):
+        return finding
+    # A second ignore on that line has the identity of the first, so only its text shows that it is new.
+    if reason := _new_reason_at(finding, change):
+        return replace(finding, suppressed=replace(accepted, reason=reason, is_new=True))
     return _shown_again(finding, "ignored", change)
+
+
+def _joins_a_line(finding: ReportedFinding, change: Comparison) -> bool:
+    """Return whether the finding's line in a manifest had this risk for another item, as in a list in brackets."""
+    if finding.excerpt is not None:
+        return False
+    risk = finding.selector, finding.key, finding.file, finding.place.line
+    return any(
+        (other.selector, other.key, other.file, other.place.line) == risk
+        and other.path != finding.path
+        and other.fingerprint in change.matching_as_written.old
+        for other in change.after.report.findings
+    )
+
+
+def _new_reason_at(finding: ReportedFinding, change: Comparison) -> str:
+    """Return the reason of an ignore that the change may add, and adds, at the finding's line; else ""."""
+    from archlint.engine.acceptance.ignore_syntax import written_ignores
+
+    for ignore in written_ignores(change.file(finding.file).new) if change.request.allow_new_ignores else ():
+        is_here = ignore.acts_on == finding.place.line and ignore.is_for(finding)
+        if is_here and _adds_reason(change, finding.file, ignore.reason):
+            return without_credentials(ignore.reason)
+    return ""
 
 
 def _shown_again(finding: ReportedFinding, label: str, change: Comparison, advice: str = "") -> ReportedFinding:
@@ -93,10 +124,9 @@ def _as_accepted_before(finding: ReportedFinding, matching: Matching) -> Reporte
     old = matching.old.get(finding.fingerprint)
     if finding.suppressed is None or old is None or is_worse_for_gate(finding, old):
         return finding
-    is_same = replace(finding.suppressed, is_new=False) == old.suppressed
     # A new ignore for a further place decides nothing on the places that were accepted before.
-    if finding.suppressed.is_extended and old.suppressed is not None:
-        is_same = True
+    is_for_other_place = finding.suppressed.is_extended and old.suppressed is not None
+    is_same = is_for_other_place or replace(finding.suppressed, is_new=False) == old.suppressed
     return replace(finding, suppressed=old.suppressed) if is_same and finding.suppressed.by == "inline" else finding
 
 
