@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from archlint.engine.findings.fingerprint import fingerprint
 from archlint.files.discovery import Source
+from archlint.manifest.text.reader import Document
 from archlint.records import dataclass
 
 EXPORTED = "x-exported"
@@ -19,6 +20,11 @@ DRAFTED = "x-drafted"
 def digest_of_key(key: str) -> str:
     """Return what an export has in place of a setting. Only a reader that knows the key can recognise it."""
     return fingerprint(LEFT_OUT, "", "", key)
+
+
+def digests_left_out(export: Document) -> set[str]:
+    digests = export.extensions.get((LEFT_OUT,))
+    return set(map(str, digests)) if isinstance(digests, list) else set()
 
 
 @dataclass(frozen=True, slots=True)

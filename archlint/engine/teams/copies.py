@@ -6,7 +6,7 @@ import datetime
 from collections.abc import Container, Iterator, Mapping
 from contextlib import suppress
 
-from archlint.engine.findings.other_systems import EXPORTED, LEFT_OUT, OtherSystem, Unread, digest_of_key
+from archlint.engine.findings.other_systems import EXPORTED, OtherSystem, Unread, digest_of_key, digests_left_out
 from archlint.engine.request import Request
 from archlint.engine.teams.links import Described
 from archlint.engine.texts import join_with_files
@@ -63,8 +63,8 @@ def why_invalid(manifest: Described) -> Unread | None:
 
 def missing_settings(manifest: Described, of_plugins: Mapping[str, str]) -> Unread | None:
     """Return what an export leaves out of the settings that plug-ins read, or None. `of_plugins` has their readers."""
-    digests = manifest.loaded.document.extensions.get((LEFT_OUT,))
-    keys = sorted(key for key in of_plugins if digest_of_key(key) in digests) if isinstance(digests, list) else []
+    digests = digests_left_out(manifest.loaded.document)
+    keys = sorted(key for key in of_plugins if digest_of_key(key) in digests)
     if not keys:
         return None
     readers = listed(sorted({of_plugins[key] for key in keys}), most=4)

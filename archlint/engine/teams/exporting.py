@@ -9,7 +9,15 @@ from operator import attrgetter
 from typing import Any
 
 from archlint.engine.acceptance.reach import Reach
-from archlint.engine.findings.other_systems import ACCEPTED, DRAFTED, EXPORTED, LEFT_OUT, AcceptedRisk, digest_of_key
+from archlint.engine.findings.other_systems import (
+    ACCEPTED,
+    DRAFTED,
+    EXPORTED,
+    LEFT_OUT,
+    AcceptedRisk,
+    digest_of_key,
+    digests_left_out,
+)
 from archlint.engine.findings.sites import Site
 from archlint.engine.teams.accepted_risks import as_stated
 from archlint.engine.teams.exported_settings import settings_that_are_read
@@ -53,7 +61,8 @@ def export_text(
     data["system"] = {"name": data["system"]["name"], **data["system"]}  # readers find it without parsing
     data["waivers"] = list(_waivers_for(data.get("waivers", ()), site))
     data[ACCEPTED] = [_public(as_stated(risk), (ACCEPTED, 0)) for risk in sorted(accepted, key=attrgetter("identity"))]
-    data[LEFT_OUT] = sorted(map(digest_of_key, settings_left_out(document, catalogue, of_plugins)))
+    left_out = map(digest_of_key, settings_left_out(document, catalogue, of_plugins))
+    data[LEFT_OUT] = sorted({*left_out, *digests_left_out(document)})  # the source may be an export
     head = {"archlint": data["archlint"], EXPORTED: today.isoformat(), "as_of": data.get("as_of", today.isoformat())}
     if document.layers is not None:
         head[DRAFTED] = sorted(document.layers.configured)
