@@ -164,3 +164,17 @@ def test_a_finding_in_json_is_accepted_in_another_file(gate):
     assert [file for file, *_ in hints(stop)] == [""]
     paste(stop, "main.tf")
     assert gate(*FILES, ALLOW) == []
+
+
+def test_what_is_hidden_in_another_system_is_accepted_at_the_own_edit(gate):
+    provider = API.replace("flows:\n  buy: {entry: api, peak: 1500/s, slo: 99.9%}\n", "")
+    write({"../company/tickets.archlint.yaml": provider})
+    shop = "archlint: 1\nsystem: {name: shop}\nflows:\n  buy: {entry: web, peak: 100/s, slo: 99.9%}\n"
+    commit(
+        {MANIFEST: shop + "services:\n  web: {replicas: 3, calls: [{to: tickets/api, access: read, timeout: 2s}]}\n"}
+    )
+    edit(MANIFEST, "peak: 100/s", "peak: 2900/s")
+    stop = gate(ALLOW, "--others", "../company")
+    assert any("LAW130" in comment and file == MANIFEST for file, _, comment in hints(stop))
+    paste(stop)
+    assert gate(ALLOW, "--others", "../company") == []
