@@ -520,7 +520,12 @@ def test_a_manifest_may_say_less_where_that_hides_nothing(gate):
 
 @pytest.mark.parametrize(
     ("comment", "counts"),
-    [("[OPS010] loaded again each night", True), ("[OPS010]", False), ("[OPS010, LAW120] both are fine", False)],
+    [
+        ("[OPS010] loaded again each night", True),
+        ("[OPS010, LAW120] loaded again each night", True),
+        ("[OPS010]", False),
+        ("[OPS010, LAW120] REASON", False),
+    ],
 )
 def test_a_new_ignore_counts_with_the_option_if_it_is_exact(gate, archlint, comment, counts):
     commit({"main.tf": SOUND})
