@@ -52,7 +52,7 @@ def run(request: Request, registry: Registry | None = None) -> Report:
     if (alone := _check_without_others(request, settings_of, registry)) is not None:
         sources, report = alone
     else:
-        request, sources = _read_manifests(request, notes.append)
+        request, sources = _read_manifests(request, notes.append, registry)
         report = _check_or_compare(sources, request, settings_of, registry)
     notes += request.configurations.left_out if request.configurations else []
     notes += filter(None, [note_on_age(request.today)]) if report.since is None else ()
@@ -102,7 +102,7 @@ def _check_without_others(
     return sources, replace(report, notes=(*notes, *report.notes))
 
 
-def _read_manifests(request: Request, note: Note) -> tuple[Request, list[Source]]:
+def _read_manifests(request: Request, note: Note, registry: Registry | None = None) -> tuple[Request, list[Source]]:
     """Return what `read_with_others` does. An audit that has no other system in sight does not import it."""
     if request.revision is None and not _names_others(request, ()):
         sources = read_sources(request, note)
@@ -111,7 +111,7 @@ def _read_manifests(request: Request, note: Note) -> tuple[Request, list[Source]
         note = ignore_note  # the same search follows
     from archlint.engine.teams.reading import read_with_others
 
-    return read_with_others(request, note)
+    return read_with_others(request, note, registry=registry)
 
 
 def _names_others(request: Request, sources: Sequence[Source]) -> bool:
@@ -156,6 +156,10 @@ def _check_or_compare(
 
         try_fixes = partial(with_tried_fixes, registry=registry)
         report = check_change(sources, request, judge_for, settings_of, baselines, try_fixes)
+        if report.summary.error or report.summary.warning:
+            from archlint.engine.comparing.accepting.hints import with_hints
+
+            report = with_hints(report)  # last: only now is it known which findings name which others
         return _with_accepted_risks(report, sources, request, None)
     report = _audit(sources, request, settings_of, registry, baselines)
     if request.others is NO_OTHERS:

@@ -18,16 +18,17 @@ from archlint.engine.acceptance.admission import (
     Standing,
     not_counted_row,
 )
+from archlint.engine.acceptance.ignore_syntax import parse_ignore
 from archlint.engine.acceptance.reach import is_shared
 from archlint.engine.acceptance.suppression import deciding_suppression
-from archlint.engine.acceptance.targets import Target, Targets, shortened
+from archlint.engine.acceptance.targets import Target, Targets
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, UNKNOWN_REFERENCE
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site
 from archlint.engine.reporting.building import system_name_in
 from archlint.manifest.routes import RouteError, parse_route, resolve
-from archlint.manifest.text.comments import MARK, Comment, directives
+from archlint.manifest.text.comments import Comment, directives
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.spans import Lines
@@ -35,24 +36,12 @@ from archlint.records import dataclass
 from archlint.system.elements import Path, System
 from archlint.system.suppressions import Ignore, Mistake
 
-_DIRECTIVE = re.compile(r"ignore\[([^\[\]]*)\](.*)")
-_SYNTAX_REMEDY = "Write `# archlint: ignore[CODE, ...] reason`."
 _SUBJECT_IN_A_SYSTEM = re.compile(r"[\w.-]+/[\w./-]+:\s")
 """Starts the reason of an ignore that accepts what a change does in another system. It is never unused."""
 _BROKEN_REFERENCE = (UNKNOWN_REFERENCE, MANIFEST_ERRORS[UNKNOWN_REFERENCE].name)
-_SEPARATORS = " \t:;,-–—"
 _BLANK_OR_COMMENT = re.compile(r"[ \t]*(?:#[^\r\n]*)?")
 _SKIPPED_LINES = re.compile(rf"(?:{_BLANK_OR_COMMENT.pattern}(?:\r\n|\r|\n))+")
 """Lines that are blank, or comments."""
-
-
-@dataclass(frozen=True, slots=True)
-class _ParsedComment:
-    """The names and the reason in an ignore comment, or what is wrong with it."""
-
-    names: tuple[str, ...] = ()
-    reason: str = ""
-    mistake: Mistake | None = None
 
 
 @dataclass(slots=True)
@@ -80,6 +69,8 @@ class CommentedText:
 
     That is the line of the finding's component, or the one on which a live manifest states its field or its call.
     """
+    call_around: Callable[[int], int | None] = lambda line: None
+    """Returns the line of the call of a module that has an argument on this line."""
 
 
 def commented_manifest(system: System) -> CommentedText:
@@ -116,9 +107,18 @@ class Ignores:
         self._admits = admits
         self._names_by_line: dict[tuple[str, int | None], list[_IgnoredName]] = {}
         self._line_finders: list[tuple[str, Callable[[ReportedFinding], int | None]]] = []
+        self._in_calls: list[tuple[_IgnoredName, tuple[str, int]]] = []
         for text in texts:
             self._line_finders += [(text.system.document.name, find_line) for find_line in text.line_finders]
             text.system.ignores = [self._register_comment(text, comment) for comment in text.comments]
+
+    def widen_to_calls(self, report: Report) -> None:
+        """Let an ignore at an argument of a module act for the whole call, unless its own line has such a finding."""
+        findings = report.with_subsumed if self._in_calls else ()
+        matched = {id(ignored) for finding in findings for ignored in self._matching_names(finding)}
+        for ignored, call in self._in_calls:
+            if id(ignored) not in matched:
+                self._names_by_line.setdefault(call, []).append(ignored)
 
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         """Return how the first ignore that counts suppresses the finding, or None. Mark all that match as used."""
@@ -157,39 +157,51 @@ class Ignores:
         """Record in each ignore the names that matched no finding, if the run would have found one there."""
         for ignored in (ignored for group in self._names_by_line.values() for ignored in group):
             ignore = ignored.ignore
-            if ignored.used or self._shared_file(ignore, ignore.system.name):  # another production may need it
+            if ignored.used or ignored.name in ignore.unused:
+                continue
+            if self._shared_file(ignore, ignore.system.name):  # another production may need it
                 continue
             if self._targets.decided(ignored.target, ignore.system, route_of(ignore), report):
                 ignore.unused += (ignored.name,)
 
+    @property
+    def lasting(self) -> list[Ignore]:
+        """Return the ignores that hold until they are deleted: not those that are malformed, or for one change."""
+        ignores = (ignored.ignore for group in self._names_by_line.values() for ignored in group)
+        return list({id(ignore): ignore for ignore in ignores}.values())
+
     def _register_comment(self, text: CommentedText, comment: Comment) -> Ignore:
         """Parse a comment into an Ignore, and register its valid names under the line that it acts on."""
-        parsed, system = _parse(comment), text.system
+        parsed = parse_ignore(comment.text, comment.mark)
+        reason = _without_secrets(parsed.reason)
+        system = text.system
         line = _line_after(comment, text) if comment.alone else comment.place.line
+        call = None if line is None else text.call_around(line)
         resolved = [(name, self._targets.ignored(name)) for name in parsed.names]
-        is_for_others = _SUBJECT_IN_A_SYSTEM.match(parsed.reason) is not None
+        is_for_others = _SUBJECT_IN_A_SYSTEM.match(reason) is not None
         if is_for_others:  # the gate applies it to a reference that the change breaks
             resolved = [(name, target) for name, target in resolved if name not in _BROKEN_REFERENCE]
         mistakes = [target for _, target in resolved if isinstance(target, Mistake)]
         ignore = Ignore(
             system=system,
             text=f"{comment.mark} {comment.text}",
-            path=(None if line is None else text.path_on(line)) or system.path,
+            path=(None if line is None else text.path_on(line) or text.path_on(call or line)) or system.path,
             place=comment.place,
             line=line,
             names=parsed.names,
-            reason=parsed.reason,
+            reason=reason,
             mistakes=tuple([parsed.mistake, *mistakes] if parsed.mistake else mistakes),
         )
-        exact = EXACT if len(resolved) == 1 and parsed.reason and parsed.reason != PLACEHOLDER else ""
+        exact = EXACT if reason and reason != PLACEHOLDER else ""
         # An ignore for one production is not the one that all of them had.
         reach = "shared" if self._shared_file(ignore, system.name) else ""
         for name, target in resolved:
             if isinstance(target, Target):
                 standing = self._admits(("ignore", system.name, route_of(ignore), str(target), reach, exact))
-                self._names_by_line.setdefault((system.document.name, line), []).append(
-                    _IgnoredName(ignore, name, target, standing, used=is_for_others)
-                )
+                ignored = _IgnoredName(ignore, name, target, standing, used=is_for_others)
+                self._names_by_line.setdefault((system.document.name, line), []).append(ignored)
+                if call is not None:
+                    self._in_calls.append((ignored, (system.document.name, call)))
         return ignore
 
 
@@ -203,43 +215,8 @@ def _line_after(comment: Comment, text: CommentedText) -> int | None:
     return text.lines.position(skipped.end())[0]
 
 
-def _parse(comment: Comment) -> _ParsedComment:
-    """Return the names and the reason in an archlint comment, or its mistake."""
-    match = _DIRECTIVE.fullmatch(comment.text)
-    if comment.mark != MARK:
-        return _ParsedComment(
-            mistake=Mistake(f"`{comment.mark}` is not how an archlint comment begins", _SYNTAX_REMEDY)
-        )
-    if match is None:
-        return _ParsedComment(mistake=_syntax_mistake(comment.text))
-    names = tuple(dict.fromkeys(name.strip() for name in match[1].split(",") if name.strip()))
-    if not names:
-        return _ParsedComment(mistake=Mistake("The ignore names no check in its brackets", _SYNTAX_REMEDY))
-    if match[2].startswith("[") or MARK in match[2]:
-        text = shortened(comment.text)
-        return _ParsedComment(
-            mistake=Mistake(f"`{text}` has more than one ignore", "Put all checks into one pair of brackets.")
-        )
-    return _ParsedComment(names, _without_secrets(match[2].lstrip(_SEPARATORS)))
-
-
 def _without_secrets(reason: str) -> str:
     """Return a reason without credentials. Its subject is no name of a secret, as in `shop/auth: agreed`."""
     subject = _SUBJECT_IN_A_SYSTEM.match(reason)
     start = subject.end() if subject else 0
     return reason[:start] + without_credentials(reason[start:])
-
-
-def _syntax_mistake(text: str) -> Mistake:
-    """Return the mistake that explains why a comment's text is no valid `ignore[...]`."""
-    if not text:
-        return Mistake(f"There is no command after `{MARK}`", _SYNTAX_REMEDY)
-    if not re.match(r"ignore(?![\w-])", text):
-        return Mistake(f"`{shortened(text)}` is not an archlint command", _SYNTAX_REMEDY)
-    if re.match(r"ignore[ \t]+\[", text):
-        return Mistake("There is a space between `ignore` and its brackets", "Remove the space.")
-    if text.startswith("ignore["):
-        if "]" in text:
-            return Mistake("The ignore has brackets inside its brackets", "Use one pair of brackets.")
-        return Mistake("The ignore has no closing bracket", "Add the closing bracket.")
-    return Mistake("The ignore names no check in brackets", _SYNTAX_REMEDY)

@@ -2,15 +2,29 @@
 
 from __future__ import annotations
 
+from archlint.engine.findings.fingerprint import fingerprint
 from archlint.files.discovery import Source
+from archlint.manifest.text.reader import Document
 from archlint.records import dataclass
 
 EXPORTED = "x-exported"
 """The key under which an export has its date."""
 ACCEPTED = "x-accepted"
 """The key under which an export lists the risks that its team has accepted."""
+LEFT_OUT = "x-left-out"
+"""The key under which an export has a digest of the key of each setting that it leaves out."""
 DRAFTED = "x-drafted"
 """The key that marks the export of a live manifest. It lists the components whose files state all their settings."""
+
+
+def digest_of_key(key: str) -> str:
+    """Return what an export has in place of a setting. Only a reader that knows the key can recognise it."""
+    return fingerprint(LEFT_OUT, "", "", key)
+
+
+def digests_left_out(export: Document) -> set[str]:
+    digests = export.extensions.get((LEFT_OUT,))
+    return set(map(str, digests)) if isinstance(digests, list) else set()
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,7 +1,8 @@
 """Merges findings that have the same cause: the worst finding is shown, and names the others as repeats.
 
 Findings are merged when a report is read, after ignores, waivers and baselines have acted on each one. So each keeps
-its own place and fingerprint, and a repeat is shown again as soon as the finding that named it is gone or accepted.
+its own place and fingerprint, and a repeat is shown again as soon as the finding that named it is gone.
+`acceptance/one_cause.py` says which repeats are accepted with it.
 """
 
 from __future__ import annotations
@@ -76,6 +77,16 @@ def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
 def source_line_cause(code: str, key: str, file: str, place: Place) -> Cause:
     """Return the cause key for a default, an anchor or a template line that gives many components one risk."""
     return code, key, file, place.line, place.column
+
+
+def is_source_line_cause(cause: Cause) -> bool:
+    """Return whether `source_line_cause` has made the key. No other ends with a number."""
+    return isinstance(cause[-1], int)
+
+
+def is_cause_of_target(cause: Cause) -> bool:
+    """Return whether all callers of one dependency share the cause."""
+    return str(cause[-1]).startswith(_TARGET_CAUSE_PREFIX)
 
 
 def _declared_causes(raised: Raised) -> Iterator[Cause]:
@@ -162,7 +173,7 @@ def _repeats_by_main_finding(findings: Sequence[ReportedFinding]) -> _Repeats:
         else:
             repeats.setdefault(id(main_finding), []).append(finding)
             for cause in finding.causes:
-                if str(cause[-1]).startswith(_TARGET_CAUSE_PREFIX):
+                if is_cause_of_target(cause):
                     main_by_cause.setdefault(cause, main_finding)
     return repeats
 

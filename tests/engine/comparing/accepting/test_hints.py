@@ -1,0 +1,180 @@
+"""One stop, one round: the ignores that a stop prints, pasted where it says, let the change pass."""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+from pathlib import Path
+
+import pytest
+import yaml
+
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.testing import _NEXT_FILE
+from tests.engine.comparing.test_gate import FILES, GATE, SOUND, codes, commit, edit, gate, repository, write  # noqa: F401
+from tests.fixture_cases import all_cases
+
+# ruff: noqa: F811
+pytestmark = pytest.mark.tier("ci")
+
+ALLOW = "--allow-new-ignores"
+MANIFEST = "archlint.yaml"
+NOTES = "decisions.md"
+ROOT = Path(__file__).parents[4]
+HINT = re.compile(r"(?:above (\S+):(\d+)|in a file that this change touches): `([^`]*)`")
+NOT_IGNORABLE = {*MANIFEST_ERRORS, *(f"MAN0{number}" for number in range(11, 17))}
+RISKY = [case for case in all_cases() if case.fires and case.code not in NOT_IGNORABLE]
+
+
+def hints(findings: list[dict]) -> list[tuple[str, str, str]]:
+    """Return the file, the line and the comment of each printed ignore."""
+    return list(dict.fromkeys(hint for finding in findings for hint in HINT.findall(finding["remedy"] or "")))
+
+
+def paste(findings: list[dict], touched: str = MANIFEST) -> None:
+    """Write each printed ignore with a reason. One without a line goes to the top of `touched`."""
+    for file, line, comment in sorted(hints(findings), key=lambda hint: -int(hint[1] or 0)):
+        path = Path(file or touched)
+        lines = path.read_text(encoding="utf-8").split("\n")
+        index = int(line or 1) - 1
+        margin = re.match(" *", lines[index])[0]
+        lines.insert(index, margin + comment.replace("REASON", "we take that risk"))
+        path.write_text("\n".join(lines), encoding="utf-8")
+
+
+def revisions_of(case) -> tuple[dict[str, str], dict[str, str]]:
+    """Return the files before and after a change that adds the risk of a fixture."""
+    manifest, *rest = (part and part.decode() for part in _NEXT_FILE.split(case.manifest.read_bytes()))
+    files = list(zip(rest[::3], rest[1::3], rest[2::3], strict=True))
+    new = {MANIFEST: manifest} | {name: text for name, is_old, text in files if not is_old}
+    if old := {name: text for name, is_old, text in files if is_old}:
+        return new | old, new
+    name = yaml.safe_load(manifest)["system"]["name"]
+    return {MANIFEST: manifest if files else f"archlint: 1\nsystem: {{name: {name}}}\n"}, new
+
+
+@pytest.fixture
+def stops(archlint):
+    """Gives the findings that stop the change. Some fixtures have no verdict, or a broken file."""
+
+    def run(*options: str) -> list[dict]:
+        findings = json.loads(archlint(*GATE, ALLOW, *options).out)["findings"]
+        return [finding for finding in findings if finding["severity"] != "info" and not finding["suppressed"]]
+
+    return run
+
+
+@pytest.mark.tier("ci", one_in=16)
+@pytest.mark.parametrize("case", RISKY, ids=str)
+def test_the_printed_ignores_accept_each_risk(stops, case):
+    old, new = revisions_of(case)
+    commit(old)
+    write(new)
+    paste(stops("--today", str(case.today)))
+    assert set(codes(stops("--today", str(case.today)))) <= NOT_IGNORABLE
+
+
+@pytest.mark.tier("ci", one_in=8)
+@pytest.mark.parametrize("case", [case for case in RISKY if case.has_files], ids=str)
+def test_the_printed_ignores_accept_each_risk_without_a_manifest(stops, case):
+    old, new = revisions_of(case)
+    del old[MANIFEST], new[MANIFEST]
+    commit(old)
+    write(new | {NOTES: ""})
+    paste(stops(*FILES), NOTES)
+    assert stops(*FILES) == []
+
+
+SOURCES = ("cloudformation", "compose", "helm", "kubernetes", "kustomize", "serverless")
+DEPLOYMENTS = [ROOT / "examples" / "bookshop", ROOT / "examples" / "notes"]
+DEPLOYMENTS += [ROOT / "fixtures" / "imports" / source for source in SOURCES]
+
+
+@pytest.mark.tier("ci", one_in=4)
+@pytest.mark.parametrize("folder", DEPLOYMENTS, ids=lambda folder: folder.name)
+def test_the_printed_ignores_accept_all_risks_of_a_new_deployment(stops, folder):
+    commit({NOTES: ""})
+    shutil.copytree(folder, "deploy", ignore=shutil.ignore_patterns("*.draft.yaml", MANIFEST))
+    paste(stops(*FILES), NOTES)
+    assert stops(*FILES) == []
+
+
+API = """\
+archlint: 1
+system: {name: tickets}
+flows:
+  buy: {entry: api, peak: 1500/s, slo: 99.9%}
+services:
+  api:
+    replicas: 4
+    capacity: {per_replica: 800/s}
+    calls:
+      - {to: orders, access: read, timeout: 1s}
+datastores:
+  orders:
+    nodes: 2
+    replication: sync
+    failover: {automatic: true, time: 10s}
+    backup: {every: 1d, retention: 14d}
+"""
+
+
+def test_the_findings_of_one_line_get_one_comment(gate):
+    commit({MANIFEST: API})
+    edit(MANIFEST, "replicas: 4", "replicas: 1")
+    stop = gate(ALLOW)
+    assert hints(stop) == [(MANIFEST, "7", "# archlint: ignore[LAW130,LAW120] REASON")]
+    paste(stop)
+    assert gate(ALLOW) == []
+    assert gate() != []
+
+
+def test_the_ignore_of_a_hidden_finding_is_printed_too(gate):
+    commit({MANIFEST: API.replace("peak: 1500/s", "peak: 100/s")})
+    edit(MANIFEST, "peak: 100/s", "peak: 2900/s")
+    stop = gate(ALLOW)
+    shown = {finding["code"] for main in stop for finding in (main, *main.get("repeats", ()))}
+    assert "LAW130" not in shown
+    assert any("LAW130" in comment for *_, comment in hints(stop))
+    paste(stop)
+    assert gate(ALLOW) == []
+
+
+def test_an_ignore_between_two_edits_does_not_part_them(gate):
+    commit({MANIFEST: API})
+    edit(MANIFEST, API[API.index("    failover") :], "    backup: none\n")
+    paste(gate(ALLOW))
+    assert gate(ALLOW) == []
+
+
+def test_an_ignore_that_names_its_subject_may_name_several_checks(gate):
+    commit({"main.tf": SOUND + SOUND.replace("orders", "users")})
+    write({"main.tf": "# archlint: ignore[CHG001, CHG007] aws_db_instance.users: it is empty\n" + SOUND})
+    assert gate(*FILES, ALLOW) == []
+    edit("main.tf", "it is empty", "REASON")
+    assert codes(gate(*FILES, ALLOW)) == ["CHG001"]
+
+
+def test_a_finding_in_json_is_accepted_in_another_file(gate):
+    database = {"Type": "AWS::RDS::DBInstance", "Properties": {"Engine": "postgres", "BackupRetentionPeriod": 7}}
+    commit({"stack.json": json.dumps({"Resources": {"Orders": database}}, indent=1), "main.tf": SOUND})
+    edit("stack.json", ": 7", ": 0")
+    stop = gate(*FILES, ALLOW)
+    assert [file for file, *_ in hints(stop)] == [""]
+    paste(stop, "main.tf")
+    assert gate(*FILES, ALLOW) == []
+
+
+def test_what_is_hidden_in_another_system_is_accepted_at_the_own_edit(gate):
+    provider = API.replace("flows:\n  buy: {entry: api, peak: 1500/s, slo: 99.9%}\n", "")
+    write({"../company/tickets.archlint.yaml": provider})
+    shop = "archlint: 1\nsystem: {name: shop}\nflows:\n  buy: {entry: web, peak: 100/s, slo: 99.9%}\n"
+    commit(
+        {MANIFEST: shop + "services:\n  web: {replicas: 3, calls: [{to: tickets/api, access: read, timeout: 2s}]}\n"}
+    )
+    edit(MANIFEST, "peak: 100/s", "peak: 2900/s")
+    stop = gate(ALLOW, "--others", "../company")
+    assert any("LAW130" in comment and file == MANIFEST for file, _, comment in hints(stop))
+    paste(stop)
+    assert gate(ALLOW, "--others", "../company") == []
