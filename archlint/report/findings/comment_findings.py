@@ -98,7 +98,7 @@ class Findings:
         text = self._writer.text
         places_by_ignore: dict[str, list[str]] = {}
         others = []
-        for way in dict.fromkeys(map(_way_to_accept, _findings_of(group))):
+        for way in dict.fromkeys(finding.how_to_accept for finding in (group.finding, *group.others)):
             if match := _IGNORE_ABOVE_A_LINE.fullmatch(way):
                 places_by_ignore.setdefault(match["ignore"], []).append(text(match["place"]))
             elif way:
@@ -168,18 +168,6 @@ class Findings:
             title = f"**{text(finding.selector)}** {text(finding.name)} at {self._place(finding)}"
             route = f" {code_of(finding.path)}" if finding.path else ""
             yield f"{title}{route}\n{bullets(items)}"
-
-
-def _findings_of(group: Fold) -> Iterator[ReportedFinding]:
-    """Yield all findings that the group shows as one."""
-    for finding in (group.finding, *group.others):
-        yield finding
-        yield from finding.repeats
-
-
-def _way_to_accept(finding: ReportedFinding) -> str:
-    """Return the part of the finding's remedy that says how to accept it, or ""."""
-    return finding.how_to_accept if finding.how_to_accept in finding.remedy else ""
 
 
 def _as_cause(edit: ListedEdit) -> str:

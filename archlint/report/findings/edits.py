@@ -95,7 +95,7 @@ def label_of(edit: ListedEdit) -> str:
     if edit.effect is None:
         return "Stated" if edit.kind == "added" else "Changed"
     if edit.after is None:
-        return "Deleted"
+        return "Not kept" if edit.former_owner else "Deleted"
     return _noun_and_verb(edit)[1].capitalize() if edit.effect == "eased" else edit.effect.capitalize()
 
 
