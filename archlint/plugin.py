@@ -321,7 +321,7 @@ class Finding:
     `shares` names what one change would fix, such as "outbox of db". Findings of one team that share a name are shown
     as one.
     `stands_in` means that the field is only the nearest line, so the finding shares no cause with the others there.
-    `loses_store` means that all data of a store is at risk. At equal priority it comes before lost last writes.
+    `loses_store` means that all data of a store is at risk. It comes before lost last writes.
     `lost` has the labels of the components or failure domains whose outage the finding is about.
     `rule` is one of the `rules` of its check. `traits` are added to those of its check.
     `limit` is what the exposure divides by. State it if some findings have the trait `DEMAND_IS_MAXIMUM`.

@@ -64,7 +64,18 @@ class Trait(StrEnum):
     WHOLE_HOST = auto()
     """One finding is for all components of a host that have the risk. Its exposure is their number."""
     PRACTICE = auto()
-    """A usual practice is missing. Never a single point of failure, a duplicate write, a limit or loss of data."""
+    """A usual practice is missing. Never a single point of failure, a duplicate write or a limit.
+
+    It comes last among the warnings. With `harm=5`, the gate treats it like any other risk.
+    """
+
+    # The order of findings.
+    LOSES_DATA = auto()
+    """Stored data or accepted messages can be lost."""
+    STOPS_ALL = auto()
+    """One failure stops all flows that matter."""
+    ASSUMED_HARM = auto()
+    """Nothing that is stated, or known of the technology, shows that it does harm."""
 
     # Changes.
     WEAKENING = auto()

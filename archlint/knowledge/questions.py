@@ -19,7 +19,8 @@ class FieldQuestion:
     If that place needs Kubernetes or Kafka (`found_needs`), other components get `found_elsewhere`.
     `stake` is the sentence that follows the question: what the worst answer would break.
     `harm` and `when` are those of the worst answer, on the scales of `archlint.plugin.check`.
-    `choices` says what to type for which answer, with each value in backticks and `{example}` for the `example`.
+    `choices` follows the route on the screen: what to type for which answer, with each value in backticks and
+    `{example}` for the `example`.
     """
 
     text: str
@@ -28,8 +29,8 @@ class FieldQuestion:
     stake: str
     harm: int
     when: int
-    who: str = "person"
-    choices: str = "`{example}`, for example"
+    who: str
+    choices: str
     found_needs: str = ""
     found_elsewhere: str = ""
 
@@ -103,6 +104,13 @@ def _ordinary_answer(row: list[str]) -> OrdinaryAnswer:
 
 
 @cache
+def checks_of_risks() -> frozenset[str]:
+    """Return the codes of the checks that read an answer on one of the three risks, for any technology."""
+    answers = (answer for answer in ordinary_answers() if answer.topic in RISKS and not answer.technologies)
+    return frozenset(code for answer in answers for code in answer.codes)
+
+
+@cache
 def joint_questions() -> dict[str, JointQuestion]:
     """Return the question of each group of ordinary answers."""
     return {group: JointQuestion(text, conjunction) for group, text, conjunction in rows_of("joint_questions.tsv")}
@@ -117,8 +125,10 @@ def field_questions() -> dict[str, FieldQuestion]:
     return {route: _field_question(*columns) for route, *columns in rows_of("questions.tsv") if columns[0] != NO_WORDS}
 
 
-def _field_question(text: str, place: str, example: str, stake: str, harm: str, when: str, *rest: str) -> FieldQuestion:
-    question = FieldQuestion(text, place, example, stake, int(harm), int(when), *rest)
+def _field_question(
+    text: str, place: str, example: str, stake: str, harm: str, when: str, who: str, choices: str
+) -> FieldQuestion:
+    question = FieldQuestion(text, place, example, stake, int(harm), int(when), who, choices)
     if not place.startswith("["):
         return question
     needs, _, places = place[1:].partition("] ")

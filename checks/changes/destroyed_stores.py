@@ -10,7 +10,7 @@ from archlint.checks.changes.differences import edit_of, quoted_values
 from archlint.checks.changes.leftovers import severity_of_loss
 from archlint.checks.changes.losses import DELETION, REPLACEMENT, consequences, loses_data, policy_of, stopped
 from archlint.checks.changes.replacements import compared, replacing_edits, undecided_attributes
-from archlint.plugin import WARNING, Remedy, Unknown, check, either
+from archlint.plugin import WARNING, Remedy, Trait, Unknown, check, either
 from archlint.production.changes import Change, Revisions
 from archlint.production.edited_fields import EditedField
 from archlint.production.findings import FileFinding, key_in_file
@@ -21,7 +21,7 @@ from archlint.production.stores import Store, store_at
 from archlint.production.values import plain
 
 
-@check("CHG001", "store-destroyed", severity=WARNING, harm=5, when=3)
+@check("CHG001", "store-destroyed", severity=WARNING, harm=5, when=3, traits=(Trait.LOSES_DATA,))
 def store_destroyed(change: Change[Object | Resource] | EditedField, revisions: Revisions) -> Iterator[FileFinding]:
     """A change deletes stored data, or replaces its store by an empty one.
 

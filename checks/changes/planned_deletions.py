@@ -6,13 +6,13 @@ from collections.abc import Iterator
 
 from archlint.checks.changes.leftovers import is_short_lived
 from archlint.checks.changes.losses import consequences, impact_of, listed, loses_data, needed_by
-from archlint.plugin import INFO, WARNING, Unknown, check
+from archlint.plugin import INFO, WARNING, Trait, Unknown, check
 from archlint.production.findings import FileFinding
 from archlint.production.model import Production
 from archlint.production.stores import store_at
 
 
-@check("CHG002", "plan-destroys-store", severity=WARNING, harm=5, when=3)
+@check("CHG002", "plan-destroys-store", severity=WARNING, harm=5, when=3, traits=(Trait.LOSES_DATA,))
 def plan_destroys_store(production: Production) -> Iterator[FileFinding]:
     """A plan of Terraform deletes or replaces a store.
 

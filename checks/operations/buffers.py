@@ -63,7 +63,7 @@ def _has_bounded_buffer(edge: Item) -> bool:
     harm=5,
     when=2,
     causes=("broker.outage",),
-    traits=(Trait.GROWS_WITH_LOAD,),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.LOSES_DATA),
 )
 def buffer_shorter_than_outage(edge: Publish | Consume, analyses: Analyses) -> Iterator[Finding]:
     """A buffer is full before the outage that it should bridge ends.

@@ -28,6 +28,7 @@ from archlint.plugin import (
     Iterator,
     NotApplicable,
     Remedy,
+    Trait,
     Unknown,
     check,
     edit,
@@ -123,7 +124,15 @@ def backup_unproven(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     )
 
 
-@check("OPS012", "backup-in-the-same-failure-domain", severity=ERROR, applies=states_backup, harm=5, when=1)
+@check(
+    "OPS012",
+    "backup-in-the-same-failure-domain",
+    severity=ERROR,
+    applies=states_backup,
+    harm=5,
+    when=1,
+    traits=(Trait.LOSES_DATA,),
+)
 def backup_in_the_same_failure_domain(store: Datastore | Cache | Broker, analyses: Analyses) -> Iterator[Finding]:
     """One failure can destroy the data and its backup.
 

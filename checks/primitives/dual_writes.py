@@ -46,6 +46,7 @@ from archlint.plugin import (
     Remedy,
     Rise,
     Topic,
+    Trait,
     Unknown,
     check,
     either,
@@ -77,6 +78,7 @@ LONGEST_TTL = 86400.0
     when=3,
     causes=("publisher.outbox",),
     rises=(Rise(5, INFO, WARNING), Rise(6, INFO, ERROR)),
+    traits=(Trait.PRACTICE,),
 )
 def dual_write(edge: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
     """A crash can leave a database and its messages out of sync.
@@ -291,7 +293,7 @@ def _write_and_publish_findings(publish: Publish) -> Iterator[Finding]:
         )
     else:
         message = (
-            f"{service} writes to {stores} and publishes to {topic}, and states no `via`: "
+            f"{service} writes to {stores} and publishes to {topic}, and states no outbox (`via`): "
             "a crash between the two can leave one without the other"
         )
     if is_called_relay(publish):
@@ -339,6 +341,7 @@ def _early_commit_by_default(consume: Consume) -> LibraryDefault | None:
     when=3,
     causes=("broker.commits",),
     rises=(Rise(6, INFO, WARNING),),
+    traits=(Trait.LOSES_DATA,),
 )
 def commit_before_work(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """A message is committed before its work is done, so a crash loses it.

@@ -53,6 +53,7 @@ from archlint.plugin import (
     Job,
     Related,
     Remedy,
+    Trait,
     either,
     given,
     implied_edit,
@@ -99,7 +100,20 @@ def describe(duplicate: Duplicate) -> Finding:
             *_unstated_protections(duplicate),
             *_assumed_cause_of_write(duplicate),
         ),
+        traits=(Trait.ASSUMED_HARM,) if _is_harm_assumed(duplicate) else (),
     )
+
+
+def _is_harm_assumed(duplicate: Duplicate) -> bool:
+    """Return whether no write is stated, or all go to providers of which nothing says what a second one does."""
+    if duplicate.harm is not Harm.UNKNOWN:
+        return False
+    writes = duplicate.writes if isinstance(duplicate, RepeatedMessage) else (duplicate.at,)
+    return all(map(_may_do_no_harm, writes))
+
+
+def _may_do_no_harm(write: Call) -> bool:
+    return _is_provider_without_known_key(write) and harm_of_call(write) is Harm.UNKNOWN
 
 
 def _assumed_cause_of_write(duplicate: Duplicate) -> tuple[str, ...]:
@@ -120,9 +134,7 @@ def _assumptions(duplicate: Duplicate) -> tuple[str, ...]:
     if duplicate.harm is Harm.NOTICE and not isinstance(duplicate.cause, Timer):
         return ("a second notice does little harm (else state `duplicates: harmful`)",)
     writes = duplicate.needs_key if isinstance(duplicate, RepeatedMessage) else (duplicate.at,)
-    at_providers = [
-        write for write in writes if _is_provider_without_known_key(write) and harm_of_call(write) is Harm.UNKNOWN
-    ]
+    at_providers = list(filter(_may_do_no_harm, writes))
     if duplicate.harm is Harm.UNKNOWN and at_providers:
         targets = _target_names(at_providers)
         return (f"a second write to {targets} does harm (else state `duplicates: harmless` on the call)",)

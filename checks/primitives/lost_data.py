@@ -25,6 +25,7 @@ from archlint.plugin import (
     Finding,
     NotApplicable,
     Related,
+    Trait,
     Unknown,
     check,
     edit,
@@ -48,6 +49,7 @@ def _has_rpo_and_backup_interval(store: Datastore | Cache | Broker) -> bool:
     applies=_has_rpo_and_backup_interval,
     harm=5,
     when=2,
+    traits=(Trait.LOSES_DATA,),
 )
 def replication_below_objective(store: Datastore | Cache | Broker, analyses: Analyses) -> Iterator[Finding]:
     """A disk failure loses more writes than the RPO allows.
@@ -165,7 +167,15 @@ def _holds_only_copy(cache: Cache) -> bool:
     return bool(cache.spec.backed_by == NONE or cache.spec.strategy == "write-back")
 
 
-@check("PRM115", "cache-as-system-of-record", severity=ERROR, applies=_holds_only_copy, harm=4, when=4)
+@check(
+    "PRM115",
+    "cache-as-system-of-record",
+    severity=ERROR,
+    applies=_holds_only_copy,
+    harm=4,
+    when=4,
+    traits=(Trait.LOSES_DATA,),
+)
 def cache_as_system_of_record(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
     """A cache drops entries that exist nowhere else.
 

@@ -29,6 +29,7 @@ from archlint.plugin import (
     Related,
     Remedy,
     Topic,
+    Trait,
     check,
     edit,
     either,
@@ -50,6 +51,7 @@ if TYPE_CHECKING:
     mentions=("acks", "on_failure", "durability", "retention", "max_age", "max_deliveries"),
     harm=4,
     when=2,
+    traits=(Trait.LOSES_DATA,),
 )
 def accepted_messages_are_lost(part: Publish | Consume | Broker, analyses: Analyses) -> Iterator[Finding]:
     """A flow accepts work, and a restart or a short outage loses its messages.

@@ -24,6 +24,7 @@ from archlint.plugin import (
     Related,
     System,
     Topic,
+    Trait,
     check,
     edit,
     either,
@@ -249,6 +250,7 @@ def infinite_retention(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
     asks="slo.completion",
     harm=5,
     when=2,
+    traits=(Trait.LOSES_DATA,),
 )
 def messages_expire_before_they_may_be_late(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """Messages expire before a consumer reaches its allowed lag.

@@ -35,6 +35,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Service,
+    Trait,
     Unknown,
     check,
     edit,
@@ -378,7 +379,15 @@ def _is_written_in_one_region(store: Datastore, writers: list[Call], analyses: A
     return len({region for call in writers for region in regions(call.caller)}) == 1
 
 
-@check("PRM140", "acknowledged-write-not-durable", severity=ERROR, states=("durability", "settings"), harm=5, when=2)
+@check(
+    "PRM140",
+    "acknowledged-write-not-durable",
+    severity=ERROR,
+    states=("durability", "settings"),
+    harm=5,
+    when=2,
+    traits=(Trait.LOSES_DATA,),
+)
 def acknowledged_write_not_durable(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """A crash loses more acknowledged writes than the store may lose.
 

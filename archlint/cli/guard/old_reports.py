@@ -46,6 +46,8 @@ _TEXT_STARTS = (
     rf".+:\d+:\d+: {_SEVERITY} not-shown-safe\n",
     rf"(?:Not (?:checked|compared|read|judged)|Environment|Set aside|Left out as not production)[:, ](?s:.*){_DATED}",
     _DATED,
+    r"(?:Good to know \(|More: )--format full shows",
+    r"Not (?:checked|read)[:,] (?s:.*)\n(?:.+\. )?" + _OUTCOME + "$",
 )
 _TEXT_ENDS = (
     _FINDING,

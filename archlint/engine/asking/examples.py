@@ -11,7 +11,7 @@ from archlint.analysis.technology import MODEL_TIMEOUT, asks_a_model
 from archlint.knowledge.questions import FieldQuestion
 from archlint.manifest.routes import format_route
 from archlint.manifest.text.tree import value_at
-from archlint.plugin import quantity
+from archlint.plugin import quantity, show
 from archlint.records import dataclass, replace
 from archlint.system.elements import Path, System, stated
 
@@ -32,6 +32,16 @@ class Stake:
     def applied_to(self, words: FieldQuestion) -> FieldQuestion:
         """Return the words with an example on the safe side of the threshold."""
         return replace(words, example=self._safe_example(words.example))
+
+    def in_short(self, example: str) -> str:
+        """Return the threshold in the unit of the example, such as "risk below 120/s"; "" if there is none."""
+        threshold = self.least or self.most
+        if not threshold:
+            return ""
+        unit = unit_of(example)
+        # The answer is for one second, so a slow rate is not shown for a minute.
+        figure = f"{show(threshold)}/s" if unit == "/s" else show(threshold, unit)
+        return f"risk {'below' if self.least else 'above'} {figure}"
 
     def _safe_example(self, example: str) -> str:
         if self.least and quantity(example) < self.least * _MARGIN:

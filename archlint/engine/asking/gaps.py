@@ -17,7 +17,7 @@ from archlint.engine.asking.capacities import needed_capacity
 from archlint.engine.asking.open_loads import open_loads
 from archlint.engine.asking.specific import elements_pointing_to_risk
 from archlint.engine.asking.unlikely import needs_no_objective
-from archlint.engine.asking.wording import question_at, route_pattern, stated_at
+from archlint.engine.asking.wording import as_clause, question_at, route_pattern, stated_at
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.places import concrete_path
 from archlint.engine.findings.priority import reach
@@ -25,6 +25,7 @@ from archlint.engine.findings.results import Question
 from archlint.engine.findings.scope import Unevaluated
 from archlint.engine.running.subjects import subjects_of
 from archlint.knowledge.questions import FieldQuestion, OrdinaryAnswer, field_questions, ordinary_answers
+from archlint.manifest.absent import present
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.routes import RouteError, parse_route, resolve
 from archlint.manifest.text.tree import ABSENT, value_at
@@ -54,6 +55,8 @@ _WHERE_TO_FIND_CALLS = "addresses in the configuration, or traces"
 _UNJUDGED = "something that a flow needs, and that no check has seen"
 _OVERLOADED = "more messages than its partitions or consumers take"
 _UNTIL_STATED = "Until the call is stated, no check knows that a flow needs its target."
+_CALLER = "`{example}` with the name of its caller for CALLER"
+_CALLEES = "`{example}` all that it calls"
 _SAME = "SAME or "
 _OBJECTIVE = "flows.*.slo.availability"
 
@@ -120,6 +123,7 @@ class Gaps:
     deadlines: tuple[Question, ...] = ()
     guess: Question | None = None
     of_plugins: tuple[Question, ...] = ()
+    is_drafted: bool = False
 
 
 @dataclass(slots=True)
@@ -166,6 +170,7 @@ class GapFinder:
                 load=self._question_on_load(),
                 plans=self._questions_on_plans(),
                 deadlines=self._questions_on_deadlines(),
+                is_drafted=self._system.drafted,
             )
 
     def _missed_fields(self) -> list[Missed]:
@@ -184,18 +189,21 @@ class GapFinder:
             if stake := needed_capacity(self._system, place.path, self._analyses):
                 words = replace(stake.applied_to(words), stake=stake.sentence)
             question = question_at(self._system, place.path, words, place.reach, place.codes, place.count)
+            if stake is not None:
+                question = replace(question, in_short=stake.in_short(words.example))
             yield Missed(route, question, _weight(words, place.reach), has_threshold=stake is not None)
         for load in open_loads(self._system, self._analyses, self._checks):
             path, importance = concrete_path(load.at, load.field), self._reach(load.at)
             question = question_at(self._system, path, load.words, importance, load.codes)
+            question = replace(question, in_short=as_clause(load.words.stake))
             weight = _weight(load.words, importance)
             yield Missed(route_pattern(path), question, weight, has_threshold=True, is_specific=load.is_specific)
         if callee := self._callee():
             words = FieldQuestion(
-                "who calls {name}?", _WHERE_TO_FIND_CALLS, f"[{callee.name}]", _UNJUDGED, 3, 2, "code"
+                "who calls {name}?", _WHERE_TO_FIND_CALLS, f"[{callee.name}]", _UNJUDGED, 3, 2, "code", _CALLER
             )
             question = question_at(self._system, callee.path, words, 1, self._codes_of_unused, len(self._unused))
-            line = f"services.CALLER.calls: `{words.example}`, with the name of the caller for CALLER"
+            line = f"services.CALLER.calls: {words.choices.format(example=words.example)}"
             question = replace(question, answer_lines=(line,), at_stake=_UNTIL_STATED)
             yield Missed(words.text, question, _weight(words, 1))
 
@@ -333,7 +341,7 @@ class GapFinder:
         if isolated_entry is None or (callee := self._callee()) is None:
             return None
         words = FieldQuestion(
-            "what does {name} call?", _WHERE_TO_FIND_CALLS, f"[{callee.name}]", _UNJUDGED, 5, 4, "code"
+            "what does {name} call?", _WHERE_TO_FIND_CALLS, f"[{callee.name}]", _UNJUDGED, 5, 4, "code", _CALLEES
         )
         question = question_at(self._system, (*isolated_entry.path, "calls"), words, 2, self._codes_of_unused)
         return replace(question, at_stake=_UNTIL_STATED)
@@ -350,8 +358,8 @@ class GapFinder:
         service, topic = max(users, key=lambda pair: self._analyses.load.at_least(pair[0]))
         role, verb = ("consumes", "consume") if topic.publishers else ("publishes", "publish to")
         text = f"does {{name}} {verb} {topic.name}?"
-        words = FieldQuestion(text, "code: producers and consumers", f"[{topic.name}]", _OVERLOADED, 3, 4, "code")
-        words = replace(words, choices="`{example}` if yes")
+        found = "code: producers and consumers"
+        words = FieldQuestion(text, found, f"[{topic.name}]", _OVERLOADED, 3, 4, "code", "`{example}` if it does")
         question = question_at(self._system, (*service.path, role), words, 2, codes, len(users))
         return replace(question, at_stake="If so, its load can be compared with the limits of that topic.")
 
@@ -392,8 +400,12 @@ class GapFinder:
         path: Path = ("flows",) if flow is None else (*flow.path, "slo", "availability")
         words = field_questions()[route_pattern(path)]
         question = question_at(system, path, words, 2, count=max(1, len(system.flows)))
-        at_stake = "Without an objective, a single point of failure is only information."
-        return replace(question, at_stake=at_stake, is_general=needs_no_objective(system))
+        if present(system.spec.slo) is not None:
+            at_stake = "Until a flow names its entry, archlint cannot tell which components users need."
+        else:
+            at_stake = "Without an objective, a single point of failure is only information."
+        is_general = needs_no_objective(system)
+        return replace(question, at_stake=at_stake, in_short=as_clause(at_stake), is_general=is_general)
 
 
 def _weight(words: FieldQuestion, reach: int) -> float:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-from archlint.engine.asking.wording import question_at, route_pattern, target_at
+from archlint.engine.asking.wording import as_clause, question_at, route_pattern, target_at
 from archlint.knowledge.questions import FieldQuestion, field_questions
 from archlint.manifest.routes import format_route
 from archlint.plugin import Finding, given
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Question
     from archlint.engine.running.outcomes import Raised
 
-_NEED = FieldQuestion("does {name} really need {target}?", "code or traces", "", "", 3, 3, "code")
+_NEED = FieldQuestion("does {name} really need {target}?", "code or traces", "", "", 3, 3, "code", "")
 
 
 def question_on_guess(system: System, findings: Iterable[Raised]) -> Question | None:
@@ -28,7 +28,8 @@ def question_on_guess(system: System, findings: Iterable[Raised]) -> Question | 
             return _question_on_edge(system, path, raised)
         if words := field_questions().get(route_pattern(path)):
             question = question_at(system, path, words, raised.reach, [raised.check.code])
-            return replace(question, at_stake=f"By its estimate, {_risk_of(raised.finding)}.")
+            at_stake = f"By its estimate, {_risk_of(raised.finding)}."
+            return replace(question, at_stake=at_stake, in_short=as_clause(at_stake))
     return None
 
 
@@ -37,8 +38,9 @@ def _question_on_edge(system: System, path: Path, raised: Raised) -> Question:
     words = replace(_NEED, example=f"[{target}]", stake=f"If so, {_risk_of(raised.finding)}.")
     question = question_at(system, path, words, raised.reach, [raised.check.code])
     route = format_route(path[:-1], system.document.data, system.ordinals)
-    line = f"{route}: `{words.example}` if yes" if system.drafted else f"{route}: remove its `origins` entry if yes"
-    return replace(question, answer_lines=(line,))
+    step = f"`{words.example}`" if system.drafted else "remove its `origins` entry"
+    line = f"{route}: {step} if it really needs {target}"
+    return replace(question, answer_lines=(line,), in_short=f"then {_risk_of(raised.finding)}")
 
 
 def _risk_of(finding: Finding) -> str:

@@ -36,4 +36,5 @@ def questions_of_plugins(asked: Iterable[Raised]) -> Iterator[Question]:
             who="person",
             other_paths=tuple(route_of(other.finding.at, field) for other in others),
             answer_lines=(f"{route}: {without_credentials(str(finding.remedy)) or 'state it'}",),
+            in_short=without_credentials(finding.message),
         )

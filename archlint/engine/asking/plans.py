@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from archlint.analysis.technology import may_have_limits, tier_in
-from archlint.engine.asking.wording import question_at
+from archlint.engine.asking.wording import as_clause, question_at
 from archlint.knowledge.questions import FieldQuestion
 from archlint.plugin import Check, show
 from archlint.records import replace
@@ -42,10 +42,11 @@ def _question(component: Component, breach: Breach, checks: Sequence[Check]) -> 
     plans, stake = technology.plans, _stake(breach)
     example = _usual_plan(breach)
     text = f"which {plans.key.replace('_', ' ')} of {technology.name} does {{name}} have?"
-    words = FieldQuestion(text, "console or invoice of the provider", example, stake, 3, 4, "provider")
+    choices = f"`{{example}}` or which {plans.key.replace('_', ' ')} you have"
+    words = FieldQuestion(text, "console or invoice of the provider", example, stake, 3, 4, "provider", choices)
     path = (*component.path, "settings", plans.key)
     codes = [check.code for check in checks if check.limit_kind == _KIND_OF_LEVEL[breach.level]]
-    return replace(question_at(component.system, path, words, 2, codes), at_stake=stake)
+    return replace(question_at(component.system, path, words, 2, codes), at_stake=stake, in_short=as_clause(stake))
 
 
 def _usual_plan(breach: Breach) -> str:

@@ -6,13 +6,13 @@ from collections import Counter
 from collections.abc import Callable, Container, Hashable, Iterable, Iterator, Sequence
 from enum import IntEnum, auto
 from functools import cache, cached_property
-from itertools import chain, zip_longest
+from itertools import chain, groupby, zip_longest
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Question
 from archlint.engine.running.trial_budget import FOR_QUESTIONS, TrialBudget
-from archlint.knowledge.questions import RISKS, joint_questions, ordinary_answers
+from archlint.knowledge.questions import RISKS, checks_of_risks, joint_questions, ordinary_answers
 from archlint.phrases import listed
 from archlint.plugin import INFO
 from archlint.records import replace
@@ -46,34 +46,44 @@ class Questions(LazyRows[Question]):
     def __init__(
         self, systems: Sequence[str], gaps_of: Callable[[str], Gaps], trials: Callable[[], AnswerTrials]
     ) -> None:
-        super().__init__(lambda: self._ranked(self._affordable))
+        super().__init__(self._all)
         self._systems = systems
         self.gaps_of = gaps_of
         self._trials = cache(trials)
 
-    def leading(self) -> Iterator[Question]:
-        """Yield the questions that the system raises, in order, and run each trial only when it is needed.
+    def rounds(self) -> Iterator[list[Question]]:
+        """Yield the questions that the screen may show, in rounds. The trials of a round run only if it is needed."""
+        asked: set[tuple[str, str]] = set()
+        for number, questions in enumerate(self._rounds_with_repeats()):
+            new = [question for question in _merge_duplicates(questions) if _field_of(question) not in asked]
+            asked.update(map(_field_of, new))
+            yield [replace(question, turn=(number, position)) for position, question in enumerate(new)]
 
-        Some come again at the end. The early questions may not have all their `codes` yet.
-        """
-        yield from (question for question in self._basic_questions if not question.is_general)
-        usual = [candidate for candidate in self._affordable if not _is_rare(candidate)]
-        risks = [candidate for candidate in usual if _topic(candidate.answer) in RISKS]
-        specific = [candidate for candidate in risks if candidate.specific or _is_about_ceiling(candidate)]
-        for candidates, last_stage in ((specific, Stage.SPECIFIC), (risks, Stage.USUAL)):
-            for stage, question in _rank_confirmed(self._trials().confirmed(candidates)):
-                if stage <= last_stage:
-                    yield question
+    def _rounds_with_repeats(self) -> Iterator[list[Question]]:
+        """Yield the basic questions, the usual and then the rare ones on the three risks, and last the others."""
+        yield [question for question in self._basic_questions if not question.is_general]
+        risks = [candidate for candidate in self._affordable if _topic(candidate.answer) in RISKS]
+        for is_rare in (False, True):
+            confirmed = self._trials().confirmed([candidate for candidate in risks if _is_rare(candidate) == is_rare])
+            yield _kinds_in_turn([question for _, question in _rank_confirmed(confirmed)])
         # Any system gets the questions of the other topics, unless they have a threshold or a stated reason.
-        topics = {_topic(candidate.answer) for candidate in usual if candidate.specific or candidate.may_have_threshold}
-        raised = [candidate for candidate in usual if _topic(candidate.answer) in (*RISKS, *topics)]
-        yield from (question for question in self._ranked(raised) if not question.is_general)
+        raised = (candidate for candidate in self._affordable if candidate.specific or candidate.may_have_threshold)
+        topics = {*RISKS, *(_topic(candidate.answer) for candidate in raised)}
+        others = self._ranked([candidate for candidate in self._affordable if _topic(candidate.answer) in topics])
+        yield [question for question in others if not question.is_general or self._may_decide_risk(question)]
 
-    def on_risks(self) -> list[Question]:
-        """Return the questions on the three risks, in order. Answers on other topics are not tried for that."""
-        candidates = [candidate for candidate in self._affordable if _topic(candidate.answer) in RISKS]
-        confirmed = [question for _, question in _rank_confirmed(self._trials().confirmed(candidates))]
-        return [question for question in _merge_duplicates(_specific_first(confirmed)) if question.risk]
+    def _may_decide_risk(self, question: Question) -> bool:
+        """Return whether a check of the three risks misses the field. A draft misses nearly all, so none counts."""
+        drafted = (name for name, gaps in zip(self._systems, self._gaps, strict=True) if gaps.is_drafted)
+        return not checks_of_risks().isdisjoint(question.codes) and question.system not in drafted
+
+    def _all(self) -> tuple[Question, ...]:
+        """Return all questions. Those of the screen have their turn, so that a cached report shows the same."""
+        of_screen = {_field_of(question): question for questions in self.rounds() for question in questions}
+        return tuple(
+            replace(of_screen.get(_field_of(question), question), codes=question.codes, is_general=question.is_general)
+            for question in self._ranked(self._affordable)
+        )
 
     @cached_property
     def _gaps(self) -> list[Gaps]:
@@ -126,17 +136,43 @@ class Questions(LazyRows[Question]):
         return tuple(_merge_duplicates(_specific_first(questions)))
 
 
+def rounds_of(questions: Sequence[Question]) -> Iterator[list[Question]]:
+    """Yield the questions that the screen may show, in rounds. They may be those of a cached report."""
+    if isinstance(questions, Questions):
+        return questions.rounds()
+    in_turn = sorted((question for question in questions if question.turn), key=lambda question: question.turn)
+    return (list(of_round) for _, of_round in groupby(in_turn, key=lambda question: question.turn[0]))
+
+
+def _field_of(question: Question) -> tuple[str, str]:
+    return question.system, question.path
+
+
+def _kinds_in_turn(questions: Sequence[Question]) -> list[Question]:
+    """Return the questions so that no kind fills the screen. A kind that the system raises is one turn ahead."""
+    raised = {question.kind for question in questions if not question.is_general}
+    counts = Counter[str]()
+
+    def turn_of(question: Question) -> tuple[int, bool]:
+        counts[question.kind] += 1
+        is_general = question.kind not in raised
+        return counts[question.kind] + is_general, is_general
+
+    turns = [turn_of(question) for question in questions]
+    return [question for _, question in sorted(zip(turns, questions, strict=True), key=lambda pair: pair[0])]
+
+
 def _specific_first(questions: Iterable[Question]) -> list[Question]:
     return sorted(questions, key=lambda question: question.is_general)
 
 
 def _within_budget(candidates: Iterable[CandidateAnswer]) -> Iterator[CandidateAnswer]:
     """Yield the candidates, in order, whose trials still fit into the work budget."""
-    # What only the full list has must not push a question off the screen.
-    of_screen = TrialBudget(FOR_QUESTIONS)
-    of_list = TrialBudget(FOR_QUESTIONS)
+    # The rare answers must not keep a usual one from being tried.
+    of_usual = TrialBudget(FOR_QUESTIONS)
+    of_rare = TrialBudget(FOR_QUESTIONS)
     for candidate in candidates:
-        budget = of_list if _is_rare(candidate) else of_screen
+        budget = of_rare if _is_rare(candidate) else of_usual
         if budget.spend(candidate.components):
             yield candidate
 
@@ -267,11 +303,6 @@ def _topic(answer: int) -> str:
     return ordinary_answers()[answer].topic
 
 
-def _is_about_ceiling(candidate: CandidateAnswer) -> bool:
-    """Return whether the candidate is about a ceiling, for which stated figures may give a threshold."""
-    return _topic(candidate.answer) == "partition"
-
-
 def _each_field_once(missed: Iterable[Missed], first: Container[str]) -> Iterator[Question]:
     """Yield one question for each missed field, by weight, at the system where it matters most.
 
@@ -300,7 +331,7 @@ def _merge_duplicates(questions: Iterable[Question]) -> Iterable[Question]:
     """Return one question for each field, at its first position, with the codes of all checks that need the field."""
     by_field: dict[tuple[str, str], Question] = {}
     for question in questions:
-        field = question.system, question.path
+        field = _field_of(question)
         first = by_field.get(field, question)
         codes = tuple(sorted({*first.codes, *question.codes}))
         by_field[field] = replace(first, codes=codes, risk=first.risk or question.risk)

@@ -216,7 +216,8 @@ class AnswerTrials:
         words = stake.applied_to(field_questions()[route_pattern(path)])
         question = question_at(system, path, words, reach, codes, len(candidate.paths))
         topic = ordinary_answers()[candidate.answer].topic
-        return replace(question, at_stake=stake.sentence, risk=topic if topic in RISKS else "")
+        risk = topic if topic in RISKS else ""
+        return replace(question, at_stake=stake.sentence, in_short=stake.in_short(words.example), risk=risk)
 
     def _causes(self, candidate: CandidateAnswer, outcomes: Outcomes) -> Iterator[tuple[Raised, Path]]:
         """Yield each new finding with the path of an answer that led to it, the worst first."""

@@ -1,4 +1,4 @@
-"""Finds the questions whose risk is possible, but which stated facts make unlikely. The screen leaves them out."""
+"""Finds the questions whose risk is possible, but which stated facts make unlikely. They come after the others."""
 
 from __future__ import annotations
 

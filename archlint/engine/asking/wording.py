@@ -48,7 +48,8 @@ def question_at(
 ) -> Question:
     """Return the question for the field at `path`, with the names of its component and target in the wording."""
     document = system.document
-    asked = replace(words, text=in_terms_of_its_work(words.text, system, path))
+    text = in_terms_of_its_work(words.text, system, path)
+    asked = replace(words, text=text, choices=in_terms_of_its_work(words.choices, system, path))
     return Question(
         file=document.name,
         line=document.spans.nearest(path)[1].line,
@@ -63,8 +64,13 @@ def question_at(
         who=words.who,
         found_in=_where_to_look(words, system, path),
         matters_at=in_terms_of_its_work(words.stake, system, path),
-        answer_lines=(answer_line(system, path, words),),
+        answer_lines=(answer_line(system, path, asked),),
     )
+
+
+def as_clause(sentence: str) -> str:
+    """Return the sentence as it follows a semicolon."""
+    return sentence[:1].lower() + sentence[1:].removesuffix(".")
 
 
 def _where_to_look(words: FieldQuestion, system: System, path: Path) -> str:

@@ -1,7 +1,8 @@
-"""Decides which finding or question comes first: priority = harm + when + 2 x reach."""
+"""Decides which finding or question comes first: by the kind of harm, then by priority = harm + when + 2 x reach."""
 
 from __future__ import annotations
 
+from enum import IntEnum, auto
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.results import ReportedFinding
@@ -16,6 +17,21 @@ LOSS_OF_DATA = 5
 """The harm of lost data."""
 MANIFEST_ERROR_PRIORITY = 13
 """An error that keeps a manifest from being checked comes first: no other finding has a higher priority."""
+_SLOWER = 2
+"""The harm of a risk that causes delays, but stops no flow."""
+_OF_LIMITS = frozenset((Trait.OVERLOAD, Trait.PARTITION_LOAD, Trait.SHARED_BUDGET))
+
+
+class _Harm(IntEnum):
+    """The kinds of harm, in the order in which findings of one severity are shown."""
+
+    CONTRADICTION = auto()  # two facts cannot both hold, or a limit is passed
+    LOST_STORE = auto()
+    SINGLE_STORE = auto()
+    LOSS_OR_FULL_STOP = auto()
+    KNOWN = auto()  # stated, or known of the technology
+    ASSUMED = auto()
+    MISSING_PRACTICE = auto()
 
 
 def reach(element: Element, objectives: Objectives) -> int:
@@ -60,15 +76,32 @@ def by_urgency(finding: ReportedFinding) -> tuple[object, ...]:
     """Return the sort key that puts the worst finding first. Exposure only orders findings of the same code."""
     # A finding that is only about the manifest comes last, unless it is an error.
     is_about_manifest = finding.harm == 0 and finding.severity < ERROR
-    # A team knows its choices, such as one replica. It does not know its mistakes. Errors all break something today.
-    is_choice = not finding.mistake and finding.severity < ERROR
-    badness = (
-        is_choice,
-        not (is_choice and finding.loses_store),
-        -finding.priority,
-        -finding.harm,
-        not finding.loses_store,
-        finding.is_secondary,
-    )
+    badness = _kind_of_harm(finding), -finding.priority, -finding.harm, finding.is_secondary
     tie_breakers = -finding.dependants, finding.code, -(finding.exposure or 0), finding.order
     return is_about_manifest, -finding.severity, finding.is_doubted, *badness, *tie_breakers
+
+
+def _kind_of_harm(finding: ReportedFinding) -> _Harm:
+    # A team knows its choices, such as one replica. It does not know its mistakes.
+    if finding.mistake or _passes_a_limit(finding):
+        return _Harm.CONTRADICTION
+    if finding.loses_store:
+        return _Harm.LOST_STORE
+    # No call may show that a flow needs the store. It still has the only copy.
+    if Trait.SINGLE_INSTANCE in finding.traits and finding.path.startswith("datastores.") and not finding.is_secondary:
+        return _Harm.SINGLE_STORE
+    if Trait.LOSES_DATA in finding.traits or Trait.STOPS_ALL in finding.traits:
+        return _Harm.LOSS_OR_FULL_STOP
+    if Trait.ASSUMED_HARM in finding.traits:
+        return _Harm.ASSUMED
+    # As an error, a missing practice breaks a stated promise.
+    if Trait.PRACTICE in finding.traits and finding.severity < ERROR:
+        return _Harm.MISSING_PRACTICE
+    return _Harm.KNOWN
+
+
+def _passes_a_limit(finding: ReportedFinding) -> bool:
+    """Return whether stated figures ask more of something than it can give, so that requests fail or wait."""
+    if finding.assumes or finding.harm < _SLOWER or finding.limit_kind in ("near", "recommended"):
+        return False
+    return (finding.exposure or 0) > 1 and not _OF_LIMITS.isdisjoint(finding.traits)

@@ -326,7 +326,9 @@ class Question:
     one `kind` have the same words. `who` knows the answer: code, monitoring, provider or person. `at_stake` is a
     sentence on what an ordinary answer would break, if it breaks anything. `matters_at` is the answer that would be a
     finding. `other_paths` are further places that the question asks about. `answer_lines` say for each place where
-    to type what. `is_general` means that nothing in this system raises the question, so the screen leaves it out.
+    to type what. `in_short` follows the first of them on the screen: a threshold, or what is at stake in a few words.
+    `is_general` means that nothing in this system raises the question. `turn` is its round and position among the
+    questions that the screen may show, and empty for all others.
     `risk` is set if the answer decides one of the three risks: "duplicates", "single point" or "partition".
     """
 
@@ -348,6 +350,8 @@ class Question:
     answer_lines: tuple[str, ...] = ()
     is_general: bool = False
     risk: str = ""
+    in_short: str = ""
+    turn: tuple[int, ...] = ()
 
     @property
     def in_full(self) -> str:

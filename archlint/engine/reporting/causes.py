@@ -35,8 +35,6 @@ _ITEM_LABELS = {
     "depends_on": "dependency on",
 }
 
-ALSO_IN = "Also in"
-"""Starts the remark that names the other places of a risk."""
 MAX_NAMED_REPEATS = 4
 """How many repeats a message names."""
 MAX_RELATED_REPEATS = 20
@@ -205,7 +203,7 @@ def _same_cause_remarks(finding: ReportedFinding, repeats: list[ReportedFinding]
         elif (repeat.summary or repeat.message) != (finding.summary or finding.message):
             risks[repeat.summary or repeat.message] = None
     if places:
-        yield f"{ALSO_IN} {_join_first_few(list(places), ', ')}"
+        yield f"Also in {_join_first_few(list(places), ', ')}"
     if risks:
         yield f"Also: {_join_first_few(list(risks), '; ')}"
 

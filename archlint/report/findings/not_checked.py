@@ -12,12 +12,15 @@ from archlint.knowledge.subjects import subjects_by_field
 from archlint.manifest.text.credentials import without_credentials
 from archlint.phrases import listed
 from archlint.records import replace
+from archlint.report.style import wrapped
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import MissingFields, Report
 
 HEADING = "Not checked, because these fields are not known"
 _SUBJECTS_NAMED = 3
+_LINES_ON_SCREEN = 2
+_NAMES_OF_LIMITS = 2
 _OF_PROVIDERS = ("capacity", "nodes", "replicas", "zones", "failover", "memory", "disk")
 _NAMES_OF_A_SUBJECT = 3
 _ITEM = re.compile(r'(calls|publishes|consumes)\["?([^]"#]++)[^]]*+\]\.(.+)')
@@ -28,11 +31,52 @@ def not_checked_line(report: Report) -> str:
     if not report.not_evaluated or report.summary.no_verdict:
         return ""
     if not report.missing_fields:
-        codes = sorted({group.code for group in report.not_evaluated})
-        return f"Not checked: {', '.join(codes)}, because what is stated does not decide it."
-    that_matter = _fields_by_owner(list(map(_without_managed_sizes, report.missing_fields)))
-    parts = list(islice(_subject_phrases(that_matter), _SUBJECTS_NAMED)) or ["some details that are not stated"]
+        return f"Not checked: {_undecided_codes(report)}, because what is stated does not decide it."
+    return _sentence(_unstated_subjects(report))
+
+
+def not_checked_in_short(report: Report, columns: int) -> list[str]:
+    """Return up to two lines on what is not stated, and on the limits that are not compared or not known."""
+    if report.summary.no_verdict:
+        return []
+    unstated = _unstated_subjects(report)
+    parts = [*unstated[:1], *_open_limits(report), *unstated[1:]]
+    lines: list[str] = []
+    for count in range(1, len(parts) + 1):
+        longer = wrapped(_sentence(parts[:count]), columns, "", "  ")
+        if lines and len(longer) > _LINES_ON_SCREEN:
+            break
+        lines = longer
+    return lines
+
+
+def _sentence(parts: Sequence[str]) -> str:
     return f"Not checked: {'; '.join(parts)} (--show-unknown lists all)."
+
+
+def _unstated_subjects(report: Report) -> list[str]:
+    """Return phrases for what checks could not judge, the most important first."""
+    if not report.not_evaluated:
+        return []
+    if not report.missing_fields:
+        return [f"{_undecided_codes(report)}, which what is stated does not decide"]
+    that_matter = _fields_by_owner(list(map(_without_managed_sizes, report.missing_fields)))
+    return list(islice(_subject_phrases(that_matter), _SUBJECTS_NAMED)) or ["some details that are not stated"]
+
+
+def _undecided_codes(report: Report) -> str:
+    return ", ".join(sorted({group.code for group in report.not_evaluated}))
+
+
+def _open_limits(report: Report) -> Iterator[str]:
+    """Yield a phrase for the limits that no check compares with the load, and one for those that are not known."""
+    # The limits of an unchanged system do not concern a change.
+    if report.since is not None:
+        return
+    if report.uncompared_ceilings:
+        yield listed(report.uncompared_ceilings, most=1)
+    if report.without_limits:
+        yield f"the limits of {listed(report.without_limits, most=_NAMES_OF_LIMITS)}"
 
 
 def _without_managed_sizes(entry: MissingFields) -> MissingFields:

@@ -1,107 +1,165 @@
-"""The questions of the text format: which are shown, and their lines."""
+"""The questions of the text format: which are shown, with one line each, and their long form for `--show-unknown`."""
 
 from __future__ import annotations
 
-from collections import Counter
+import re
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.asking.questions import Questions
+from archlint.engine.asking.questions import rounds_of
 from archlint.plugin import WARNING
-from archlint.report.style import paint, wrapped
+from archlint.records import dataclass, replace
+from archlint.report.findings.how_to_write import how_to_write
+from archlint.report.style import paint, visible, wrapped
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Question, Report, ReportedFinding
     from archlint.report import RenderOptions
 
-QUESTIONS = 3
-_MAX_PER_COMPONENT = 2
+MOST_QUESTIONS = 10
+_FEWEST_QUESTIONS = 3
+"""So many are asked, however long the screen is."""
+_INDENT = "  "
+_ROUTE_AND_VALUE = re.compile(r"(\S+: `[^`]*`) (.+)")
 
 
-def question_lines(report: Report, options: RenderOptions) -> list[str]:
-    """Return the section "Worth stating next", or no lines for a change or a run without verdict."""
-    # Who commits a change has no time for questions.
-    if report.summary.no_verdict or report.since is not None:
-        return []
-    questions = first_questions(report.questions, report.findings)
-    left = [] if options.show_unknown else list(_count_of_risks_left(report, questions, options))
-    if not questions:
-        return [*left, ""] if left else []
-    command = "archlint init --live" + (f" --objective {options.objective}" if options.objective else "")
-    heading = "Worth stating next" + (f", in a manifest ({command})" if report.drafted else "")
-    lines = (line for question in questions for line in _one_question_lines(question, options))
-    return [paint(heading, "strong", options.color), *lines, *left, ""]
+@dataclass(frozen=True, slots=True)
+class Asked:
+    """The questions of the screen, and the lines of their section."""
+
+    questions: Sequence[Question]
+    lines: Sequence[str]
 
 
-def other_question_lines(report: Report, options: RenderOptions, *, after_first: bool) -> list[str]:
-    """Return the section of `--show-unknown` with all questions; `after_first` leaves out those that are shown."""
-    if not options.show_unknown or report.summary.no_verdict or report.since is not None:
-        return []
-    shown = first_questions(report.questions, report.findings) if after_first else []
-    lines: list[str] = []
-    for first, *same in _questions_left(report.questions, shown):
-        lines += _one_question_lines(first, options)
-        if same:
-            lines.append("  The same question for:")
-            lines += _answer_lines([line for question in same for line in question.answer_lines], options)
-    return [paint("Other questions", "strong", options.color), *lines, ""] if lines else []
+NO_QUESTIONS = Asked((), ())
 
 
-def _questions_left(questions: Iterable[Question], shown: Iterable[Question]) -> list[list[Question]]:
-    """Return the questions that are not shown, those on the three risks first. Each has a list of its places."""
-    asked = {(question.system, path) for question in shown for path in (question.path, *question.other_paths)}
-    groups: dict[Hashable, list[Question]] = {}
-    for question in sorted(questions, key=lambda question: not question.risk):
-        if (question.system, question.path) in asked:
-            continue
-        asked.update((question.system, path) for path in question.other_paths)
-        key = (question.system, question.kind) if question.risk else (question.system, question.path)
-        groups.setdefault(key, []).append(question)
-    return list(groups.values())
+def choose_questions(report: Report, options: RenderOptions, room: int) -> Asked:
+    """Return the first questions that fit into `room` lines."""
+    if not _has_questions(report):
+        return NO_QUESTIONS
+    candidates = first_questions(report.questions, report.findings)
+    for count in range(min(len(candidates), MOST_QUESTIONS), 0, -1):
+        lines = _short_section(report, candidates[:count], candidates[count:], options)
+        if len(lines) <= room or count <= _FEWEST_QUESTIONS:
+            return Asked(candidates[:count], lines)
+    return NO_QUESTIONS
 
 
-def _count_of_risks_left(report: Report, shown: Iterable[Question], options: RenderOptions) -> Iterator[str]:
-    """Yield the line that says how many questions on the three risks only the full list has."""
-    questions = report.questions.on_risks() if isinstance(report.questions, Questions) else report.questions
-    count = sum(1 for first, *_ in _questions_left(questions, shown) if first.risk)
-    if count:
-        left = "1 question is" if count == 1 else f"{count:,} questions are"
-        text = f"{left} left on duplicate writes, single points and partitions (--show-unknown)."
-        yield from wrapped(text, options.columns, "", "")
-
-
-def first_questions(questions: Iterable[Question], findings: Sequence[ReportedFinding] = ()) -> list[Question]:
-    """Return the first questions that the system raises: one of a kind, and two about one component if there are more.
+def first_questions(questions: Sequence[Question], findings: Sequence[ReportedFinding] = ()) -> list[Question]:
+    """Return the questions for the screen in their order: all, or those of enough rounds to fill it.
 
     A field is not asked for if the Fix of one of the findings says what to write there.
     """
-    kinds: set[str] = set()
-    per_component = Counter[tuple[str, ...]]()
     first: list[Question] = []
-    deferred: list[Question] = []
-    for question in questions.leading() if isinstance(questions, Questions) else questions:
-        if question.is_general or question.kind in kinds:
-            continue
-        if any(_is_answered_by(finding, question) for finding in findings):
-            continue
-        kinds.add(question.kind)
-        component = _component_of(question.path)
-        per_component[component] += 1
-        (first if per_component[component] <= _MAX_PER_COMPONENT else deferred).append(question)
-        if len(first) == QUESTIONS:
+    for of_round in rounds_of(questions):
+        first += [question for question in of_round if not _is_answered(question, findings)]
+        if len(first) > MOST_QUESTIONS:
             break
-    return [*first, *deferred][:QUESTIONS]
+    return first
 
 
-def _component_of(route: str) -> tuple[str, ...]:
-    return tuple(route.split(".")[:2])
+def question_lines(report: Report, asked: Asked, options: RenderOptions) -> list[str]:
+    """Return the section "Worth stating next". With `--show-unknown` it is long, and all other questions follow."""
+    if not options.show_unknown or not _has_questions(report):
+        return list(asked.lines)
+    shown = {(question.system, question.path) for question in asked.questions}
+    first = [_with_places(question, shown) for question in asked.questions]
+    others = [question for question in report.questions if (question.system, question.path) not in shown]
+    others.sort(key=lambda question: not question.risk)
+    lines = _long_section(_heading(report, options), first, options)
+    return lines + _long_section("Other questions", others, options)
+
+
+def _has_questions(report: Report) -> bool:
+    # Who commits a change has no time for questions.
+    return report.since is None and not report.summary.no_verdict
+
+
+def _heading(report: Report, options: RenderOptions) -> str:
+    if not report.drafted:
+        return "Worth stating next"
+    objective = f" --objective {options.objective}" if options.objective else ""
+    return f"Worth stating next, in a manifest (archlint init --live{objective})"
+
+
+def _short_section(
+    report: Report, shown: Sequence[Question], left: Sequence[Question], options: RenderOptions
+) -> list[str]:
+    """Return the heading, how to answer, a line for each question, and the count of those that are left."""
+    task = "" if report.drafted else ": add what is true, with your own figures (--show-unknown says why)"
+    heading = wrapped(_heading(report, options) + task, options.columns)
+    lines = [paint(line, "strong", options.color) for line in heading]
+    if example := how_to_write(shown):
+        lines += [paint(line, "faint", options.color) for line in wrapped(example, options.columns)]
+    lines += _answer_lines(map(_short_answer, shown), options)
+    if count := sum(1 for question in left if question.risk):
+        text = f"At least {count:,} more on duplicate writes, single points and partitions (--show-unknown)."
+        lines += wrapped(text, options.columns)
+    return [*lines, ""]
+
+
+def _short_answer(question: Question) -> str:
+    line = question.answer_lines[0]
+    return f"{line.removesuffix('.')}; {question.in_short}" if question.in_short else line
+
+
+def _answer_lines(answers: Iterable[str], options: RenderOptions) -> Iterator[str]:
+    """Yield each line to write. When it is true, or what its figure means, follows as a comment."""
+    for answer in answers:
+        match = _ROUTE_AND_VALUE.fullmatch(answer)
+        line, comment = (match[1], f"# {match[2]}") if match else (answer, "")
+        *first, last = wrapped(line, options.columns, _INDENT, _INDENT * 2)
+        yield from (paint(part, "help", options.color) for part in first)
+        if len(f"{last}  {comment}") <= options.columns or not comment:
+            yield f"{paint(last, 'help', options.color)}  {visible(comment)}".rstrip()
+        else:
+            yield paint(last, "help", options.color)
+            yield from wrapped(comment, options.columns, _INDENT * 3, _INDENT * 4)
+
+
+def _long_section(heading: str, questions: Iterable[Question], options: RenderOptions) -> list[str]:
+    """Return each question with what is at stake, then what to write at each place that it asks about."""
+    lines: list[str] = []
+    for first, *same in _same_questions(questions):
+        lines += wrapped(first.in_full, options.columns, "-", _INDENT)
+        lines += _answer_lines(first.answer_lines, options)
+        if same:
+            lines.append("  The same question for:")
+            lines += _answer_lines(map(_short_answer, same), options)
+    return [paint(heading, "strong", options.color), *lines, ""] if lines else []
+
+
+def _same_questions(questions: Iterable[Question]) -> Iterable[list[Question]]:
+    """Return the questions in groups with the same words, without those that an earlier joint question covers."""
+    covered: set[tuple[str, str]] = set()
+    groups: dict[Hashable, list[Question]] = {}
+    for question in questions:
+        if (question.system, question.path) in covered:
+            continue
+        key = question.system, question.kind if question.risk else question.path
+        if key not in groups:
+            covered.update((question.system, path) for path in question.other_paths)
+        groups.setdefault(key, []).append(question)
+    return groups.values()
+
+
+def _with_places(question: Question, places: set[tuple[str, str]]) -> Question:
+    """Return a joint question without the lines of its other places, which are left to the full list."""
+    lines = zip((question.path, *question.other_paths), question.answer_lines, strict=False)
+    kept = {path: line for path, line in lines if (question.system, path) in places}
+    return replace(question, other_paths=tuple(kept)[1:], answer_lines=tuple(kept.values()))
+
+
+def _is_answered(question: Question, findings: Iterable[ReportedFinding]) -> bool:
+    return any(_is_answered_by(finding, question) for finding in findings)
 
 
 def _is_answered_by(finding: ReportedFinding, question: Question) -> bool:
     """Return whether the finding is a warning or error on the same component, whose Fix gives the field a value."""
-    if finding.system != question.system or _component_of(finding.path) != _component_of(question.path):
-        return False
     if finding.suppressed or finding.severity < WARNING:
+        return False
+    if finding.system != question.system or _component_of(finding.path) != _component_of(question.path):
         return False
     if any(alternative.is_guessed for alternative in finding.alternatives):
         from archlint.compat.plain_remedies import quotes_field
@@ -110,13 +168,5 @@ def _is_answered_by(finding: ReportedFinding, question: Question) -> bool:
     return any(f"{value.path}.".startswith(f"{question.path}.") for value in finding.advised)
 
 
-def _one_question_lines(question: Question, options: RenderOptions) -> Iterator[str]:
-    """Yield the question, then what to write at each place that it asks about."""
-    yield from wrapped(question.in_full, options.columns, "-", "  ")
-    yield from _answer_lines(question.answer_lines, options)
-
-
-def _answer_lines(answer_lines: Iterable[str], options: RenderOptions) -> Iterator[str]:
-    for answer_line in answer_lines:
-        lines = wrapped(answer_line, options.columns, "  ", "    ")
-        yield from (paint(line, "help", options.color) for line in lines)
+def _component_of(route: str) -> tuple[str, ...]:
+    return tuple(route.split(".")[:2])

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
+from archlint.engine.asking.questions import rounds_of
 from archlint.plugin import INFO
 from archlint.report.closing import (
     counted,
@@ -20,7 +21,7 @@ from archlint.report.closing import (
     uncompared_lines,
 )
 from archlint.report.findings.changed_files import not_judged_lines, unused_lines
-from archlint.report.findings.questions import first_questions
+from archlint.report.findings.not_checked import not_checked_in_short
 from archlint.report.style import paint, visible, wrapped
 
 if TYPE_CHECKING:
@@ -32,15 +33,16 @@ _REASONS_SHOWN = 5
 
 
 def first_lines(report: Report, options: RenderOptions) -> list[str]:
-    """Return the lines that say which environment was read, if a repository was searched."""
+    """Return the lines that say which environment and files were read and which not, if a repository was searched."""
     if report.inventory is None or report.summary.no_verdict or _is_brief(report, options.fail_on):
         return []
     from archlint.report.inventory import what_was_read
 
-    return [*wrapped(what_was_read(report.inventory, _size_text(report.summary)), options.columns, "", "  "), ""]
+    texts = what_was_read(report.inventory, _size_text(report.summary)), *_not_read(report)
+    return [*(line for text in texts for line in _paragraph(text, options)), ""]
 
 
-def last_lines(report: Report, options: RenderOptions, worst_code: str) -> Iterator[str]:
+def last_lines(report: Report, options: RenderOptions) -> Iterator[str]:
     """Yield the end of the report: assumptions, faults, what was not checked, and the verdict."""
     for text in _change_and_assumptions(report):
         yield from _paragraph(text, options)
@@ -50,10 +52,9 @@ def last_lines(report: Report, options: RenderOptions, worst_code: str) -> Itera
         yield from not_checked_lines(report, options) if options.show_unknown else ()
         yield paint(visible(verdict(report, options.fail_on)), "strong", options.color)
         return
-    yield from not_checked_lines(report, options)
-    for text in _not_covered(report):
+    yield from _not_checked(report, options)
+    for text in _not_read(report) if report.summary.no_verdict else ():
         yield from _paragraph(text, options)
-    yield from (paint(line, "faint", options.color) for line in _help_and_date_lines(report, worst_code, options))
     yield from _verdict_lines(report, options)
 
 
@@ -81,24 +82,23 @@ def _change_and_assumptions(report: Report) -> Iterator[str]:
     yield from (f"assumed: {assumption}" for assumption in report.assumptions)
 
 
-def _not_covered(report: Report) -> Iterator[str]:
-    """Yield the ceilings, productions and files that the verdict says nothing about."""
-    yield from uncompared_lines(report)
-    if report.inventory is not None:
-        from archlint.report.inventory import productions_not_judged, what_was_not_read
-
-        if report.since is None:
-            yield from productions_not_judged(report.inventory)
-        yield from what_was_not_read(report.inventory, with_environments=bool(report.summary.no_verdict))
+def _not_checked(report: Report, options: RenderOptions) -> list[str]:
+    """Return what the verdict says nothing about: in two lines at most, or with `show_unknown` in full."""
+    if not options.show_unknown:
+        return not_checked_in_short(report, options.columns)
+    limits = (line for text in uncompared_lines(report) for line in _paragraph(text, options))
+    return [*not_checked_lines(report, options), *limits]
 
 
-def _help_and_date_lines(report: Report, worst_code: str, options: RenderOptions) -> list[str]:
-    """Return where to read more about the worst finding, and the date of the run."""
-    date = f"Judged as of {report.today.isoformat()}."
-    if not worst_code:
-        return [date]
-    more = f"More: archlint explain {worst_code}, or --format full."
-    return [f"{more} {date}"] if len(more + date) < options.columns else [*_paragraph(more, options), date]
+def _not_read(report: Report) -> Iterator[str]:
+    """Yield the productions and files that the verdict says nothing about."""
+    if report.inventory is None:
+        return
+    from archlint.report.inventory import productions_not_judged, what_was_not_read
+
+    if report.since is None:
+        yield from productions_not_judged(report.inventory)
+    yield from what_was_not_read(report.inventory, with_environments=bool(report.summary.no_verdict))
 
 
 def _verdict_lines(report: Report, options: RenderOptions) -> Iterator[str]:
@@ -158,5 +158,5 @@ def _without_objective(report: Report) -> str:
     is_live = report.inventory is not None and not report.drafted
     if not is_live or {finding.severity for finding in report.findings} != {INFO}:
         return ""
-    is_asked = any("slo" in question.path.split(".") for question in first_questions(report.questions, report.findings))
+    is_asked = any("slo" in question.path.split(".") for question in next(rounds_of(report.questions), ()))
     return "; no objective (`slo`) is stated" if is_asked else ""

@@ -17,7 +17,7 @@ from archlint.report.answers.headroom_text import MESSAGES_CAN_WAIT, usage_text,
 from archlint.report.answers.impact_text import budget_text, downtime_text, effect
 from archlint.report.answers.impact_text import verdict as verdict_on_loss
 from archlint.report.findings.not_checked import not_checked_line
-from archlint.report.findings.ranking import rank_findings
+from archlint.report.findings.ranking import worst_of_each_check
 from archlint.report.findings.verdict import verdict
 from archlint.report.html.findings import anchor, title_of
 from archlint.report.html.markup import Html, tag
@@ -120,7 +120,7 @@ def _fix_first_list(review: Review) -> Iterator[Html]:
     risks = [finding for finding in findings if finding.severity > INFO]
     if not risks:
         yield tag("p", "No error and no warning.", class_="soft")
-    first = [row.finding for row in rank_findings(risks or findings)[:FIRST]]
+    first = worst_of_each_check(risks or findings)[:FIRST]
     of_loss = _finding_of_worst_loss(review, [*first, *sorted(findings, key=by_urgency)])
     if of_loss is not None and of_loss not in first:
         first.append(of_loss)

@@ -34,6 +34,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Remedy,
+    Trait,
     Unknown,
     check,
     edit,
@@ -61,6 +62,7 @@ def _must_keep_writes(store: Store) -> bool:
     harm=5,
     when=2,
     purpose="So that a failover loses no writes",
+    traits=(Trait.LOSES_DATA,),
 )
 def failover_loses_writes(store: Datastore | Cache | Broker, analyses: Analyses) -> Iterator[Finding]:
     """A failover loses acknowledged writes.

@@ -14,6 +14,7 @@ from archlint.checks.laws.failures.single_points.messages import guess_in_words
 from archlint.checks.laws.failures.single_points.phrases import (
     evidence_of,
     stopped_flows,
+    traits_of_reach,
     what_it_stops,
     words_of_spending,
 )
@@ -155,6 +156,7 @@ def _quorum_finding(
         evidence=(Evidence("members", size.copies), Evidence("needed", size.needed), *evidence_of(point)),
         formula="members left < members needed; expected downtime = failures a year x recovery",
         remedy=spread_members(host, domain),
+        traits=traits_of_reach(point),
         related=(
             *(Related(other, "loses its quorum too", "zones") for other in point.components if other is not component),
             *stopped_flows(shown),

@@ -31,6 +31,7 @@ from archlint.plugin import (
     Publish,
     Related,
     Topic,
+    Trait,
     Unknown,
     check,
     edit,
@@ -52,6 +53,7 @@ def _names_its_technology(component: Broker | Topic) -> bool:
     harm=5,
     when=1,
     causes=("broker.copies",),
+    traits=(Trait.LOSES_DATA,),
 )
 def kafka_acks_without_min_isr(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
     """Kafka can lose acknowledged messages: one in-sync replica is enough.
@@ -179,7 +181,15 @@ def _single_in_sync_finding(
     )
 
 
-@check("LIM104", "kafka-unclean-election", severity=WARNING, applies=_names_its_technology, harm=5, when=1)
+@check(
+    "LIM104",
+    "kafka-unclean-election",
+    severity=WARNING,
+    applies=_names_its_technology,
+    harm=5,
+    when=1,
+    traits=(Trait.LOSES_DATA,),
+)
 def kafka_unclean_election(broker: Broker, analyses: Analyses) -> Iterator[Finding]:
     """Kafka may elect a leader that missed writes, and delete those writes.
 

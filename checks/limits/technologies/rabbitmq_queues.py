@@ -16,6 +16,7 @@ from archlint.plugin import (
     NotApplicable,
     Remedy,
     Topic,
+    Trait,
     Unknown,
     check,
     implied_edit,
@@ -45,6 +46,7 @@ def _is_rabbitmq(component: Broker) -> bool:
     mentions=("rabbitmq",),
     harm=5,
     when=1,
+    traits=(Trait.LOSES_DATA,),
 )
 def rabbitmq_classic_mirrored(broker: Broker, analyses: Analyses) -> Iterator[Finding]:
     """RabbitMQ mirrors classic queues, which version 4.0 no longer does.

@@ -30,6 +30,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Remedy,
+    Trait,
     Unknown,
     check,
     edit,
@@ -47,6 +48,7 @@ from archlint.plugin import (
     mentions=("redis", "valkey"),
     harm=5,
     when=2,
+    traits=(Trait.LOSES_DATA,),
 )
 def redis_persistence_against_rpo(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A Redis crash loses more data than the RPO allows.

@@ -42,6 +42,7 @@ from archlint.checks.laws.failures.single_points.phrases import (
     names_of_lost,
     stopped_flows,
     summary_of,
+    traits_of_reach,
     what_it_stops,
     words_of_spending,
 )
@@ -157,6 +158,7 @@ def _stopped_flows_finding(loss: StopsFlows, severity: Severity) -> Finding:
         assumes=_assumed_queue_type(component) or guess_in_words(point),
         also_assumes=(*_default_recovery_assumption(point, loss.bridged), *_all_shards_assumption(point)),
         caused_by=_related_single_host(component),
+        traits=traits_of_reach(point) if share_of_one_node(component) == 1 else (),
     )
 
 
@@ -481,6 +483,7 @@ def domain_finding(
         assumes=guess_in_words(point),
         also_assumes=_default_recovery_assumption(shown, bridged),
         lost=tuple(lost.label for lost in (domain, *point.others)),
+        traits=traits_of_reach(point),
     )
 
 

@@ -6,8 +6,9 @@ from collections.abc import Sequence
 
 from archlint import phrases
 from archlint.analysis.availability.cuts import Hit, SinglePoint
+from archlint.analysis.requests.slo_scope import SloScope
 from archlint.checks.summaries import fitting
-from archlint.plugin import Component, Datastore, Evidence, Related, show
+from archlint.plugin import Component, Datastore, Evidence, Related, Trait, show
 from archlint.records import replace
 
 NAMED = 4
@@ -59,7 +60,7 @@ def summary_of(start: str, point: SinglePoint) -> str:
     counted = show(len(point.hits), "flows")
     if point.draft or any(map(_is_whole_entry, point.hits)):  # the manifest does not state these as flows
         counted = show(len({hit.entry for hit in point.hits}), "entries")
-    endings = [names, counted]
+    endings = [_as_flows(names, point), names, counted]
     if len(point.components) == 1 and names == point.components[0].label:
         endings.insert(0, "all its requests")
     return fitting(*(f"{start} {ending}" for ending in endings))
@@ -69,7 +70,7 @@ def what_it_stops(point: SinglePoint) -> str:
     """Return the names of the stopped flows, or without flows a phrase such as "all requests to api"."""
     names = names_of_hits(point)
     if not all(map(_is_whole_entry, point.hits)):
-        return names
+        return _as_flows(names, point)
     lost = set(point.components)
     hits_at_other_entries = tuple(hit for hit in point.hits if hit.entry not in lost)
     if len(point.components) > 1 or point.bystanders:
@@ -81,6 +82,20 @@ def what_it_stops(point: SinglePoint) -> str:
             f"all requests to it, and those to {names_of_hits(replace(point, hits=hits_at_other_entries))} that need it"
         )
     return f"requests to {names} that need it"
+
+
+def _as_flows(names: str, point: SinglePoint) -> str:
+    """Return the names with the word "flow", because a name such as `use` reads like a part of the sentence."""
+    if any(map(_is_whole_entry, point.hits)):
+        return names
+    return f"the flows {names}" if point.hits[1:] else f"the flow {names}"
+
+
+def traits_of_reach(point: SinglePoint) -> tuple[Trait, ...]:
+    """Return `STOPS_ALL` if the loss stops each flow of its system that has an objective."""
+    stopped = {hit.flow for hit in point.hits}
+    promised = [flow for flow in point.place.system.flows.values() if SloScope.objective(flow) is not None]
+    return (Trait.STOPS_ALL,) if promised and stopped.issuperset(promised) else ()
 
 
 def words_of_spending(point: SinglePoint) -> str:

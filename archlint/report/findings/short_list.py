@@ -1,0 +1,64 @@
+"""The findings that the `text` format does not show whole: one line for each, or for each check if they are many."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
+
+from archlint.plugin import Severity
+from archlint.report.findings.block import how_to_accept
+from archlint.report.findings.folding import place_of
+from archlint.report.style import paint, wrapped
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.report import RenderOptions
+
+MOST_LISTED = 20
+"""How many findings get a line of their own."""
+UNKNOWN_TECHNOLOGY = "MAN015"
+_INDENT = "  "
+
+
+def short_lines(findings: Sequence[ReportedFinding], options: RenderOptions, *, is_gate: bool) -> Iterator[str]:
+    """Yield the lines of these findings, which are ranked. The gate adds how to accept each."""
+    for first, *others in _groups(findings):
+        yield from _entry(first, len(others), options)
+        if is_gate and (hint := how_to_accept(first)):
+            lines = wrapped(hint, options.columns, _INDENT * 2, _INDENT * 2)
+            yield from (paint(line, "help", options.color) for line in lines)
+
+
+def _groups(findings: Sequence[ReportedFinding]) -> Iterator[list[ReportedFinding]]:
+    """Yield the findings of each line. Many warnings take no line from an error."""
+    count = 0
+    for severity in reversed(Severity):
+        of_severity = [finding for finding in findings if finding.severity == severity]
+        count += len(of_severity)
+        if count <= MOST_LISTED:
+            yield from ([finding] for finding in of_severity)
+            continue
+        by_rule: defaultdict[str, list[ReportedFinding]] = defaultdict(list)
+        for finding in of_severity:
+            by_rule[finding.selector].append(finding)
+        yield from by_rule.values()
+
+
+def _entry(finding: ReportedFinding, others: int, options: RenderOptions) -> list[str]:
+    """Return the place, the rule and the summary of a finding. Only a long summary takes a second line."""
+    place = f"{place_of(finding)}:"
+    title = f"{finding.severity.label} {finding.selector}"
+    text = _in_short(finding) + (f" (and {others:,} more of this check)" if others else "")
+    # The start is never broken, so that an editor finds the place.
+    start = f"{_INDENT}{place} {title}"
+    first, *rest = wrapped(text, options.columns, start, _INDENT * 2)
+    painted = f"{_INDENT}{paint(place, 'strong', options.color)} {paint(title, finding.severity.label, options.color)}"
+    return [painted + first.removeprefix(start), *rest]
+
+
+def _in_short(finding: ReportedFinding) -> str:
+    # A misspelt name has no harm of its own, so it is never shown whole. Its line must have the right name.
+    if finding.code == UNKNOWN_TECHNOLOGY:
+        return finding.message
+    return finding.summary or finding.message
