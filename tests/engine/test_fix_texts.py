@@ -13,9 +13,9 @@ from archlint.engine.session import run
 from archlint.fix import Fix, as_fix
 from archlint.records import replace
 from archlint.report.findings.folding import fold_findings
-from archlint.report.findings.questions import first_questions
 from archlint.system.elements import Topic
 from archlint.testing import TODAY, cases, lint, whole
+from tests.screen import first_questions
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 REGISTRY = load_registry()
@@ -78,7 +78,7 @@ def decisions(text: str) -> dict[str, object]:
     return {
         "findings": [(finding.fingerprint, finding.severity, finding.advised) for finding in report.findings],
         "notes": report.notes,
-        "questions": first_questions(report.questions, report.findings),
+        "questions": first_questions(report),
         "answered": [not first_questions([question], report.findings) for question in report.questions],
         "folds": [(fold.finding.fingerprint, len(fold.others)) for fold in fold_findings(report.findings)],
     }

@@ -10,7 +10,7 @@ import pytest
 from archlint.engine.session import Request, run
 from archlint.plugin import INFO
 from archlint.report import RenderOptions, render
-from archlint.report.findings.questions import first_questions
+from tests.screen import first_questions
 
 FLOW = "flows: {buy: {entry: web, peak: 20/s, slo: 99.9%}}\n"
 DB = "datastores: {db: {technology: postgresql, nodes: 2, zones: [a, b], failover: {automatic: true, scope: zone}}}\n"
@@ -29,7 +29,7 @@ def screen(text, format="text", **options):
 
 def shown(text):
     result = report(text)
-    return first_questions(result.questions, result.findings)
+    return first_questions(result)
 
 
 def web(call="{to: db, access: read}", more="replicas: 3, zones: [a, b]", flow=FLOW, rest=DB):

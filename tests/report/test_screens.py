@@ -13,8 +13,8 @@ from archlint.cli.main import main
 from archlint.manifest.routes import parse_route, resolve
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.report import TEXT_FORMATS, RenderOptions, render
-from archlint.report.findings.questions import first_questions
 from archlint.testing import lint
+from tests.screen import first_questions
 
 SCREENS = Path(__file__).parent / "screens"
 NAMES = ("chat", "invoices", "parcels", "recipes", "tickets")
@@ -193,7 +193,7 @@ def test_what_fails_the_run_is_not_left_out_for_a_question_or_information(name, 
         not_shown = "".join(re.findall(r"Not shown:[^(]*", text))
         assert any(severity in not_shown for severity in failing) == is_crowded
         if is_crowded:
-            assert first_questions(report.questions, report.findings)
+            assert first_questions(report)
             assert "Worth stating next" not in text
             assert set(re.findall(r"(?m)^\S+:\d+:\d+: (\w+)", text)) <= set(failing)
 

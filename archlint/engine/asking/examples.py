@@ -35,13 +35,14 @@ class Stake:
 
     def in_short(self, example: str) -> str:
         """Return the threshold in the unit of the example, such as "risk below 120/s"; "" if there is none."""
-        threshold = self.least or self.most
-        if not threshold:
-            return ""
-        unit = unit_of(example)
+        return f"risk {self.threshold_in(unit_of(example))}" if self.least or self.most else ""
+
+    def threshold_in(self, unit: str) -> str:
+        """Return the answers that are not safe, such as "below 120/s"."""
+        threshold = self.least or self.most or 0.0
         # The answer is for one second, so a slow rate is not shown for a minute.
         figure = f"{show(threshold)}/s" if unit == "/s" else show(threshold, unit)
-        return f"risk {'below' if self.least else 'above'} {figure}"
+        return f"{'below' if self.least else 'above'} {figure}"
 
     def _safe_example(self, example: str) -> str:
         if self.least and quantity(example) < self.least * _MARGIN:

@@ -42,7 +42,7 @@ def _question(component: Component, breach: Breach, checks: Sequence[Check]) -> 
     plans, stake = technology.plans, _stake(breach)
     example = _usual_plan(breach)
     text = f"which {plans.key.replace('_', ' ')} of {technology.name} does {{name}} have?"
-    choices = f"`{{example}}` or which {plans.key.replace('_', ' ')} you have"
+    choices = f"`{{example}}` which {plans.key.replace('_', ' ')} you have"
     words = FieldQuestion(text, "console or invoice of the provider", example, stake, 3, 4, "provider", choices)
     path = (*component.path, "settings", plans.key)
     codes = [check.code for check in checks if check.limit_kind == _KIND_OF_LEVEL[breach.level]]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Container, Hashable, Iterable, Iterator, Sequence
 from enum import IntEnum, auto
-from functools import cache, cached_property
+from functools import cache, cached_property, partial
 from itertools import chain, groupby, zip_longest
 from typing import TYPE_CHECKING
 
@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 
 _MAX_PLACES = 5
 """The most places that one question names."""
+_ROUND_OF_RARE = 2
 
 
 class Stage(IntEnum):
@@ -63,14 +64,20 @@ class Questions(LazyRows[Question]):
         """Yield the basic questions, the usual and then the rare ones on the three risks, and last the others."""
         yield [question for question in self._basic_questions if not question.is_general]
         risks = [candidate for candidate in self._affordable if _topic(candidate.answer) in RISKS]
-        for is_rare in (False, True):
-            confirmed = self._trials().confirmed([candidate for candidate in risks if _is_rare(candidate) == is_rare])
-            yield _kinds_in_turn([question for _, question in _rank_confirmed(confirmed)])
+        yield _kinds_in_turn(self._confirmed(candidate for candidate in risks if not _is_rare(candidate)))
+        rare = [candidate for candidate in risks if _is_rare(candidate)]
+        for risk in RISKS:
+            yield _first_of_each_kind(self._confirmed(filter(partial(_is_about, risk), rare)))
+        yield _kinds_in_turn(self._confirmed(rare))
         # Any system gets the questions of the other topics, unless they have a threshold or a stated reason.
         raised = (candidate for candidate in self._affordable if candidate.specific or candidate.may_have_threshold)
         topics = {*RISKS, *(_topic(candidate.answer) for candidate in raised)}
         others = self._ranked([candidate for candidate in self._affordable if _topic(candidate.answer) in topics])
         yield [question for question in others if not question.is_general or self._may_decide_risk(question)]
+
+    def _confirmed(self, candidates: Iterable[CandidateAnswer]) -> list[Question]:
+        """Try the candidates, and return the questions of those that give a finding, in order."""
+        return _rank_confirmed(self._trials().confirmed(list(candidates)))
 
     def _may_decide_risk(self, question: Question) -> bool:
         """Return whether a check of the three risks misses the field. A draft misses nearly all, so none counts."""
@@ -127,7 +134,7 @@ class Questions(LazyRows[Question]):
         trials = self._trials()
         untried = (candidate for candidate in self._candidates if candidate not in self._affordable)
         untried_risks = {route_pattern(candidate.paths[0]) for candidate in untried if _may_be_raised(candidate)}
-        confirmed = [question for _, question in _rank_confirmed(trials.confirmed(candidates))]
+        confirmed = self._confirmed(candidates)
         missed = (field for system in self._gaps for field in system.missed)
         possible = (field for field in missed if (field.question.system, field.question.path) not in trials.ruled_out)
         deadlines = (question for system in self._gaps for question in system.deadlines)
@@ -144,8 +151,20 @@ def rounds_of(questions: Sequence[Question]) -> Iterator[list[Question]]:
     return (list(of_round) for _, of_round in groupby(in_turn, key=lambda question: question.turn[0]))
 
 
+def only_fills_room(question: Question) -> bool:
+    """Return whether a question of the screen comes after the basic ones and the usual ones on the three risks."""
+    return question.turn[0] >= _ROUND_OF_RARE
+
+
 def _field_of(question: Question) -> tuple[str, str]:
     return question.system, question.path
+
+
+def _first_of_each_kind(questions: Iterable[Question]) -> list[Question]:
+    first: dict[str, Question] = {}
+    for question in questions:
+        first.setdefault(question.kind, question)
+    return list(first.values())
 
 
 def _kinds_in_turn(questions: Sequence[Question]) -> list[Question]:
@@ -175,6 +194,10 @@ def _within_budget(candidates: Iterable[CandidateAnswer]) -> Iterator[CandidateA
         budget = of_rare if _is_rare(candidate) else of_usual
         if budget.spend(candidate.components):
             yield candidate
+
+
+def _is_about(topic: str, candidate: CandidateAnswer) -> bool:
+    return _topic(candidate.answer) == topic
 
 
 def _is_rare(candidate: CandidateAnswer) -> bool:
@@ -210,8 +233,8 @@ def _by_answer_and_importance(candidate: CandidateAnswer) -> tuple[int, ...]:
     return candidate.answer, not candidate.specific, -candidate.reach, -len(candidate.paths)
 
 
-def _rank_confirmed(confirmed: Iterable[Confirmed]) -> list[tuple[Stage, Question]]:
-    """Return each question with its stage, sorted. Within a stage the topics take turns, the worst finding first."""
+def _rank_confirmed(confirmed: Iterable[Confirmed]) -> list[Question]:
+    """Return the questions by their stage. Within a stage the topics take turns, the worst finding first."""
     ranked: list[tuple[Stage, int, bool, int, Question]] = []
     counts_by_topic = Counter[str]()
     subjects: set[Hashable] = set()
@@ -236,7 +259,7 @@ def _rank_confirmed(confirmed: Iterable[Confirmed]) -> list[tuple[Stage, Questio
         included += [question for other in group for question in other.elsewhere]
         ranked += [(max(stage, Stage.INCLUDED), 0, False, 0, other) for other in included]
     ranked.sort(key=lambda row: row[:4])
-    return [(stage, replace(question, is_general=stage >= Stage.GENERAL)) for stage, *_, question in ranked]
+    return [replace(question, is_general=stage >= Stage.GENERAL) for stage, *_, question in ranked]
 
 
 def _stage(confirmed: Confirmed, is_new: bool) -> Stage:

@@ -7,7 +7,7 @@ machine asks the same questions.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from functools import cached_property
+from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
 from archlint.analysis.load.key_names import parts_of
@@ -16,6 +16,7 @@ from archlint.engine.asking.answered import is_out_of_reach
 from archlint.engine.asking.attribution import answers_behind
 from archlint.engine.asking.capacities import needed_capacity
 from archlint.engine.asking.examples import Stake, answer_line
+from archlint.engine.asking.first_warnings import first_warnings, may_warn_sooner
 from archlint.engine.asking.stakes import ONE_KEY, ONE_PERIOD, stake_of, threshold_of
 from archlint.engine.asking.unlikely import is_unlikely
 from archlint.engine.asking.wording import key_name_at, label_at, question_at, route_pattern, stated_at
@@ -91,6 +92,7 @@ class AnswerTrials:
         self._findings = findings
         self._thresholds_by_file: dict[str, Mapping[Path, Stake | None]] = {}
         self._results: dict[CandidateAnswer, Confirmed | None] = {}
+        self._sooner: dict[CandidateAnswer, Mapping[Path, Stake]] = {}
         self.ruled_out: set[tuple[str, str]] = set()
 
     def confirmed(self, candidates: Sequence[CandidateAnswer]) -> list[Confirmed]:
@@ -116,12 +118,28 @@ class AnswerTrials:
         causes = list(self._causes(candidate, outcomes))
         causes.sort(key=lambda cause: _is_specific_risk(cause, candidate), reverse=True)
         system = next(iter(analyses.systems.values()))
+        self._sooner[candidate] = self._first_warnings(candidate, causes, analyses)
         confirmed = [self._confirm_by_finding(candidate, causes, analyses)] if causes else []
         confirmed += self._confirm_by_named_keys(candidate, system)
         if not confirmed:
             return self._confirm_by_named_period(candidate, system)
         first, *others = confirmed
         return replace(first, elsewhere=(*first.elsewhere, *(other.question for other in others)))
+
+    def _first_warnings(
+        self, candidate: CandidateAnswer, causes: Sequence[tuple[Raised, Path]], analyses: Analyses
+    ) -> Mapping[Path, Stake]:
+        """Return the stakes at whose places a warning begins before the threshold of the ordinary answer."""
+        stakes = {cause[1]: self._stake(candidate, cause, analyses) for cause in reversed(causes)}
+        return first_warnings(candidate, stakes, partial(self._findings_with, candidate))
+
+    def _findings_with(self, candidate: CandidateAnswer, answers: Iterable[CandidateAnswer]) -> Iterator[Raised]:
+        """Return the new findings that these answers give, of the candidate's checks and of those that warn sooner."""
+        copy = self._link(_with_answers(self._document_of(candidate.file), answers))
+        own = self._checks(candidate)
+        checks = [check for check in self._settings_of(candidate.file).checks if check in own or may_warn_sooner(check)]
+        outcomes = run_named_checks(copy, checks, self._settings_of)
+        return filter(self._is_new, (*outcomes.raised, *outcomes.subsumed))
 
     def _confirm_by_finding(
         self, candidate: CandidateAnswer, causes: Sequence[tuple[Raised, Path]], analyses: Analyses
@@ -213,6 +231,7 @@ class AnswerTrials:
     def _question(self, candidate: CandidateAnswer, system: System, path: Path, reach: int, stake: Stake) -> Question:
         """Return the question for the field at `path`, with the candidate's checks and with what is at stake."""
         codes = [check.code for check in self._checks(candidate)]
+        stake = self._sooner.get(candidate, {}).get(path, stake)
         words = stake.applied_to(field_questions()[route_pattern(path)])
         question = question_at(system, path, words, reach, codes, len(candidate.paths))
         topic = ordinary_answers()[candidate.answer].topic

@@ -6,7 +6,7 @@ import re
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.asking.questions import rounds_of
+from archlint.engine.asking.questions import only_fills_room, rounds_of
 from archlint.plugin import WARNING
 from archlint.records import dataclass, replace
 from archlint.report.findings.how_to_write import how_to_write
@@ -16,6 +16,10 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Question, Report, ReportedFinding
     from archlint.report import RenderOptions
 
+LINES = 45
+"""The lines that a screen aims at."""
+_MOST_LINES = 52
+"""The usual questions on the three risks may make it so long."""
 MOST_QUESTIONS = 10
 _FEWEST_QUESTIONS = 3
 """So many are asked, however long the screen is."""
@@ -34,34 +38,34 @@ class Asked:
 NO_QUESTIONS = Asked((), ())
 
 
-def choose_questions(report: Report, options: RenderOptions, room: int) -> Asked:
-    """Return the first questions that fit into `room` lines."""
-    if not _has_questions(report):
-        return NO_QUESTIONS
-    candidates = first_questions(report.questions, report.findings)
-    for count in range(min(len(candidates), MOST_QUESTIONS), 0, -1):
-        lines = _short_section(report, candidates[:count], candidates[count:], options)
-        if len(lines) <= room or count <= _FEWEST_QUESTIONS:
-            return Asked(candidates[:count], lines)
-    return NO_QUESTIONS
-
-
-def first_questions(questions: Sequence[Question], findings: Sequence[ReportedFinding] = ()) -> list[Question]:
-    """Return the questions for the screen in their order: all, or those of enough rounds to fill it.
+def choose_questions(report: Report, options: RenderOptions, other_lines: int = 0) -> Asked:
+    """Return the first questions that fit on a screen with so many other lines.
 
     A field is not asked for if the Fix of one of the findings says what to write there.
     """
-    first: list[Question] = []
-    for of_round in rounds_of(questions):
-        first += [question for question in of_round if not _is_answered(question, findings)]
-        if len(first) > MOST_QUESTIONS:
+    shown: list[Question] = []
+    left: list[Question] = []
+    for of_round in rounds_of(report.questions):
+        for question in (question for question in of_round if not _is_answered(question, report.findings)):
+            has_room = not left and _has_room([*shown, question], other_lines, report, options)
+            (shown if has_room else left).append(question)
+        if left:  # the next round would cost trials, only to be counted
             break
-    return first
+    return Asked(shown, _short_section(report, shown, left, options) if shown else ())
+
+
+def _has_room(questions: Sequence[Question], other_lines: int, report: Report, options: RenderOptions) -> bool:
+    """Return whether the last of the questions still fits on the screen."""
+    if not _FEWEST_QUESTIONS < len(questions) <= MOST_QUESTIONS:
+        return len(questions) <= MOST_QUESTIONS
+    lines = other_lines + len(_short_section(report, questions, (), options))
+    # One more line may count the questions that are left.
+    return lines < (LINES if only_fills_room(questions[-1]) else _MOST_LINES)
 
 
 def question_lines(report: Report, asked: Asked, options: RenderOptions) -> list[str]:
     """Return the section "Worth stating next". With `--show-unknown` it is long, and all other questions follow."""
-    if not options.show_unknown or not _has_questions(report):
+    if not options.show_unknown:
         return list(asked.lines)
     shown = {(question.system, question.path) for question in asked.questions}
     first = [_with_places(question, shown) for question in asked.questions]
@@ -69,11 +73,6 @@ def question_lines(report: Report, asked: Asked, options: RenderOptions) -> list
     others.sort(key=lambda question: not question.risk)
     lines = _long_section(_heading(report, options), first, options)
     return lines + _long_section("Other questions", others, options)
-
-
-def _has_questions(report: Report) -> bool:
-    # Who commits a change has no time for questions.
-    return report.since is None and not report.summary.no_verdict
 
 
 def _heading(report: Report, options: RenderOptions) -> str:

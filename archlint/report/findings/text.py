@@ -1,6 +1,6 @@
 """The `text` format: the worst findings whole, one line for each other, the questions, and the verdict.
 
-No error or warning is hidden, and no sentence is cut. Questions make room first, then the third whole finding.
+No error or warning is hidden, and no sentence is cut. The third whole finding makes room first, then questions.
 """
 
 from __future__ import annotations
@@ -15,7 +15,6 @@ from archlint.plugin import INFO
 from archlint.report.closing import closing
 from archlint.report.findings.block import block, unproven_lines
 from archlint.report.findings.excerpt import Sources
-from archlint.report.findings.questions import NO_QUESTIONS, Asked, choose_questions, question_lines
 from archlint.report.findings.ranking import rank_findings, worst_of_each_check
 from archlint.report.findings.short_list import MOST_LISTED, UNKNOWN_TECHNOLOGY, short_lines
 from archlint.report.findings.verdict import first_lines, last_lines
@@ -25,10 +24,6 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
     from archlint.report import RenderOptions
 
-LINES = 45
-"""The lines that a screen aims at."""
-_MOST_LINES = 54
-"""Beyond these, only the first questions are asked."""
 _FEWEST_WHOLE = 2
 _MOST_WHOLE = 3
 _ERRORS_SHOWN = 200
@@ -47,20 +42,19 @@ def render(report: Report, options: RenderOptions) -> str:
 
     start = [*first_lines(report, options), *corrections]
     end = list(last_lines(report, options))
-    fixed = len(start) + len(unproven) + len(end)
-    body = _finding_lines(report, judged, _FEWEST_WHOLE, sources, options)
-    asked = _questions(report, judged, options, room=_MOST_LINES - fixed - len(body))
     longer = _finding_lines(report, judged, _MOST_WHOLE, sources, options)
-    if fixed + len(longer) + len(asked.lines) <= LINES:
-        body = longer
-    return "\n".join([*start, *body, *unproven, *question_lines(report, asked, options), *end]) + "\n"
+    # Who commits a change has no time for questions.
+    if report.since is not None or report.summary.no_verdict:
+        return "\n".join([*start, *longer, *unproven, *end]) + "\n"
+    from archlint.report.findings.questions import LINES, NO_QUESTIONS, choose_questions, question_lines
 
-
-def _questions(report: Report, findings: Sequence[ReportedFinding], options: RenderOptions, room: int) -> Asked:
+    fixed = len(start) + len(unproven) + len(end)
+    shorter = _finding_lines(report, judged, _FEWEST_WHOLE, sources, options)
     # Who has so many findings needs no more. Questions also cost trials.
-    if sum(_is_urgent(finding, options) for finding in findings) > MOST_LISTED:
-        return NO_QUESTIONS
-    return choose_questions(report, options, room)
+    is_crowded = sum(_is_urgent(finding, options) for finding in judged) > MOST_LISTED
+    asked = NO_QUESTIONS if is_crowded else choose_questions(report, options, fixed + len(shorter))
+    body = longer if fixed + len(longer) + len(asked.lines) <= LINES else shorter
+    return "\n".join([*start, *body, *unproven, *question_lines(report, asked, options), *end]) + "\n"
 
 
 def _finding_lines(

@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
-from archlint.engine.asking.questions import rounds_of
 from archlint.plugin import INFO
 from archlint.report.closing import (
     counted,
@@ -158,5 +157,7 @@ def _without_objective(report: Report) -> str:
     is_live = report.inventory is not None and not report.drafted
     if not is_live or {finding.severity for finding in report.findings} != {INFO}:
         return ""
+    from archlint.engine.asking.questions import rounds_of
+
     is_asked = any("slo" in question.path.split(".") for question in next(rounds_of(report.questions), ()))
     return "; no objective (`slo`) is stated" if is_asked else ""

@@ -265,7 +265,7 @@ def _lost_writes_finding(
         severity=INFO if is_usual else WARNING if rpo is None or unfenced else ERROR,
         message=(
             f"A failover of {store.label} ({failure}) loses {amount}; "
-            f"its RPO is {missing_rpo_note if rpo is None else show(rpo, 's')}"
+            f"its RPO (what it may lose) is {missing_rpo_note if rpo is None else show(rpo, 's')}"
         ),
         summary=f"failover of {store.label} loses "
         f"{'recent' if lost_seconds is None else show(lost_seconds, 's') + ' of'} writes",

@@ -63,6 +63,9 @@ _SHORTEST_POOL_WAIT = 0.01
 _LONGEST_POOL_WAIT = 1.0
 """The range of the seconds that a Fix advises to wait for a connection."""
 
+_MEANING = "(threads or workers)"
+"""What a slot is, for a reader who meets the word for the first time."""
+
 
 def _holds_a_slot(call_or_publish: Call | Publish) -> bool:
     if isinstance(call_or_publish, Call):
@@ -161,7 +164,7 @@ def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Fin
         summary=f"slow {publish.name} fills {show_all(available, f'{service.label} slots')}",
         message=(
             f"If {publish.name} is slow, {show(rate * timeout, 'requests')} wait for it ({show(rate, '/s')} x "
-            f"{show(timeout, 's')}) and hold {show_all(available, 'slots')} of {service.label}"
+            f"{show(timeout, 's')}) and hold {show_all(available, 'slots')} {_MEANING} of {service.label}"
         ),
         exposure=rate * timeout / available,
         evidence=(
@@ -278,9 +281,10 @@ def _occupancy_if_slow(calls: list[Call], count: int, analyses: Analyses) -> Occ
 def _describe_waiting(call: Call, usage: Occupancy, waiting: float, calculation: str) -> str:
     """Return the clause that says how many requests wait, and how they fill the caller's slots."""
     available = usage.slots or 0.0
-    slots, text = f"{show(available, 'slots')} of {call.caller.label}", f"{show(waiting, 'requests')} wait for it"
+    slots = f"{show(available, 'slots')} {_MEANING} of {call.caller.label}"
+    text = f"{show(waiting, 'requests')} wait for it"
     if exceeds(waiting, available):
-        return f"{text} ({calculation}) and hold {show_all(available, 'slots')} of {call.caller.label}"
+        return f"{text} ({calculation}) and hold {show_all(available, 'slots')} {_MEANING} of {call.caller.label}"
     if exceeds(waiting + usage.other, available):
         return f"{text} ({calculation}); with the {show(usage.other)} that other work needs, they fill the {slots}"
     pool = usage.pools[0]

@@ -6,7 +6,7 @@ import pytest
 
 from archlint.engine.session import Request, run
 from archlint.plugin import ERROR, INFO, WARNING
-from archlint.report.findings.questions import first_questions
+from tests.screen import first_questions
 
 PLACES = "datastores: {db: {technology: postgresql}}\nexternals: {carrier: {duplicates: harmful}}\n"
 QUEUE = "brokers: {bus: {topics: {paid: {delivery: at-least-once}}}}\n"
@@ -64,11 +64,11 @@ def test_a_guard_does_not_cover_the_retries_of_a_later_call(repeat):
 
 def test_the_question_is_for_the_guard_and_not_for_the_keys_of_the_carrier():
     result = report(guarded("request", write="retries: none"))
-    asked = [question.path for question in first_questions(result.questions, result.findings)]
+    asked = [question.path for question in first_questions(result)]
     assert "services.app.calls[db].guard" in asked
     assert "services.app.calls[carrier].idempotency" not in asked
     answered = report(guarded("request", ", guard: true", "retries: none"))
-    assert not [one for one in first_questions(answered.questions) if one.path.startswith("services.app.calls")]
+    assert not [one for one in first_questions(answered) if one.path.startswith("services.app.calls")]
 
 
 @pytest.mark.parametrize(("guard", "is_safe"), [(", guard: true", True), ("", False)])

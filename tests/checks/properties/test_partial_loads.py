@@ -10,8 +10,8 @@ from archlint.engine.request import Request
 from archlint.plugin import ERROR, WARNING
 from archlint.queries.headroom import headroom
 from archlint.report.answers.headroom_text import headroom_text
-from archlint.report.findings.questions import first_questions
 from archlint.testing import TODAY, lint, whole
+from tests.screen import first_questions
 
 REGISTRY = load_registry()
 FLOW = "flows: {buy: {entry: web, peak: 5000/s, slo: 99%}}\n"
@@ -139,7 +139,7 @@ THRESHOLDS = [
 @pytest.mark.tier("ci")
 @pytest.mark.parametrize(("text", "words", "asked"), THRESHOLDS, ids=[case[1] for case in THRESHOLDS])
 def test_the_first_questions_and_headroom_say_where_it_breaks(text: str, words: str, asked: str) -> None:
-    assert asked in " ".join(question.at_stake for question in first_questions(report(text).questions))
+    assert asked in " ".join(question.at_stake for question in first_questions(report(text)))
     assert words in " ".join(limit.condition for limit in room(text).open)
 
 
@@ -208,7 +208,7 @@ resource "aws_lambda_function" "web" {{
   environment {{ variables = {{ STREAM = aws_kinesis_stream.jobs.name }} }}
 }}
 """
-    asked = [question.path for question in first_questions(report(text).questions)]
+    asked = [question.path for question in first_questions(report(text))]
     assert ("services.web.publishes" in asked) == is_asked
 
 

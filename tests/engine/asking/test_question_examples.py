@@ -10,7 +10,7 @@ from archlint.knowledge.questions import field_questions, ordinary_answers
 from archlint.manifest.corrections.examples import _slot_at, parse_value
 from archlint.plugin import INFO
 from archlint.records import replace
-from archlint.report.findings.questions import first_questions
+from tests.screen import first_questions
 
 TODAY = datetime.date(2026, 11, 20)
 FLOW = "flows: {buy: {entry: web, peak: 6000/s, slo: 99.9%}}\n"

@@ -12,7 +12,7 @@ from archlint.engine.running.trial_budget import MIN_TRIAL_COST
 from archlint.engine.session import Request, run
 from archlint.knowledge.questions import KNOWERS, RISKS, field_questions, joint_questions, ordinary_answers
 from archlint.report import RenderOptions, render
-from archlint.report.findings.questions import first_questions
+from tests.screen import first_questions
 
 SHOP = """\
 archlint: 1
@@ -215,7 +215,7 @@ def test_the_three_risks_come_before_an_error_of_another_kind():
 
 
 def shown(text):
-    return [question.path for question in first_questions(questions(text))]
+    return [question.path for question in first_questions(report(text))]
 
 
 KAFKA = queue(broker="kafka, nodes: 3").replace("web: {", "web: {calls: [{to: db, access: write}], ")
@@ -243,7 +243,7 @@ def test_a_webhook_raises_the_question_of_its_retries(name, is_first):
 
 def test_one_question_covers_the_retries_of_all_flows_that_write():
     text = writing(", in: [buy, refund]").replace("flows: {", "flows: {refund: {entry: web}, look: {entry: web}, ")
-    (question,) = (question for question in first_questions(questions(text)) if question.path.startswith("flows."))
+    (question,) = (question for question in first_questions(report(text)) if question.path.startswith("flows."))
     assert {question.path, *question.other_paths} == {"flows.buy.retries", "flows.refund.retries"}
     assert "refund or buy" in question.question
 

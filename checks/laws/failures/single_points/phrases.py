@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from archlint import phrases
 from archlint.analysis.availability.cuts import Hit, SinglePoint
+from archlint.analysis.availability.domains import Domain
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.checks.summaries import fitting
 from archlint.plugin import Component, Datastore, Evidence, Related, Trait, show
@@ -92,10 +93,10 @@ def _as_flows(names: str, point: SinglePoint) -> str:
 
 
 def traits_of_reach(point: SinglePoint) -> tuple[Trait, ...]:
-    """Return `STOPS_ALL` if the loss stops each flow of its system that has an objective."""
-    stopped = {hit.flow for hit in point.hits}
-    promised = [flow for flow in point.place.system.flows.values() if SloScope.objective(flow) is not None]
-    return (Trait.STOPS_ALL,) if promised and stopped.issuperset(promised) else ()
+    """Return `STOPS_ALL` if the loss stops each flow with an objective. Without any, a whole domain is assumed to."""
+    promised = {flow for flow in point.place.system.flows.values() if SloScope.objective(flow) is not None}
+    stops_all = promised <= {hit.flow for hit in point.hits} if promised else isinstance(point.element, Domain)
+    return (Trait.STOPS_ALL,) if stops_all else ()
 
 
 def words_of_spending(point: SinglePoint) -> str:
