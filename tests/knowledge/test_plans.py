@@ -129,4 +129,4 @@ def test_a_technology_or_plan_without_limits_is_named(folder, capsys, fields, na
     main(["check", "--select", "LIM00", "--format", "json"])
     assert json.loads(capsys.readouterr().out).get("without_limits") == named
     main(["check", "--select", "LIM00"])
-    assert ("archlint knows no limits for: db (" in capsys.readouterr().out) == bool(named)
+    assert ("the limits of db (" in capsys.readouterr().out) == bool(named)

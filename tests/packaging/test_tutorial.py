@@ -13,13 +13,19 @@ from typing import Any
 
 import pytest
 
-from tests.tutorial import BLOCK, ROOT, TEXT, script
+from tests.tutorial import BLOCK, PRINTS, ROOT, TEXT, assert_output_is_shown, script
 
 pytestmark = pytest.mark.tier("ci")
 
 
-def test_each_block_is_a_step_or_a_file() -> None:
-    assert TEXT.count("\n```") == 2 * len(BLOCK.findall(TEXT))
+def test_each_block_is_a_step_a_file_or_their_output() -> None:
+    assert PRINTS.sub("", TEXT).count("\n```") == 2 * len(BLOCK.findall(TEXT))
+
+
+def test_each_step_that_runs_archlint_shows_its_output() -> None:
+    for step in BLOCK.finditer(TEXT):
+        if step[1] != "file" and re.search(r"(?m)^(archlint|git commit) ", step[5]):
+            assert PRINTS.match(TEXT, step.end() + 1), step[2]
 
 
 @pytest.mark.needs("sh")
@@ -42,3 +48,4 @@ def test_the_tutorial_works(tmp_path: Path, host: Any) -> None:
     assert result.returncode == 0, result.stdout[-4000:]
     assert ("POST", "/repos/shop/shop/issues/1/comments") in host.asked
     assert "PRM070" in host.notes[1]
+    assert_output_is_shown("step", tmp_path)

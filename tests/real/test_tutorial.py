@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.tutorial import ROOT, script
+from tests.tutorial import ROOT, assert_output_is_shown, script
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -40,6 +40,7 @@ def test_from_a_repository_to_a_first_wall(program, tmp_path):
     steps = "".join(script(without=["install", "what if", "gate", "a risky change", "pull request"]))
     steps = "trap 'kill $! 2>/dev/null' EXIT\n" + steps.replace("kill $!", "true") + weekly_job()
     environment = {
+        "ARCHLINT_TODAY": os.environ["ARCHLINT_TODAY"],
         "HERE": str(tmp_path),
         "HOME": str(tmp_path),
         "PATH": os.pathsep.join([*map(str, folders), os.defpath]),
@@ -51,3 +52,4 @@ def test_from_a_repository_to_a_first_wall(program, tmp_path):
     )  # fmt: skip
     assert "the same time: 0, 0 pushed" in result.stdout, result.stdout[-4000:]
     assert re.search(r"gh pr create.*\nafter the peak: 0, 1 pushed", result.stdout), result.stdout[-4000:]
+    assert_output_is_shown("measure", tmp_path)

@@ -54,8 +54,10 @@ def test_both_commands_name_what_they_did_not_compare(terraform, named, tmp_path
 def test_reports_name_an_estimate(tmp_path, capsys):
     manifest = tmp_path / "archlint.yaml"
     manifest.write_text(whole(WRITES + "datastores: {db: {technology: rds, settings: {iops: 1000}}}"))
-    for form in ("text", "markdown"):
-        main(["check", str(manifest), "--select", "LIM002", "--format", form])
+    main(["check", str(manifest), "--select", "LIM002"])
+    assert "`iops` of db" in capsys.readouterr().out.partition("Not checked: ")[2]
+    for options in (["--show-unknown"], ["--format", "markdown"]):
+        main(["check", str(manifest), "--select", "LIM002", *options])
         assert "Not compared with the load" in capsys.readouterr().out
     main(["check", str(manifest), "--select", "LIM002", "--format", "json"])
     assert json.loads(capsys.readouterr().out)["uncompared_ceilings"] == ["`iops` of db"]

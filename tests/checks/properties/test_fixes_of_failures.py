@@ -147,7 +147,7 @@ def test_a_lost_zone_names_only_the_flows_that_need_what_it_takes_down():
     services = {"api": {"replicas": 4, "zones": ["a"]}, "admin": {"replicas": 1, "zones": ["a"]}}
     flows = FLOWS | {"edit": {"entry": "admin", "slo": "99.9%"}}
     (finding,) = findings({"flows": flows, "services": services}, "LAW121")
-    assert "takes down api and stops buy," in finding.message
+    assert "takes down api and stops the flow buy," in finding.message
 
 
 def test_a_second_region_is_advised_for_all_that_a_flow_needs():

@@ -59,7 +59,7 @@ datastores: {{db: {{technology: {store}, failover: {{automatic: true}}}}}}
 @pytest.mark.parametrize(
     ("worker", "length", "overflow", "words"),
     [
-        ("replicas: 1", 500, "reject-publish", "stops buy after 5s"),
+        ("replicas: 1", 500, "reject-publish", "stops the flow buy after 5s"),
         ("replicas: 1", 30_000, "reject-publish", None),
         ("replicas: 1", 500, "drop-head", "full after 5s, and then loses messages"),
         ("replicas: 1", 30_000, "drop-head", None),

@@ -164,9 +164,9 @@ def in_one_zone(name: str, calls: str = "") -> str:
 def test_each_system_in_a_zone_has_its_own_finding_which_names_the_flows_that_need_it() -> None:
     report = lint(in_one_zone("shop", "bank/api"), in_one_zone("bank"), in_one_zone("wiki"))
     found = {finding.system: finding.message for finding in report.findings if finding.code == "LAW121"}
-    assert "stops use;" in found["shop"]
-    assert "stops use;" in found["wiki"]
-    assert "stops shop/use and use;" in found["bank"]
+    assert "stops the flow use;" in found["shop"]
+    assert "stops the flow use;" in found["wiki"]
+    assert "stops the flows shop/use and use;" in found["bank"]
 
 
 FALLS_BACK = """\

@@ -101,7 +101,7 @@ flows:
   close: {entry: batch, peak: 1/s, slo: {availability: 99.9%, window: 30d}}
 """
     (single,) = found(lint(text), "LAW120")
-    assert (single.component, single.summary) == ("front", "one failure in front stops buy")
+    assert (single.component, single.summary) == ("front", "one failure in front stops the flow buy")
 
 
 @pytest.mark.parametrize(

@@ -99,7 +99,7 @@ PAIRS = {
             "api: {replicas: 2, calls: [{to: db, fallback: {use: cached, max_age: 1m}}]}",
         )
         + ONE_NODE,
-        ("2m", "5m", "stops buy after 2m"),
+        ("2m", "5m", "stops the flow buy after 2m"),
     ),
     "scaling from zero to one": (
         "LAW120",

@@ -164,7 +164,7 @@
     flows: {buy: {entry: web, slo: 99.9%}}
     services: {web: {FACT}}
   verdicts:
-    - ["replicas: {min: 0, max: 4}, zones: [a]", warning, Losing zone a takes down web and stops buy]
+    - ["replicas: {min: 0, max: 4}, zones: [a]", warning, Losing zone a takes down web and stops the flow buy]
     - ["replicas: {min: 0, max: 4}, zones: [a], technology: lambda", warning, Losing zone a takes down web]
     - ["replicas: {min: 0, max: 4}, zones: [a, b]", nothing]
     - ["replicas: {min: 0, max: 1}, zones: [a, b]", nothing]
@@ -406,8 +406,8 @@
     spec: {replicas: 2, template: {spec: {containers: [{name: web, image: shop/web}]}}}
   verdicts:
     - ["depends_on: [{on: nat, required: false}]", info, nat is the only NAT gateway of web]
-    - ["depends_on: [{on: nat}]", warning, Losing zone a, stops buy]
-    - ["calls: [{to: bank, through: [nat]}]", warning, Losing zone a, stops buy]
+    - ["depends_on: [{on: nat}]", warning, Losing zone a, stops the flow buy]
+    - ["calls: [{to: bank, through: [nat]}]", warning, Losing zone a, stops the flow buy]
 
 - name: a NAT gateway in each zone
   check: LAW121
