@@ -1,5 +1,6 @@
 """What the default screen of a report asks."""
 
+from archlint.records import replace
 from archlint.report import RenderOptions
 from archlint.report.findings.questions import choose_questions
 
@@ -7,3 +8,13 @@ from archlint.report.findings.questions import choose_questions
 def first_questions(report):
     """Return the questions of a screen that has all its room for them."""
     return list(choose_questions(report, RenderOptions()).questions)
+
+
+def raised_questions(report):
+    """Return those of the first questions that something in this system points to."""
+    return [question for question in first_questions(report) if not question.is_general]
+
+
+def is_asked(question, report):
+    """Return whether the screen would ask this question, if it were the only one."""
+    return bool(first_questions(replace(report, questions=[replace(question, turn=(0, 0))])))

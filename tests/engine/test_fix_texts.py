@@ -15,7 +15,7 @@ from archlint.records import replace
 from archlint.report.findings.folding import fold_findings
 from archlint.system.elements import Topic
 from archlint.testing import TODAY, cases, lint, whole
-from tests.screen import first_questions
+from tests.screen import first_questions, is_asked
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 REGISTRY = load_registry()
@@ -79,7 +79,7 @@ def decisions(text: str) -> dict[str, object]:
         "findings": [(finding.fingerprint, finding.severity, finding.advised) for finding in report.findings],
         "notes": report.notes,
         "questions": first_questions(report),
-        "answered": [not first_questions([question], report.findings) for question in report.questions],
+        "answered": [not is_asked(question, report) for question in report.questions],
         "folds": [(fold.finding.fingerprint, len(fold.others)) for fold in fold_findings(report.findings)],
     }
 

@@ -175,15 +175,15 @@ def test_what_a_provider_does_to_an_old_version(check, text, expected):
     assert_says(check({"main.tf": text}), expected)
 
 
-def test_old_stores_are_one_row_after_the_loss_of_data(check):
+def test_old_stores_come_after_the_loss_of_data(check):
     databases = (
         resource("aws_db_instance", 'engine = "postgres"', 'engine_version = "11"', name=name)
         for name in ("orders", "carts", "users")
     )
     unguarded = resource("aws_db_instance", 'engine = "postgres"', "skip_final_snapshot = true")
-    rows = rank_findings(distinct_findings(check({"main.tf": "".join(databases) + unguarded}).findings))
-    order = [(row.finding.code, row.count) for row in rows if row.finding.code in ("OPS036", "OPS103")]
-    assert order == [("OPS036", 1), ("OPS103", 3)]
+    ranked = rank_findings(distinct_findings(check({"main.tf": "".join(databases) + unguarded}).findings))
+    order = [finding.code for finding in ranked if finding.code in ("OPS036", "OPS103")]
+    assert order == ["OPS036", "OPS103", "OPS103", "OPS103"]
 
 
 @pytest.mark.parametrize(

@@ -72,55 +72,27 @@ def test_only_findings_with_one_fix_fold(make_finding: MakeFinding) -> None:
     )
 
 
-def test_also_at_joins_things_of_one_kind_with_one_fix(make_finding: MakeFinding) -> None:
-    things = [("caches", "pages", 2), ("caches", "prices", 2), ("caches", "carts", 3), ("datastores", "orders", 2)]
-    findings = [
-        make_finding(path=f"{section}.{name}.nodes", component=name, remedy=f"Run {nodes} nodes of {name}.")
-        for section, name, nodes in things
-    ]
-    rows = [sorted(finding.component for finding in (row.finding, *row.others)) for row in rank_findings(findings)]
-    assert sorted(rows) == [["carts"], ["orders"], ["pages", "prices"]]
-
-
-@pytest.mark.parametrize(
-    ("other", "is_joined"),
-    [
-        ({"message": "carts has 1 node"}, True),
-        ({"message": "carts has 2 nodes"}, False),
-        ({"message": "carts has 1 node and no backup"}, False),
-        ({"message": "carts has 1 node", "also_assumes": ("5m to recover",)}, False),
-    ],
-)
-def test_also_at_joins_only_texts_that_differ_in_names(
-    make_finding: MakeFinding, other: dict[str, object], is_joined: bool
-) -> None:
-    first = make_finding(path="caches.pages.nodes", component="pages", message="pages has 1 node")
-    second = make_finding(path="caches.carts.nodes", component="carts", **other)
-    assert len(rank_findings([first, second])) == (1 if is_joined else 2)
-
-
-def test_also_at_joins_names_of_any_form(make_finding: MakeFinding) -> None:
-    names = ("web", "order-history", "shard-2")
-    findings = [make_finding(component=name, message=f"losing {name} stops use-{name}") for name in names]
-    assert len(rank_findings(findings)) == 1
-
-
 def test_a_folded_call_names_its_target(make_finding: MakeFinding) -> None:
     finding = make_finding(path="services.checkout.calls[stripe#2].timeout")
     assert named_place(finding).endswith(" (checkout -> stripe)")
 
 
-def test_another_risk_of_the_same_cause_keeps_its_fix(make_report: MakeReport, make_finding: MakeFinding) -> None:
+def test_another_risk_of_the_same_cause_is_named_and_keeps_its_fix_in_full(
+    make_report: MakeReport, make_finding: MakeFinding
+) -> None:
     first = make_finding(causes=(("probe",),), remedy="Add a probe.")
-    second = make_finding(causes=(("probe",),), code="ABC009", severity=Severity.WARNING, remedy="Add a timeout.")
-    text = render(make_report(first, second), "text", RenderOptions())
-    assert "  Fix: Add a probe.\n  Fix for that: Add a timeout.\n" in text
+    second = make_finding(
+        causes=(("probe",),), code="ABC009", severity=Severity.WARNING, message="no timeout", remedy="Add a timeout."
+    )
+    report = make_report(first, second)
+    assert "  Fix: Add a probe.\n  Also: no timeout.\n" in render(report, "text", RenderOptions())
+    assert "Add a timeout" in render(report, "full", RenderOptions())
 
 
 def test_a_second_case_of_lasting_harm_comes_before_milder_risks(make_finding: MakeFinding) -> None:
     twice = [make_finding(harm=5, priority=12, remedy=f"Send {target} a key.") for target in ("ledger", "bank")]
     single = make_finding(code="ABC009", harm=3, priority=10)
-    assert [row.finding.harm for row in rank_findings([single, *twice])] == [5, 5, 3]
+    assert [finding.harm for finding in rank_findings([single, *twice])] == [5, 5, 3]
 
 
 @pytest.mark.parametrize(

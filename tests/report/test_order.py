@@ -37,13 +37,14 @@ def test_planted_faults_stand_in_the_order_of_their_repair(tmp_path):
     file = tmp_path / "archlint.yaml"
     file.write_text(text)
     report = run(Request(today=datetime.date(2026, 11, 15), paths=(str(file),)))
-    shown = [
-        finding for row in rank_findings(distinct_findings(report.findings)) for finding in (row.finding, *row.others)
+    shown = rank_findings(distinct_findings(report.findings))
+    assert [finding.code for finding in shown] == [
+        code.replace("PRM070", "CAP010").replace("PRM072", "CAP010") for code in FAULTS
     ]
-    assert "write of checkout twice" in shown[0].summary
-    assert "process events/payments twice" in shown[1].summary
-    assert [finding.code for finding in shown] == ["CAP010", "CAP010", *list(FAULTS)[2:]]
-    assert "error CAP010" in render(report, "text", RenderOptions()).splitlines()[0]
+    duplicates = [finding.summary for finding in shown if finding.code == "CAP010"]
+    assert "write of checkout twice" in duplicates[0]
+    assert "process events/payments twice" in duplicates[1]
+    assert f"error {shown[0].code}" in render(report, "text", RenderOptions()).splitlines()[0]
 
 
 def test_a_certain_outage_stands_before_a_possible_loss_and_what_breaks_nothing_last():
@@ -59,7 +60,7 @@ def test_a_certain_outage_stands_before_a_possible_loss_and_what_breaks_nothing_
         "DEC004": "system.budget=100 USD/month",
     }
     request = Request(today=datetime.date(2026, 11, 15), paths=(str(STOREFRONT),), overrides=tuple(faults.values()))
-    codes = [row.finding.code for row in rank_findings(run(request).findings)]
+    codes = [finding.code for finding in rank_findings(run(request).findings)]
     assert [code for code in codes if code in faults] == list(faults)
 
 

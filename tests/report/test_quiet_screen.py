@@ -1,4 +1,4 @@
-"""The end of the screen has only what this system raises; `--show-unknown` and the JSON have the rest."""
+"""The screen asks first what this system raises; `--show-unknown` and the JSON have the rest."""
 
 import datetime
 import json
@@ -8,9 +8,10 @@ from functools import cache
 import pytest
 
 from archlint.engine.session import Request, run
+from archlint.knowledge.questions import checks_of_risks
 from archlint.plugin import INFO
 from archlint.report import RenderOptions, render
-from tests.screen import first_questions
+from tests.screen import first_questions, raised_questions
 
 FLOW = "flows: {buy: {entry: web, peak: 20/s, slo: 99.9%}}\n"
 DB = "datastores: {db: {technology: postgresql, nodes: 2, zones: [a, b], failover: {automatic: true, scope: zone}}}\n"
@@ -28,17 +29,17 @@ def screen(text, format="text", **options):
 
 
 def shown(text):
-    result = report(text)
-    return first_questions(result)
+    return raised_questions(report(text))
 
 
 def web(call="{to: db, access: read}", more="replicas: 3, zones: [a, b]", flow=FLOW, rest=DB):
     return f"{flow}services: {{web: {{{more}, calls: [{call}]}}}}\n{rest}"
 
 
-def test_a_system_that_raises_no_question_is_asked_none():
-    assert "Worth stating next" not in screen(web())
-    assert "?" not in screen(web())
+def test_a_system_that_raises_no_question_is_asked_only_about_the_three_risks():
+    assert shown(web()) == []
+    assert first_questions(report(web()))
+    assert all(checks_of_risks().intersection(question.codes) for question in first_questions(report(web())))
 
 
 def test_the_other_questions_are_kept():
@@ -74,7 +75,7 @@ YES_OR_NO = ("flows.buy.retries", "].retries.attempts")
 
 @pytest.mark.tier("ci")
 @pytest.mark.parametrize("path", RAISED)
-def test_a_question_is_shown_only_where_the_system_raises_it(path):
+def test_a_question_comes_first_only_where_the_system_raises_it(path):
     raising, other = RAISED[path]
     assert any(question.path.endswith(path) for question in shown(raising))
     assert not any(question.path.endswith(path) for question in shown(other))
@@ -91,7 +92,7 @@ def test_an_example_is_not_the_answer_that_gives_the_finding(text, has_example):
     def risks(*overrides):
         return {(one.code, one.path) for one in report(text, *overrides).findings if one.severity > INFO}
 
-    with_example = [question for question in shown(text) if "for example" in question.answer_lines[0]]
+    with_example = [question for question in shown(text) if question.question.startswith(("how", "wh", "in which"))]
     assert bool(with_example) == has_example
     for question in with_example:
         assert risks(f"{question.path}={question.example}") <= risks()
@@ -109,7 +110,7 @@ def test_not_checked_names_what_matters_and_counts_nothing():
 def test_a_provider_that_fits_the_error_budget_is_only_counted(provider, is_shown):
     text = web("{to: maps, access: read}", rest=f"externals: {{maps: {provider}}}")
     assert "Nothing replaces maps" in screen(text, "json")
-    assert bool(re.search(r"(?m)^a.yaml:\S+ \w+ LAW1", screen(text))) == is_shown
+    assert bool(re.search(r"(?m)^ *a.yaml:\S+ \w+ LAW1", screen(text))) == is_shown
 
 
 @pytest.mark.tier("ci")

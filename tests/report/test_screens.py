@@ -10,6 +10,8 @@ import pytest
 
 from archlint.cli.guard.old_reports import is_report
 from archlint.cli.main import main
+from archlint.engine.exit_codes import fails_run
+from archlint.engine.reporting.causes import distinct_findings
 from archlint.manifest.routes import parse_route, resolve
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.report import TEXT_FORMATS, RenderOptions, render
@@ -185,17 +187,22 @@ def crowded_report():
 @pytest.mark.parametrize("fail_on", ["error", "warning", "info"])
 @pytest.mark.parametrize("name", [*NAMES, "crowded"])
 def test_what_fails_the_run_is_not_left_out_for_a_question_or_information(name, fail_on):
-    failing = ("error", "warning", "info")[: ("error", "warning", "info").index(fail_on) + 1]
-    is_crowded = name == "crowded"
-    report = crowded_report() if is_crowded else report_of(name)
+    report = crowded_report() if name == "crowded" else report_of(name)
+    failing = [finding for finding in distinct_findings(report.findings) if fails_run(finding, fail_on)]
     for columns in (60, 100):
         text = screen(report, fail_on=fail_on, columns=columns)
-        not_shown = "".join(re.findall(r"Not shown:[^(]*", text))
-        assert any(severity in not_shown for severity in failing) == is_crowded
-        if is_crowded:
+        assert all(f": {finding.severity.label} {finding.selector}" in text for finding in failing)
+        if name == "crowded":
             assert first_questions(report)
             assert "Worth stating next" not in text
-            assert set(re.findall(r"(?m)^\S+:\d+:\d+: (\w+)", text)) <= set(failing)
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_the_end_has_three_lines_at_most(name):
+    *not_checked, verdict = screen(report_of(name)).rpartition("\n\n")[2].splitlines()
+    assert len(not_checked) <= 2
+    assert not_checked[0].startswith("Not checked: ")
+    assert re.search(r"(Passed|Failed)[.:]", verdict)
 
 
 def test_an_error_stands_above_the_note_on_an_unknown_technology():

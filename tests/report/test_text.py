@@ -1,4 +1,4 @@
-"""The default text: the worst findings whole, each with its place and its fix. Nothing is cut."""
+"""The default text: the worst findings whole, and one line for each other. Nothing is cut, and no warning is hidden."""
 
 import datetime
 import re
@@ -9,16 +9,18 @@ import pytest
 
 from archlint.cli.guard.old_reports import is_report
 from archlint.cli.main import main
-from archlint.engine.findings.results import Fault, Question, Since
+from archlint.engine.findings.results import Fault, Question, ReportedAlternative, Since
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.session import Request, run
+from archlint.fix import join_alternatives
 from archlint.plugin import ERROR, INFO, WARNING
+from archlint.records import replace
 from archlint.report import TEXT_FORMATS, RenderOptions, render
 
 FIXTURES = Path(__file__).resolve().parents[2] / "fixtures"
 SYSTEMS = [*sorted(FIXTURES.glob("systems/*.archlint.yaml")), *sorted(FIXTURES.glob("imports/**/*.draft.yaml"))]
 RISKY = sorted(FIXTURES.glob("checks/*/risky.yaml"))
-HEADLINE = re.compile(r"^(.+):(\d+):(\d+): (?:error|warning|info) ([A-Z]{3}\d{3})", re.MULTILINE)
+HEADLINE = re.compile(r"^ *(.+):(\d+):(\d+): (?:error|warning|info) ([A-Z]{3}\d{3})", re.MULTILINE)
 LONG = "parcel-tracking-production-notification-dispatcher-for-the-customer-portal"
 
 
@@ -39,6 +41,10 @@ def judged(file):
     return run(Request(today=datetime.date(2026, 11, 15), paths=(str(file),)))
 
 
+def best_fix(finding):
+    return flat([finding.alternatives[0].text if finding.alternatives else finding.remedy])
+
+
 def assert_nothing_is_cut(report):
     findings = distinct_findings(report.findings)
     for columns in (60, 100, 200):
@@ -50,7 +56,12 @@ def assert_nothing_is_cut(report):
             if found := HEADLINE.match(block):
                 place = (found[1], int(found[2]), int(found[3]), found[4])
                 here = [finding for finding in findings if finding.order[:4] == place]
-                assert any(flat([own.message]) in flat([block]) and flat([own.remedy]) in flat([block]) for own in here)
+                assert any(flat([own.message]) in flat([block]) and best_fix(own) in flat([block]) for own in here)
+        whole = "\n".join(lines)
+        risks = [finding for finding in findings if finding.severity > INFO and not finding.unproven]
+        for risk in risks:
+            place = f"{risk.file}:{risk.place.line}:{risk.place.column}" if len(risks) <= 20 else ""
+            assert f"{place}: {risk.severity.label} {risk.selector}" in whole
         for format in set(TEXT_FORMATS) - {"text"}:
             whole = flat([render(report, format, options)])
             assert all(flat([own.message]) in whole and own.file in whole for own in findings if not own.cause)
@@ -71,53 +82,86 @@ def test_long_names_and_texts_stay_whole(make_finding, make_report):
 
 @pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: f"{file.parent.name}-{file.name.partition('.')[0]}")
-def test_it_has_80_lines_at_most_and_starts_with_the_worst(file):
+def test_it_has_55_lines_at_most_and_starts_with_the_worst(file):
     report = judged(file)
     lines = text(report)
-    assert len(lines) <= 80
+    assert len(lines) <= 55
     if risks := [finding for finding in report.unsuppressed if finding.harm or finding.severity > INFO]:
-        assert f": {max(finding.severity for finding in risks).label} " in lines[0]
+        assert f": {max(finding.severity for finding in risks).label} " in next(filter(HEADLINE.match, lines))
 
 
 def test_the_worst_comes_first_by_severity_then_priority_and_exposure_within_a_code(make_finding, make_report):
     findings = [
-        make_finding(code="AAA001", severity=INFO, priority=12, harm=5),
+        make_finding(code="AAA001", severity=WARNING, priority=12, harm=5),
         make_finding(code="AAA002", severity=ERROR, priority=5, harm=3),
         make_finding(code="AAA003", severity=ERROR, priority=9, harm=5),
         make_finding(code="AAA004", severity=WARNING, priority=1, harm=3),
         make_finding(code="AAA003", severity=ERROR, priority=9, harm=5, exposure=2.0, message="twice the limit"),
     ]
     lines = text(make_report(*findings))
-    assert codes(lines) == ["AAA003", "AAA003", "AAA002", "AAA004", "AAA001"]
+    whole = [line for line in lines if not line.startswith(" ")]
+    assert codes(whole) == ["AAA003", "AAA002", "AAA001"]  # of different checks
+    assert codes(lines)[3:] == ["AAA003", "AAA004"]
     assert lines[1] == "  twice the limit."
 
 
-def test_a_warning_about_the_manifest_stands_after_risks_and_before_information(make_finding, make_report):
-    about, risk = make_finding(code="MAN010", severity=WARNING, harm=0), make_finding(severity=INFO, harm=2, priority=5)
+def test_a_warning_about_the_manifest_stands_after_risks(make_finding, make_report):
+    about = make_finding(code="MAN010", severity=WARNING, harm=0)
     worse = make_finding(code="ABC002", severity=WARNING, harm=2)
-    assert codes(text(make_report(about, risk, worse))) == ["ABC002", "MAN010", "ABC001"]
+    assert codes(text(make_report(about, worse))) == ["ABC002", "MAN010"]
 
 
-def test_three_questions_of_different_kinds_are_asked(make_report):
-    def question(path, kind, system="shop"):
-        words = kind.replace("{name}", "x")
-        return Question(
-            "a.yaml", 3, system, path, words, "3", (), 1, 9, kind, answer_lines=(f"{path}: 3, for example",)
-        )
+@pytest.mark.parametrize(
+    ("others", "options", "expected"),
+    [((), {}, ["ABC001"]), ((WARNING,), {}, ["ABC002"]), ((WARNING,), {"fail_on": "info"}, ["ABC002", "ABC001"])],
+)
+def test_information_gets_a_line_only_where_there_is_no_warning_or_it_fails_the_run(
+    make_finding, make_report, others, options, expected
+):
+    warnings = (make_finding(code="ABC002", severity=severity, harm=2) for severity in others)
+    lines = text(make_report(make_finding(severity=INFO, harm=2), *warnings), **options)
+    assert codes(lines) == expected
+    assert "1 info." in flat(lines)
 
-    asked = ("who owns {name}?", "who owns {name}?", "how large is {name}?", "where is {name}?", "why is {name}?")
-    report = make_report(questions=[question(f"datastores.db{at}.f{at}", kind) for at, kind in enumerate(asked)])
-    lines = text(report)
-    assert lines[:8] == [
-        "Worth stating next",
-        "- Who owns x?",
-        "  datastores.db0.f0: 3, for example",
-        "- How large is x?",
-        "  datastores.db2.f2: 3, for example",
-        "- Where is x?",
-        "  datastores.db3.f3: 3, for example",
+
+def questions(count):
+    def question(number):
+        path = f"datastores.db{number}.nodes"
+        asked = Question("a.yaml", 3, "shop", path, "how many?", "3", (), 1, 9, "nodes", risk="single point")
+        return replace(asked, answer_lines=(f"{path}: `3` how many",), in_short="risk below 2", turn=(1, number))
+
+    return [question(number) for number in range(count)]
+
+
+def test_ten_questions_get_one_line_each_and_the_rest_is_counted(make_report):
+    assert text(make_report(questions=questions(12)))[:14] == [
+        "Worth stating next: add what is true, with your own figures (--show-unknown says why)",
+        "Dots mean nesting: put `nodes: 3` under `db0:`.",
+        *(f"  datastores.db{number}.nodes: `3`  # how many; risk below 2" for number in range(10)),
+        "At least 2 more on duplicate writes, single points and partitions (--show-unknown).",
         "",
     ]
+
+
+@pytest.mark.parametrize(
+    ("line", "example"),
+    [
+        ("services.web.calls[db].retries.attempts: `2`", "`retries: {attempts: 2}` in the item db of `calls` of web"),
+        ("brokers.bus.topics.a.partition_key.hottest: `1%`", "`partition_key: {hottest: 1%}` under `a:`"),
+        ('brokers.bus.settings["min.isr"]: `2`', "`settings: {min.isr: 2}` under `bus:`"),
+        ("flows: `{buy: {entry: shop}}`", None),
+    ],
+)
+def test_one_answer_shows_how_a_line_goes_into_the_file(make_report, line, example):
+    asked = replace(questions(1)[0], answer_lines=(f"{line} if so",))
+    shown = [line for line in text(make_report(questions=[asked])) if line.startswith("Dots")]
+    assert shown == ([f"Dots mean nesting: put {example}."] if example else [])
+
+
+@pytest.mark.parametrize(("warnings", "is_asked"), [(20, True), (21, False)])
+def test_nothing_is_asked_above_twenty_errors_and_warnings(make_finding, make_report, warnings, is_asked):
+    findings = [make_finding(severity=WARNING, harm=3, at=(line, 1, 2)) for line in range(1, warnings + 1)]
+    assert ("Worth stating next" in flat(text(make_report(*findings, questions=questions(3))))) == is_asked
 
 
 def test_a_change_is_asked_no_questions(make_report):
@@ -130,24 +174,42 @@ def test_each_mistake_of_a_manifest_is_shown(make_finding, make_report):
     assert {"  `a` is no field.", "  `b` is no field."} <= set(text(make_report(*wrong)))
 
 
-@pytest.mark.parametrize("warnings", [1, 5, 9, 20])
-def test_information_gets_only_the_room_that_risks_leave_and_the_rest_is_counted(make_finding, make_report, warnings):
-    def finding(at):
-        return make_finding(code=f"AAA{at:03}", severity=WARNING if at < warnings else INFO, harm=3, message="a " * 90)
+def test_many_warnings_get_one_line_for_each_check_and_take_none_from_an_error(make_finding, make_report):
+    def findings(code, severity, count):
+        given = {"code": code, "severity": severity, "harm": 3, "summary": "db is single"}
+        return [make_finding(file=f"{number:02}.yaml", **given) for number in range(count)]
 
-    lines = text(make_report(*map(finding, range(warnings + 20))))
-    shown = codes(lines)
-    assert len(lines) <= 80
-    assert shown == [f"AAA{at:03}" for at in range(len(shown))]
-    rest = flat(lines).partition("Not shown: ")[2].partition(" (--format")[0]
-    assert len(shown) + sum(map(int, re.findall(r"(\d+) (?:warning|info)", rest))) == warnings + 20
+    report = make_report(*findings("AAA001", ERROR, 3), *findings("AAA002", WARNING, 40))
+    assert [line for line in text(report) if line.startswith("  0")] == [
+        "  01.yaml:5:5: error AAA001 db is single",
+        "  02.yaml:5:5: error AAA001 db is single",
+        "  01.yaml:5:5: warning AAA002 db is single (and 38 more of this check)",
+    ]
 
 
-def test_further_places_with_the_same_words_are_named(make_finding, make_report):
-    places = (make_finding(severity=WARNING, harm=3, file=f"{at:02}.yaml", component=f"db{at}") for at in range(40))
-    lines = text(make_report(*places))
-    assert codes(lines) == ["ABC001"]
-    assert "Also at 01.yaml:5:5 (db1), 02.yaml:5:5 (db2), 03.yaml:5:5 (db3), and 36 more places." in flat(lines)
+@pytest.mark.parametrize(
+    ("texts", "shown"),
+    [
+        (["Do a.", "do b.", "do c."], "Do a. Or do b."),
+        (["Do a.", f"do {'b' * 190}."], "Do a."),
+        (["Do a", "do b", "do c.", "do d."], "Do a, or do b, or do c."),
+    ],
+)
+def test_a_fix_has_the_best_alternative_and_a_short_second_one(make_finding, make_report, texts, shown):
+    remedy = f"{join_alternatives(texts)} To accept it, write x."
+    report = make_report(make_finding(remedy=remedy, alternatives=[*map(ReportedAlternative, texts)]))
+    assert f"  Fix: {shown} To accept it, write x." in text(report)
+    assert remedy in render(report, "full", RenderOptions())
+
+
+def test_the_gate_says_how_to_accept_a_finding_that_gets_one_line(make_finding, make_report):
+    fix = [ReportedAlternative("Do a.")]
+    findings = [
+        make_finding(at=(line, 1, 2), summary="db is single", remedy=f"Do a. Accept line {line}.", alternatives=fix)
+        for line in (1, 2)
+    ]
+    lines = text(make_report(*findings, since=Since("main")))
+    assert lines[lines.index("  shop.archlint.yaml:2:1: error ABC001 db is single") + 1] == "    Accept line 2."
 
 
 @pytest.mark.parametrize(
@@ -194,4 +256,4 @@ def test_every_error_of_a_manifest_is_shown_with_its_own_line(tmp_path):
 
 
 def test_an_unknown_technology_is_shown_with_the_nearest_name(tmp_path):
-    assert "write `technology: postgresql`" in screen_of("datastores: {db: {technology: postgersql}}\n", tmp_path)
+    assert "nearest: `postgresql`" in screen_of("datastores: {db: {technology: postgersql}}\n", tmp_path)

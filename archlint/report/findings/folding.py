@@ -64,11 +64,6 @@ def general_fix(finding: ReportedFinding) -> str:
     return _without_names(finding.remedy.replace(f"{finding.file}:{finding.place.line}", ""), finding)
 
 
-def general_text(finding: ReportedFinding) -> tuple[str, str]:
-    """Return the message and the Fix without the finding's names, so that similar findings compare equal."""
-    return _without_names(finding.full_message, finding), general_fix(finding)
-
-
 def _without_names(text: str, finding: ReportedFinding) -> str:
     """Return the text with `*` for each name of the finding's subject, also inside a name such as `use-web`."""
     names = [finding.component, str(finding.address or ""), *_ITEM.findall(finding.path)]

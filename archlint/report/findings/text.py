@@ -12,6 +12,7 @@ from archlint.engine.exit_codes import fails_run
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import INFO
+from archlint.records import replace
 from archlint.report.closing import closing
 from archlint.report.findings.block import block, unproven_lines
 from archlint.report.findings.excerpt import Sources
@@ -48,7 +49,9 @@ def render(report: Report, options: RenderOptions) -> str:
         return "\n".join([*start, *longer, *unproven, *end]) + "\n"
     from archlint.report.findings.questions import LINES, NO_QUESTIONS, choose_questions, question_lines
 
-    fixed = len(start) + len(unproven) + len(end)
+    # `--show-unknown` makes the end longer, and must not change which questions come first.
+    short_end = list(last_lines(report, replace(options, show_unknown=False))) if options.show_unknown else end
+    fixed = len(start) + len(unproven) + len(short_end)
     shorter = _finding_lines(report, judged, _FEWEST_WHOLE, sources, options)
     # Who has so many findings needs no more. Questions also cost trials.
     is_crowded = sum(_is_urgent(finding, options) for finding in judged) > MOST_LISTED

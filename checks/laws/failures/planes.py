@@ -138,7 +138,8 @@ def _hard_dependency_finding(component: Component, crossings: list[Crossing]) ->
     first, *others = crossings
     sources = list(dict.fromkeys(crossing.edge.source.label for crossing in crossings))
     flows = list(dict.fromkeys(_flow_label(crossing.flow) for crossing in crossings if crossing.flow is not None))
-    stopped_flows_note = f"; losing it stops {listed(flows, most=NAMED)}" if flows else ""
+    noun = "flows" if flows[1:] else "flow"
+    stopped_flows_note = f"; losing it stops the {noun} {listed(flows, most=NAMED)}" if flows else ""
     restriction_note = " in operations that call nothing else" if first.restricted else ""
     finding = Finding(
         at=first.edge.item,

@@ -11,7 +11,7 @@ import yaml
 
 from archlint.engine.session import Request, run
 from archlint.plugin import INFO
-from tests.screen import first_questions
+from tests.screen import raised_questions
 
 DESIGNS = {
     path.name.partition(".")[0]: path for path in sorted(Path(__file__).parents[3].glob("fixtures/sound/*.yaml"))
@@ -41,7 +41,7 @@ def test_true_answers_add_no_warning_and_end_the_questions(name):
     while True:
         result = report(name, *given)
         assert risks(result) == [], given
-        asked = first_questions(result)
+        asked = raised_questions(result)
         if not asked:
             return
         answer = f"{asked[0].path}={answers(name)[asked[0].path]}"

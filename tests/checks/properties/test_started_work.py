@@ -209,7 +209,9 @@ datastores: {{db: {{nodes: 3, replication: quorum}}}}
 """
 
 
-@pytest.mark.parametrize(("only", "expected"), [("", "stops the flow sign-up"), (", in: [table/mail]", "pauses the work")])
+@pytest.mark.parametrize(
+    ("only", "expected"), [("", "stops the flow sign-up"), (", in: [table/mail]", "pauses the work")]
+)
 def test_no_request_waits_for_a_call_that_only_messages_make(only, expected):
     (finding,) = lint(whole(THREADS.format(only=only)), select=("LAW120",)).findings
     assert expected in finding.message

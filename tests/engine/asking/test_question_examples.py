@@ -2,16 +2,19 @@
 
 import datetime
 import re
+from pathlib import Path
 
 import pytest
 
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.session import Request, run
 from archlint.knowledge.questions import field_questions, ordinary_answers
 from archlint.manifest.corrections.examples import _slot_at, parse_value
 from archlint.plugin import INFO
 from archlint.records import replace
-from tests.screen import first_questions
+from tests.screen import first_questions, is_asked
 
+SCREENS = Path(__file__).parents[2] / "report" / "screens"
 TODAY = datetime.date(2026, 11, 20)
 FLOW = "flows: {buy: {entry: web, peak: 6000/s, slo: 99.9%}}\n"
 DB = "datastores: {db: {technology: postgresql@16, nodes: 2}}\n"
@@ -70,7 +73,30 @@ def test_a_question_for_yes_or_no_says_what_to_type_for_both():
     questions = {route: words for route, words in field_questions().items() if asks_yes_or_no(words.text)}
     assert questions
     for route, words in questions.items():
-        assert re.fullmatch("`.+ if yes.*, `.+` if no", words.choices), route
+        assert len(set(choices(words.choices))) > 1, route
+        assert re.fullmatch("`.+` (if .+, (else `.+`|`.+` if .+)|how many tries; .+)", words.choices), route
+
+
+def test_each_line_starts_with_a_value_and_says_what_it_means():
+    for route, words in field_questions().items():
+        assert re.fullmatch(r"`[^`]+` [a-z]+ .+", words.choices), route
+        assert "for example" not in words.choices, route
+
+
+@pytest.mark.tier("ci", one_in=2)
+@pytest.mark.parametrize("name", ["chat", "invoices", "parcels", "recipes", "tickets"])
+def test_each_value_on_the_screen_is_valid_and_ends_its_question(name):
+    text = (SCREENS / f"{name}.archlint.yaml").read_text("utf-8")
+
+    def checked(*overrides):
+        return run(Request(today=TODAY, paths=("-",), stdin=text.encode(), overrides=overrides))
+
+    for question in first_questions(checked()):
+        route = question.answer_lines[0].partition(": `")[0]
+        for value in choices(question.answer_lines[0]):
+            answered = checked(f"{route}={value}")
+            assert not [finding.message for finding in answered.findings if finding.code in MANIFEST_ERRORS], route
+            assert question.path not in [other.path for other in first_questions(answered)], value
 
 
 def test_no_sentence_quotes_the_answer_of_a_trial():
@@ -93,7 +119,7 @@ def test_no_sentence_quotes_the_answer_of_a_trial():
             web("{to: db, access: read, retries: 3}"),
             "retries.backoff",
             "3",
-            "services.web.calls[db].retries: `{attempts: 4, backoff: exponential}` if yes",
+            "services.web.calls[db].retries: `{attempts: 4, backoff: exponential}` if it waits",
         ),
         (
             store("technology: dynamodb, partition_key: tenant"),
@@ -130,8 +156,8 @@ def test_the_key_of_a_topic_is_repeated_in_its_partition_key():
 @pytest.mark.parametrize(
     ("text", "field", "sentence", "example"),
     [
-        (web(), "web.capacity.per_replica", "Below 500/s", "1k/s"),  # 6,000 / 12
-        (web(), "db.capacity.writes", "Below 6,000/s", "12k/s"),
+        (web(), "web.capacity.per_replica", "Below 500/s", "1.5k/s"),  # 6,000 / 12; a warning at 70% of it
+        (web(), "db.capacity.writes", "Below 6,000/s", "20k/s"),
         (web(more="replicas: 12, latency: {mean: 100ms}"), "web.capacity.concurrency", "Below 50,", "100"),
         (stream("partitions: 4"), "per_instance", "Below 750/s", "1.5k/s"),  # 3,000 / 4
         (
@@ -239,4 +265,4 @@ def test_the_screen_does_not_ask_for_what_a_fix_tells_to_write(path, is_shown):
     bank = "externals: {bank: {duplicates: harmful}}"
     result = report(stream("", ", dedupe: none", ", calls: [{to: bank, access: write}]", "sqs", bank))
     question = replace(result.questions[0], path=path)
-    assert bool(first_questions([question], result.findings)) == is_shown
+    assert is_asked(question, result) == is_shown

@@ -1,4 +1,4 @@
-"""A question keeps its word: an answer just beyond the threshold that it names gives the finding."""
+"""A question keeps its word: an answer just beyond the threshold that it names gives the finding, and none before."""
 
 import datetime
 import random
@@ -61,7 +61,7 @@ def report(manifest, *overrides):
     return run(request)
 
 
-def answer_beyond(question):
+def answer_beyond(question, margin=MARGIN):
     """Return a value just beyond the threshold of the question, or None if it names none."""
     found = THRESHOLD.search(question.at_stake)
     if found is None:
@@ -71,7 +71,7 @@ def answer_beyond(question):
     figure = found[2].replace(",", "")
     if not unit:
         return str(int(figure) + (1 if is_above else -1))
-    value = quantity(figure) * (MARGIN if is_above else 1 / MARGIN)
+    value = quantity(figure) * (margin if is_above else 1 / margin)
     if unit == "fraction":
         return f"{min(value, 1) * 100:.6f}%"
     return f"{value:.0f}B" if unit == "B" else f"{value:.6f}{unit}"
@@ -95,6 +95,17 @@ def broken_words(manifest):
 @pytest.mark.parametrize("seed", range(42))
 def test_in_a_generated_system(seed):
     assert list(broken_words(generated(seed))) == []
+
+
+@pytest.mark.tier("ci", one_in=4)
+@pytest.mark.parametrize("seed", range(14))
+def test_no_warning_begins_before_the_threshold(seed):
+    manifest = generated(seed)
+    before = report(manifest)
+    known = {risk[:2] for risk in risks(before)}
+    for question in before.questions:
+        if unit_of(question.example) and (answer := answer_beyond(question, 1 / MARGIN)):
+            assert {risk[:2] for risk in risks(report(manifest, f"{question.path}={answer}"))} <= known, question.path
 
 
 def test_in_a_large_system():

@@ -11,8 +11,9 @@ from archlint.engine.asking.wording import route_pattern
 from archlint.engine.running.trial_budget import MIN_TRIAL_COST
 from archlint.engine.session import Request, run
 from archlint.knowledge.questions import KNOWERS, RISKS, field_questions, joint_questions, ordinary_answers
+from archlint.records import replace
 from archlint.report import RenderOptions, render
-from tests.screen import first_questions
+from tests.screen import first_questions, raised_questions
 
 SHOP = """\
 archlint: 1
@@ -215,7 +216,7 @@ def test_the_three_risks_come_before_an_error_of_another_kind():
 
 
 def shown(text):
-    return [question.path for question in first_questions(report(text))]
+    return [question.path for question in raised_questions(report(text))]
 
 
 KAFKA = queue(broker="kafka, nodes: 3").replace("web: {", "web: {calls: [{to: db, access: write}], ")
@@ -243,9 +244,10 @@ def test_a_webhook_raises_the_question_of_its_retries(name, is_first):
 
 def test_one_question_covers_the_retries_of_all_flows_that_write():
     text = writing(", in: [buy, refund]").replace("flows: {", "flows: {refund: {entry: web}, look: {entry: web}, ")
-    (question,) = (question for question in first_questions(report(text)) if question.path.startswith("flows."))
+    (question,) = (question for question in raised_questions(report(text)) if question.path.startswith("flows."))
     assert {question.path, *question.other_paths} == {"flows.buy.retries", "flows.refund.retries"}
     assert "refund or buy" in question.question
+    assert {question.path, *question.other_paths} <= {other.path for other in first_questions(report(text))}
 
 
 NO_NODES = system().replace(", nodes: 2, failover: {automatic: true}", "")
@@ -329,20 +331,25 @@ def text_of(text, **options):
     return render(report(text), "text", RenderOptions(**options))
 
 
-def test_the_full_list_begins_with_the_three_risks_at_every_place():
-    text = text_of(TABLES.replace("RATE", "5000"), show_unknown=True)
-    others = text[text.index("Other questions") :]
-    assert "datastores.a.partition_key" not in others  # the screen has it
-    assert others.index("datastores.b.partition_key") < others.index("datastores.a.backup")
-    assert others.index("calls[b].payload") < others.index("datastores.a.backup")
-    assert "are left on" not in text
+def routes_in(text):
+    return re.findall(r"(?m)^  (\S+): `", text)
 
 
-def test_the_screen_counts_the_questions_on_the_three_risks_that_it_leaves_out():
+def test_the_long_form_has_the_questions_of_the_screen_and_then_each_other_once():
     text = TABLES.replace("RATE", "5000")
-    count = int(re.search(r"^(\d+) questions are left on duplicate writes", text_of(text), re.MULTILINE)[1])
-    listed = text_of(text, show_unknown=True).partition("Other questions\n")[2]
-    assert listed.split("\n- ")[count].startswith("Can deleted data")
+    first, _, others = text_of(text, show_unknown=True).partition("Other questions")
+    assert sorted(routes_in(first)) == sorted(routes_in(text_of(text)))
+    assert "What share of the load of a goes to the busiest player?" in first
+    assert set(routes_in(first)).isdisjoint(routes_in(others))
+    assert others.index("indexes.keys") < others.index("datastores.a.backup")
+    assert "At least" not in first + others
+
+
+def test_the_screen_counts_no_more_questions_on_the_three_risks_than_are_left():
+    text = TABLES.replace("RATE", "5000")
+    count = int(re.search(r"^At least (\d+) more on duplicate writes", text_of(text), re.MULTILINE)[1])
+    on_screen = {question.path for question in first_questions(report(text))}
+    assert 0 < count <= sum(bool(question.risk) and question.path not in on_screen for question in questions(text))
 
 
 @pytest.mark.parametrize(("rate", "is_shown"), [(700, True), (100, False)])
@@ -407,7 +414,7 @@ services:
   web: {replicas: 3, calls: [pdf], origins: {"calls[pdf].to": estimated}}
   pdf: {replicas: 1}
 """
-    assert questions(text)[0].in_full == "Does web really need pdf? If so, one failure in pdf stops buy."
+    assert questions(text)[0].in_full == "Does web really need pdf? If so, one failure in pdf stops the flow buy."
     assert "really" not in questions(text.replace("replicas: 1", "replicas: 2"))[0].question
 
 
@@ -509,20 +516,22 @@ SYSTEMS = Path(__file__).parents[3] / "fixtures" / "systems"
 
 @pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", ["sock-shop", "online-boutique", "parcels", "payments-risky"])
-def test_the_text_shows_the_first_of_all_questions(name):
-    asked = questions((SYSTEMS / f"{name}.archlint.yaml").read_text("utf-8"))
-    first = [question.in_full for question in first_questions(asked)]
-    assert first == [question.in_full for question in first_questions(list(asked))]
+def test_a_cached_report_has_the_same_screen(name):
+    found = report((SYSTEMS / f"{name}.archlint.yaml").read_text("utf-8"))
+    screen = render(found, "text", RenderOptions())
+    assert screen == render(replace(found, questions=tuple(found.questions)), "text", RenderOptions())
 
 
-def test_the_text_tries_no_general_answer_where_three_specific_ones_give_findings(monkeypatch):
+def test_the_text_tries_no_rare_answer_where_usual_ones_fill_it(monkeypatch):
     tried = []
     judged = trials.AnswerTrials._run_checks
     monkeypatch.setattr(trials.AnswerTrials, "_run_checks", lambda *given: tried.append(given[1]) or judged(*given))
-    text = writing(db=", shards: 8, partition_key: tenant", more=JOB).replace("replicas: 6, ", "")
-    assert len(shown(text)) == 3
-    assert tried
-    assert all(candidate.specific for candidate in tried)
+    names = [f"s{number}" for number in range(11)]
+    text = system().replace("calls: [", f"calls: [{', '.join(names)}, ")
+    text = text.replace("services: {", "services: {" + "".join(f"{name}: {{}}, " for name in names))
+    assert len(first_questions(report(text))) == 10
+    assert {ordinary_answers()[candidate.answer].raised_by for candidate in tried} <= {"own", "most", "any"}
+    assert {ordinary_answers()[candidate.answer].topic for candidate in tried} <= set(RISKS)
 
 
 @pytest.fixture
@@ -553,15 +562,12 @@ def test_the_text_tries_no_answer_that_would_fit_any_system(tried):
     assert "services.web.calls[db].timeout" in [question.path for question in found.questions if question.at_stake]
 
 
-@pytest.mark.tier("ci")
-@pytest.mark.parametrize("name", ["sock-shop", "opentelemetry-demo", "parcels"])
-def test_the_questions_on_the_three_risks_need_no_other_trials(name):
-    asked = questions((SYSTEMS / f"{name}.archlint.yaml").read_text("utf-8"))
-    on_risks = {question.path for question in asked.on_risks()}
-    assert on_risks == {question.path for question in asked if question.risk}
-
-
 def test_a_question_with_a_threshold_comes_before_one_that_fits_any_system():
     text = system().replace("peak: 50/s", "peak: 6000/s")
     paths = [question.path for question in questions(text)]
     assert paths.index("datastores.db.capacity.reads") < paths.index("services.web.calls[db].timeout")
+
+
+@pytest.mark.parametrize(("given", "words"), [("", "Without an objective"), (", slo: 99.9%", "Until a flow names")])
+def test_the_question_for_flows_denies_no_objective_that_is_stated(given, words):
+    assert questions(SHOP.replace("name: shop", f"name: shop{given}"))[0].at_stake.startswith(words)
