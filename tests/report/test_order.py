@@ -12,16 +12,15 @@ from archlint.report.findings.ranking import rank_findings
 
 STOREFRONT = Path(__file__).resolve().parents[2] / "fixtures" / "systems" / "storefront.archlint.yaml"
 
-# First what loses money or data for good: at each timeout or restart, then when one thing fails. Then what fails at
-# today's peak: for all, for some, late. Then what fails in nine months, and last what makes each repair longer.
-# All data of a store counts for more than its last writes.
-# The storefront requires that a purchase takes effect once, so the first two are breaches of that (CAP010).
+# Errors: a limit that is passed today, all data of a store, its last writes, then work that is done twice.
+# Warnings: what fails at today's peak, what fails in nine months, and last what makes each repair longer.
+# The storefront requires that a purchase takes effect once, so the duplicates are breaches of that (CAP010).
 FAULTS = {
-    "PRM070": ("idempotency: {key: request-id, ttl: 24h}     # or", "idempotency: none     # or"),
-    "PRM072": ("dedupe: {by: payment_id, ttl: 14d}", "dedupe: none"),
+    "LAW022": ("pool: {size: 10, ", "pool: {size: 40, "),
     "OPS010": ("backup: {every: 1d, ", "backup: none  # {"),
     "LAW013": ("replication: {mode: sync, factor: 3, lag_p99: 20ms}", "replication: {mode: async, lag_p99: 2s}"),
-    "LAW022": ("pool: {size: 10, ", "pool: {size: 40, "),
+    "PRM070": ("idempotency: {key: request-id, ttl: 24h}     # or", "idempotency: none     # or"),
+    "PRM072": ("dedupe: {by: payment_id, ttl: 14d}", "dedupe: none"),
     "LIM009": ("rate_limit: 1.5k/s", "rate_limit: 500/s"),
     "LAW133": ("instances: 6, per_instance: 300/s", "instances: 6, per_instance: 100/s"),
     "LIM120": ("bits: 63", "bits: 32"),
@@ -38,9 +37,8 @@ def test_planted_faults_stand_in_the_order_of_their_repair(tmp_path):
     file.write_text(text)
     report = run(Request(today=datetime.date(2026, 11, 15), paths=(str(file),)))
     shown = rank_findings(distinct_findings(report.findings))
-    assert [finding.code for finding in shown] == [
-        code.replace("PRM070", "CAP010").replace("PRM072", "CAP010") for code in FAULTS
-    ]
+    expected = ["CAP010" if code in ("PRM070", "PRM072") else code for code in FAULTS]
+    assert [finding.code for finding in shown] == expected
     duplicates = [finding.summary for finding in shown if finding.code == "CAP010"]
     assert "write of checkout twice" in duplicates[0]
     assert "process events/payments twice" in duplicates[1]
@@ -50,12 +48,12 @@ def test_planted_faults_stand_in_the_order_of_their_repair(tmp_path):
 def test_a_certain_outage_stands_before_a_possible_loss_and_what_breaks_nothing_last():
     faults = {
         "LAW041": "datastores.ledger.capacity.writes=400/s",  # two of three writes fail at each peak
-        "PRM190": "services.checkout.publishes[events/orders].via=direct",
         "LAW130": "services.checkout.capacity.per_replica=45/s",  # one of ten requests does
         "OPS010": "datastores.ledger.backup=none",
+        "PRM190": "services.checkout.publishes[events/orders].via=direct",
         "PRM092": "services.checkout.calls[card-network].timeout=none",
-        "OPS031": "changes.configuration.steps=[100%]",
         "LAW121": "services.checkout.zones=[eu-west-1b]",
+        "OPS031": "changes.configuration.steps=[100%]",
         "PRF011": "verification.load_test.peak=600/s",
         "DEC004": "system.budget=100 USD/month",
     }

@@ -5,6 +5,7 @@ from __future__ import annotations
 from enum import IntEnum, auto
 from typing import TYPE_CHECKING
 
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import ReportedFinding
 from archlint.plugin import ERROR, Broker, Trait
 
@@ -83,7 +84,7 @@ def by_urgency(finding: ReportedFinding) -> tuple[object, ...]:
 
 def _kind_of_harm(finding: ReportedFinding) -> _Harm:
     # A team knows its choices, such as one replica. It does not know its mistakes.
-    if finding.mistake or _passes_a_limit(finding):
+    if finding.mistake or finding.code in MANIFEST_ERRORS or _passes_a_limit(finding):
         return _Harm.CONTRADICTION
     if finding.loses_store:
         return _Harm.LOST_STORE
