@@ -74,6 +74,8 @@ class Trait(StrEnum):
     """Stored data or accepted messages can be lost."""
     STOPS_ALL = auto()
     """One failure stops all flows that matter."""
+    IRREVERSIBLE = auto()
+    """The harm cannot be taken back, such as a second charge. It comes first among equal findings."""
     ASSUMED_HARM = auto()
     """Nothing that is stated, or known of the technology, shows that it does harm."""
 

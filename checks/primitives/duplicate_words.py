@@ -100,16 +100,18 @@ def describe(duplicate: Duplicate) -> Finding:
             *_unstated_protections(duplicate),
             *_assumed_cause_of_write(duplicate),
         ),
-        traits=(Trait.ASSUMED_HARM,) if _is_harm_assumed(duplicate) else (),
+        traits=_traits_of_harm(duplicate),
     )
 
 
-def _is_harm_assumed(duplicate: Duplicate) -> bool:
-    """Return whether no write is stated, or all go to providers of which nothing says what a second one does."""
-    if duplicate.harm is not Harm.UNKNOWN:
-        return False
+def _traits_of_harm(duplicate: Duplicate) -> tuple[Trait, ...]:
+    """Return the trait that ranks the duplicate by what is known of its harm."""
+    if duplicate.harm is Harm.HARMFUL:
+        return (Trait.IRREVERSIBLE,)
     writes = duplicate.writes if isinstance(duplicate, RepeatedMessage) else (duplicate.at,)
-    return all(map(_may_do_no_harm, writes))
+    # No write is stated, or all go to providers of which nothing says what a second one does.
+    is_assumed = duplicate.harm is Harm.UNKNOWN and all(map(_may_do_no_harm, writes))
+    return (Trait.ASSUMED_HARM,) if is_assumed else ()
 
 
 def _may_do_no_harm(write: Call) -> bool:

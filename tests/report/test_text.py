@@ -158,6 +158,11 @@ def test_one_answer_shows_how_a_line_goes_into_the_file(make_report, line, examp
     assert shown == ([f"Dots mean nesting: put {example}."] if example else [])
 
 
+def test_the_line_of_a_whole_item_says_that_it_replaces_the_old_one(make_report):
+    asked = replace(questions(1)[0], answer_lines=("services.web.calls[db]: `{to: db, timeout: 1s}` how long",))
+    assert text(make_report(questions=[asked]))[1] == "A value after `]:` replaces that item of the list."
+
+
 @pytest.mark.parametrize(("warnings", "is_asked"), [(20, True), (21, False)])
 def test_nothing_is_asked_above_twenty_errors_and_warnings(make_finding, make_report, warnings, is_asked):
     findings = [make_finding(severity=WARNING, harm=3, at=(line, 1, 2)) for line in range(1, warnings + 1)]

@@ -78,7 +78,8 @@ def by_urgency(finding: ReportedFinding) -> tuple[object, ...]:
     # A finding that is only about the manifest comes last, unless it is an error.
     is_about_manifest = finding.harm == 0 and finding.severity < ERROR
     badness = _kind_of_harm(finding), -finding.priority, -finding.harm, finding.is_secondary
-    tie_breakers = -finding.dependants, finding.code, -(finding.exposure or 0), finding.order
+    is_reversible = Trait.IRREVERSIBLE not in finding.traits
+    tie_breakers = is_reversible, -finding.dependants, finding.code, -(finding.exposure or 0), finding.order
     return is_about_manifest, -finding.severity, finding.is_doubted, *badness, *tie_breakers
 
 

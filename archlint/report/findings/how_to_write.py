@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Question
 
 _ROUTE_AND_VALUE = re.compile(r"(\S+): `([^`]*)`")
+_WHOLE_ITEM = re.compile(r'\S+[^"]\]: `')
 _STEPS_OF_COMPONENT = 2
 _STEPS_OF_TOPIC = 4
 
@@ -31,7 +32,15 @@ class _Answer:
 
 
 def how_to_write(questions: Sequence[Question]) -> str:
-    """Return a sentence on the answer that is hardest to write, or "" if none goes into a component."""
+    """Return how the lines of these questions go into a manifest, or "" if none goes into a component."""
+    # An item that is only a name can take no field, so its line has the whole item.
+    has_whole_item = any(_WHOLE_ITEM.match(question.answer_lines[0]) for question in questions)
+    whole_item = "A value after `]:` replaces that item of the list." if has_whole_item else ""
+    return f"{_example(questions)} {whole_item}".strip()
+
+
+def _example(questions: Sequence[Question]) -> str:
+    """Return a sentence on the answer that is hardest to write, or "" if there is none."""
     answers = filter(None, (_answer_of(question.answer_lines[0]) for question in questions))
     answer = max(answers, key=lambda answer: (answer.is_in_list, len(answer.keys)), default=None)
     if answer is None:

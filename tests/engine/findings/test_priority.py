@@ -44,3 +44,9 @@ def test_of_one_cause_the_stated_harm_leads_and_not_the_assumed_one(harm, first)
     assert warnings(f"replicas: 2, calls: [{ping}, {WRITE}]") == [
         ("PRM070", f"services.web.calls[{first}].idempotency")
     ]
+
+
+@pytest.mark.parametrize(("harm", "first"), [("", "db"), (", duplicates: harmful", "hub")])
+def test_of_two_retried_writes_the_one_that_is_known_to_do_harm_leads(harm, first):
+    calls = f"{WRITE}, {PING.replace('2s', f'2s{harm}')}".replace("2s", "2s, retries: 3")
+    assert warnings(f"replicas: 2, calls: [{calls}]")[0] == ("PRM070", f"services.web.calls[{first}].idempotency")
