@@ -71,9 +71,10 @@ def _finding_lines(
     listed += [finding for finding in information if _is_worth_a_line(finding, report, has_urgent=bool(urgent))]
     lines = [line for finding in whole for line in block(finding, sources, options)]
     is_gate = report.since is not None
-    if listed:
+    if listed and not options.quiet:
         heading = f"{'More findings' if whole else 'Good to know'} ({_where_to_read_more(listed[0])})"
         lines += [paint(line, "strong", options.color) for line in wrapped(heading, options.columns, "", "  ")]
+    if listed:
         lines += [*short_lines(listed, options, is_gate=is_gate), ""]
     elif findings and not is_gate and not options.quiet:
         more = wrapped(f"More: {_where_to_read_more(findings[0])}.", options.columns, "", "  ")

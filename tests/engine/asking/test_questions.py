@@ -331,22 +331,28 @@ def text_of(text, **options):
     return render(report(text), "text", RenderOptions(**options))
 
 
+THREE_TABLES = (
+    TABLES.replace("RATE", "5000").replace("write}]", "write}, {to: c, access: write}]")
+    + "  c: {technology: dynamodb, partition_key: match}\n"
+)
+
+
 def routes_in(text):
     return re.findall(r"(?m)^  (\S+): `", text)
 
 
 def test_the_long_form_has_the_questions_of_the_screen_and_then_each_other_once():
-    text = TABLES.replace("RATE", "5000")
+    text = THREE_TABLES
     first, _, others = text_of(text, show_unknown=True).partition("Other questions")
     assert sorted(routes_in(first)) == sorted(routes_in(text_of(text)))
     assert "What share of the load of a goes to the busiest player?" in first
     assert set(routes_in(first)).isdisjoint(routes_in(others))
-    assert others.index("indexes.keys") < others.index("datastores.a.backup")
+    assert others.index("datastores.c.indexes.keys") < others.index("datastores.a.backup")
     assert "At least" not in first + others
 
 
 def test_the_screen_counts_no_more_questions_on_the_three_risks_than_are_left():
-    text = TABLES.replace("RATE", "5000")
+    text = THREE_TABLES
     count = int(re.search(r"^At least (\d+) more on duplicate writes", text_of(text), re.MULTILINE)[1])
     on_screen = {question.path for question in first_questions(report(text))}
     assert 0 < count <= sum(bool(question.risk) and question.path not in on_screen for question in questions(text))
