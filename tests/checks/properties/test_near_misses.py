@@ -103,7 +103,8 @@ def questions_for(field, manifest):
     ("consumers", "start"),
     [
         (8, "Above 14.3%, one partition is full"),  # (100 / 400 - 1 / 8) / (1 - 1 / 8)
-        (1, "Above 25%, log/sales has a hot partition"),  # twice the fair share of 8 partitions
+        # The key alone fills the consumer at 25%. With the other keys of its partition it does so sooner.
+        (1, "Above 15.8%, LAW080 warns. Above 25%, log/sales has a hot partition"),
     ],
 )
 def test_the_pace_of_consumers_bounds_the_hottest_key_only_if_they_divide_the_keys(consumers, start):

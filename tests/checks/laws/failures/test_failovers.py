@@ -146,8 +146,7 @@ def test_a_quorum_replaces_no_leader_unless_its_members_elect_one(technology, ex
 def test_a_failover_needs_the_quorum_of_its_controller(scope):
     failover = f"{{automatic: true, controller: dcs{scope}}}"
     (finding,) = warnings_of(PATRONI.format(technology="postgresql", failover=failover, zones="{a: 2, b: 1}"), "LAW124")
-    start = "Losing zone a takes down db and the failover that should save it, and stops the flow buy"
-    assert finding.message.startswith(start)
+    assert finding.message.startswith("Losing zone a takes down db and the failover that should save it, and stops buy")
     assert finding.remedy.startswith("Spread the members of dcs evenly over 3 or more zones")
     assert not warnings_of(PATRONI.format(technology="postgresql", failover=failover, zones="[a, b, c]"), "LAW124")
 
