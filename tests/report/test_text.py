@@ -231,6 +231,20 @@ def test_the_last_lines_say_whether_the_run_passed(make_finding, make_report, se
     assert verdict in flat(text(make_report(make_finding(severity=severity, harm=3)), **options))
 
 
+@pytest.mark.parametrize(
+    "given",
+    [
+        {"assumptions": ("services.web.replicas = 2",)},
+        {"uncompared_ceilings": ("`iops` of db", "`iops` of logs", "`iops` of carts")},
+        {"without_limits": ("search (Solr)",)},
+    ],
+)
+def test_a_screen_without_findings_names_what_it_rests_on_and_is_known_as_a_report(make_report, given):
+    screen = "\n".join(text(replace(make_report(), **given)))
+    assert next(iter(given.values()))[0] in screen
+    assert is_report(screen, "text")
+
+
 def test_a_check_that_fails_is_no_pass(make_report):
     assert "Failed: not all checks could run." in flat(text(make_report(faults=(Fault("check", "ABC001", "broke"),))))
 

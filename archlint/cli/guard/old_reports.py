@@ -47,7 +47,8 @@ _TEXT_STARTS = (
     rf"(?:Not (?:checked|compared|read|judged)|Environment|Set aside|Left out as not production)[:, ](?s:.*){_DATED}",
     _DATED,
     r"(?:Good to know \(|More: )--format full shows",
-    r"Not (?:checked|read)[:,] (?s:.*)\n(?:.+\. )?" + _OUTCOME + "$",
+    rf"(?:assumed|Not (?:checked|compared|read|judged)|Environment|Set aside|Left out as not production)[:, ]"
+    rf"(?s:.*)\n(?:{_COUNTS})",
 )
 _TEXT_ENDS = (
     _FINDING,

@@ -59,7 +59,7 @@ def _unstated_subjects(report: Report) -> list[str]:
     if not report.not_evaluated:
         return []
     if not report.missing_fields:
-        return [f"{_undecided_codes(report)}, which what is stated does not decide"]
+        return [f"{_undecided_codes(report)}, because facts are missing"]
     that_matter = _fields_by_owner(list(map(_without_managed_sizes, report.missing_fields)))
     return list(islice(_subject_phrases(that_matter), _SUBJECTS_NAMED)) or ["some details that are not stated"]
 
@@ -74,7 +74,7 @@ def _open_limits(report: Report) -> Iterator[str]:
     if report.since is not None:
         return
     if report.uncompared_ceilings:
-        yield listed(report.uncompared_ceilings, most=1)
+        yield listed(report.uncompared_ceilings, most=_NAMES_OF_LIMITS)
     if report.without_limits:
         yield f"the limits of {listed(report.without_limits, most=_NAMES_OF_LIMITS)}"
 
