@@ -34,6 +34,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Remedy,
+    Trait,
     Unknown,
     check,
     edit,
@@ -61,6 +62,7 @@ def _must_keep_writes(store: Store) -> bool:
     harm=5,
     when=2,
     purpose="So that a failover loses no writes",
+    traits=(Trait.LOSES_DATA,),
 )
 def failover_loses_writes(store: Datastore | Cache | Broker, analyses: Analyses) -> Iterator[Finding]:
     """A failover loses acknowledged writes.
@@ -263,7 +265,7 @@ def _lost_writes_finding(
         severity=INFO if is_usual else WARNING if rpo is None or unfenced else ERROR,
         message=(
             f"A failover of {store.label} ({failure}) loses {amount}; "
-            f"its RPO is {missing_rpo_note if rpo is None else show(rpo, 's')}"
+            f"its RPO (what it may lose) is {missing_rpo_note if rpo is None else show(rpo, 's')}"
         ),
         summary=f"failover of {store.label} loses "
         f"{'recent' if lost_seconds is None else show(lost_seconds, 's') + ' of'} writes",
