@@ -207,14 +207,16 @@ def test_a_fix_has_the_best_alternative_and_a_short_second_one(make_finding, mak
     assert remedy in render(report, "full", RenderOptions())
 
 
-def test_the_gate_says_how_to_accept_a_finding_that_gets_one_line(make_finding, make_report):
-    fix = [ReportedAlternative("Do a.")]
+def test_the_gate_says_how_to_accept_each_finding_that_is_not_whole(make_finding, make_report):
     findings = [
-        make_finding(at=(line, 1, 2), summary="db is single", remedy=f"Do a. Accept line {line}.", alternatives=fix)
-        for line in (1, 2)
+        make_finding(at=(line, 1, 2), summary="db is single", how_to_accept=f"Accept line {line}.")
+        for line in range(1, 31)
     ]
-    lines = text(make_report(*findings, since=Since("main")))
+    lines = text(make_report(*findings[:2], since=Since("main")))
     assert lines[lines.index("  shop.archlint.yaml:2:1: error ABC001 db is single") + 1] == "    Accept line 2."
+    # Also where a check gets one line for all its findings.
+    lines = text(make_report(*findings, since=Since("main")))
+    assert all(f"    Accept line {line}." in lines for line in range(2, 31))
 
 
 @pytest.mark.parametrize(

@@ -50,12 +50,6 @@ def short_fix(finding: ReportedFinding) -> str:
     return finding.with_alternatives(finding.alternatives[:count]).remedy
 
 
-def how_to_accept(finding: ReportedFinding) -> str:
-    """Return what the gate adds after the Fix, such as the ignore comment to write."""
-    fix = join_alternatives(alternative.text for alternative in finding.alternatives)
-    return finding.remedy.removeprefix(fix).strip()
-
-
 def unproven_lines(findings: Sequence[ReportedFinding], options: RenderOptions) -> list[str]:
     """Return a short entry for each component that the strict profile cannot show to be safe."""
     lines = []

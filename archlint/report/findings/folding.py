@@ -7,9 +7,9 @@ from collections import defaultdict
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-from archlint.engine.findings.priority import by_urgency
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.records import dataclass
+from archlint.report.findings.ranking import rank_findings
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
@@ -103,8 +103,8 @@ def fold_findings(findings: Iterable[ReportedFinding]) -> tuple[Fold, ...]:
 def fold_similar(findings: Iterable[ReportedFinding]) -> list[Fold]:
     """Return the unsuppressed findings, the worst first. Those of one rule that differ only in names are one fold."""
     groups: defaultdict[tuple[object, ...], list[ReportedFinding]] = defaultdict(list)
-    for finding in sorted(distinct_findings(findings), key=lambda finding: (-finding.severity, by_urgency(finding))):
-        groups[finding.selector, finding.severity, finding.cause, general_text(finding)].append(finding)
+    for finding in rank_findings(distinct_findings(findings)):
+        groups[finding.selector, _without_names(finding.full_message, finding), _fold_key(finding)].append(finding)
     return [Fold(first, tuple(others)) for first, *others in groups.values()]
 
 

@@ -7,7 +7,6 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.plugin import Severity
-from archlint.report.findings.block import how_to_accept
 from archlint.report.findings.folding import place_of
 from archlint.report.style import paint, wrapped
 
@@ -21,11 +20,11 @@ UNKNOWN_TECHNOLOGY = "MAN015"
 _INDENT = "  "
 
 
-def short_lines(findings: Sequence[ReportedFinding], options: RenderOptions, *, is_gate: bool) -> Iterator[str]:
+def short_lines(findings: Sequence[ReportedFinding], options: RenderOptions) -> Iterator[str]:
     """Yield the lines of these findings, which are ranked. The gate adds how to accept each."""
     for first, *others in _groups(findings):
         yield from _entry(first, len(others), options)
-        if is_gate and (hint := how_to_accept(first)):
+        for hint in filter(None, dict.fromkeys(finding.how_to_accept for finding in (first, *others))):
             lines = wrapped(hint, options.columns, _INDENT * 2, _INDENT * 2)
             yield from (paint(line, "help", options.color) for line in lines)
 

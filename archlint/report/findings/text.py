@@ -75,7 +75,7 @@ def _finding_lines(
         heading = f"{'More findings' if whole else 'Good to know'} ({_where_to_read_more(listed[0])})"
         lines += [paint(line, "strong", options.color) for line in wrapped(heading, options.columns, "", "  ")]
     if listed:
-        lines += [*short_lines(listed, options, is_gate=is_gate), ""]
+        lines += [*short_lines(listed, options), ""]
     elif findings and not is_gate and not options.quiet:
         more = wrapped(f"More: {_where_to_read_more(findings[0])}.", options.columns, "", "  ")
         lines += [*(paint(line, "faint", options.color) for line in more), ""]
