@@ -201,7 +201,7 @@ def test_all_files_that_are_not_judged_are_named_in_the_open(make_report: MakeRe
     assert page_of(markdown(make_report(since=Since("main", files=files)))).lines == [
         "archlint: incomplete, 7 files not judged",
         f"Not judged: {', '.join(file.file for file in files)} (it has no reader; describe it).",
-        "Compared with main.",
+        "Compared with main. A file that is not judged stops no change (--fail-on-not-judged changes that).",
     ]
 
 

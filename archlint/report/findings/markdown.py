@@ -253,6 +253,8 @@ class _Change(_Comment):
         is_other_environment = inventory is not None and not inventory.is_production and inventory.environments
         environment = f" for {', '.join(inventory.environments)}" if inventory and is_other_environment else ""
         yield f"Compared with {self.since.revision}{environment}."
+        if self.verdict == "incomplete":
+            yield "A file that is not judged stops no change (--fail-on-not-judged changes that)."
         if older := report.summary.suppressed - len(report.newly_accepted):
             yield f"Not shown: {counted(older, 'older or accepted finding')}."
         unread = set(closing.unread_system_lines(report))

@@ -95,7 +95,8 @@ def _is_worth_a_line(information: ReportedFinding, report: Report, *, has_urgent
     # All limits and defaults depend on the technology. A draft guesses it, and nobody can correct that here.
     if information.code == UNKNOWN_TECHNOLOGY:
         return not report.drafted
-    return bool(information.harm) and not has_urgent
+    # Who commits a change hears only of risks, and not of how the manifest is written.
+    return not has_urgent and (report.since is None or bool(information.harm))
 
 
 def _split_errors(findings: Sequence[ReportedFinding]) -> tuple[list[ReportedFinding], list[ReportedFinding]]:
