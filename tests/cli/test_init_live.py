@@ -258,7 +258,7 @@ def test_the_recipe_for_ordered_queues_keeps_the_order(run):
             "desk: {replicas: 1, capacity: {concurrency: 1}, calls: [{to: a, timeout: 9s, required: false}]}, a: {}",
             "the only slot",
         ),
-        ("desk: {}, idle: {}", "1 info. Passed."),
+        ("desk: {}, idle: {}", "1 warning, 1 info. Passed"),
     ],
 )
 def test_figures_do_not_read_as_a_contradiction(run, services, words):

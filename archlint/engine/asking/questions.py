@@ -58,6 +58,7 @@ class Questions(LazyRows[Question]):
         for number, questions in enumerate(self._rounds_with_repeats()):
             new = [question for question in _merge_duplicates(questions) if _field_of(question) not in asked]
             asked.update(map(_field_of, new))
+            new = [question for question in new if not self._is_left_to_scheduler(question)]
             yield [replace(question, turn=(number, position)) for position, question in enumerate(new)]
 
     def _rounds_with_repeats(self) -> Iterator[list[Question]]:
@@ -81,8 +82,15 @@ class Questions(LazyRows[Question]):
 
     def _may_decide_risk(self, question: Question) -> bool:
         """Return whether a check of the three risks misses the field. A draft misses nearly all, so none counts."""
-        drafted = (name for name, gaps in zip(self._systems, self._gaps, strict=True) if gaps.is_drafted)
-        return not checks_of_risks().isdisjoint(question.codes) and question.system not in drafted
+        return not checks_of_risks().isdisjoint(question.codes) and question.system not in self._drafted
+
+    def _is_left_to_scheduler(self, question: Question) -> bool:
+        """Return whether it asks a draft for zones without a reason: a scheduler or a provider chooses them."""
+        return question.is_general and question.path.endswith(".zones") and question.system in self._drafted
+
+    @cached_property
+    def _drafted(self) -> set[str]:
+        return {name for name, gaps in zip(self._systems, self._gaps, strict=True) if gaps.is_drafted}
 
     def _all(self) -> tuple[Question, ...]:
         """Return all questions. Those of the screen have their turn, so that a cached report shows the same."""
