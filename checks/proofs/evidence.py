@@ -25,6 +25,7 @@ from archlint.plugin import (
     Options,
     Related,
     System,
+    Trait,
     check,
     stated,
 )
@@ -105,6 +106,7 @@ def control_failed_its_last_test(system: System, analyses: Analyses) -> Iterator
     harm=4,
     when=1,
     causes=("system.restore-tests",),
+    traits=(Trait.PRACTICE,),
 )
 def restore_not_tested_for_a_quarter(store: Datastore, analyses: Analyses, options: RestoreAge) -> Iterator[Finding]:
     """The last restore of a backup is more than a quarter ago.
