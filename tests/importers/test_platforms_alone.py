@@ -49,18 +49,19 @@ resource "aws_route_table_association" "private" {
     ],
 )
 def test_one_nat_gateway_for_several_zones_needs_no_workload(run, zones, gateways, is_reported):
-    screen = run({"main.tf": NETWORK % {"zones": zones, "gateways": gateways}}, *CHECK)
+    screen = run({"main.tf": NETWORK % {"zones": zones, "gateways": gateways}}, *CHECK, "--format", "full")
     assert ("is the only NAT gateway of subnets in 3 zones" in screen) == is_reported
 
 
-def test_single_databases_come_before_one_block_with_the_practices_of_pods(run):
+def test_single_databases_come_before_the_practices_of_pods(run):
     stores = {
         "a.tf": SQL.replace("REGIONAL", "ZONAL"),
         "b.tf": 'resource "aws_db_instance" "b" {\n  multi_az = false\n}\n',
     }
     pods = exposed("desk", 3, "ferry.org") | exposed("maps", 2, "maps.ferry.org")
     screen = run(stores | pods, *CHECK, "--select", "LAW120,LIM190")
-    assert re.findall(r"(?m)^\S+ warning ([A-Z]+\d+)", screen) == ["LAW120", "LAW120", "LIM190"]
+    assert re.findall(r"(?m)^\S+ warning ([A-Z]+\d+)", screen) == ["LAW120", "LIM190"]
+    assert re.findall(r"(?m)^  \S+ warning ([A-Z]+\d+)", screen) == ["LAW120", *["LIM190"] * 9]
     concise = run({}, *CHECK, "--select", "LIM190", "--format", "full")
     rules = set(re.findall(r"LIM190/(?:requests|memory-limit|readiness-probe|spread|disruption-budget)", concise))
     assert len(rules) == 5

@@ -33,7 +33,7 @@ def test_each_command_and_each_page_has_its_row() -> None:
 
 def test_the_first_example_has_the_three_findings_that_the_text_names() -> None:
     shown = (ROOT / "README.md").read_text(encoding="utf-8").partition("\n## ")[0]
-    assert re.findall(r"(?:error|warning) ([A-Z]{3}\d{3})", shown) == ["PRM070", "LIM170", "LAW120"]
+    assert re.findall(r"(?:error|warning) ([A-Z]{3}\d{3})", shown) == ["LIM170", "PRM070", "LAW120"]
 
 
 def test_the_readme_and_the_page_of_the_gate_have_the_same_set_ups() -> None:

@@ -28,7 +28,6 @@ class _Harm(IntEnum):
 
     CONTRADICTION = auto()  # two facts cannot both hold, or a limit is passed
     LOST_STORE = auto()
-    SINGLE_STORE = auto()
     LOSS_OR_FULL_STOP = auto()
     KNOWN = auto()  # stated, or known of the technology
     ASSUMED = auto()
@@ -85,14 +84,17 @@ def by_urgency(finding: ReportedFinding) -> tuple[object, ...]:
 
 def _kind_of_harm(finding: ReportedFinding) -> _Harm:
     # A team knows its choices, such as one replica. It does not know its mistakes.
-    if finding.mistake or finding.code in MANIFEST_ERRORS or _passes_a_limit(finding):
+    if (finding.mistake and not is_practice(finding)) or finding.code in MANIFEST_ERRORS or _passes_a_limit(finding):
         return _Harm.CONTRADICTION
     if finding.loses_store:
         return _Harm.LOST_STORE
     # No call may show that a flow needs the store. It still has the only copy.
-    if Trait.SINGLE_INSTANCE in finding.traits and finding.path.startswith("datastores.") and not finding.is_secondary:
-        return _Harm.SINGLE_STORE
-    if Trait.LOSES_DATA in finding.traits or Trait.STOPS_ALL in finding.traits:
+    is_single_store = Trait.SINGLE_INSTANCE in finding.traits and finding.path.startswith("datastores.")
+    if (
+        (is_single_store and not finding.is_secondary)
+        or Trait.LOSES_DATA in finding.traits
+        or Trait.STOPS_ALL in finding.traits
+    ):
         return _Harm.LOSS_OR_FULL_STOP
     if Trait.ASSUMED_HARM in finding.traits:
         return _Harm.ASSUMED

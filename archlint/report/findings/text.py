@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.exit_codes import fails_run
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.reporting.causes import distinct_findings
+from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.plugin import INFO
 from archlint.records import replace
 from archlint.report.closing import closing
@@ -64,10 +65,14 @@ def _finding_lines(
     report: Report, findings: Sequence[ReportedFinding], most_whole: int, sources: Sources, options: RenderOptions
 ) -> list[str]:
     """Return the worst findings of different checks whole, and the list of the others."""
-    urgent = [finding for finding in findings if _is_urgent(finding, options)]
+    # Information on an edit asks the author to check it, and its summary does not say what.
+    of_changes = report.codes_visiting(*CHANGE_SUBJECTS) if report.since else ()
+    urgent = [finding for finding in findings if _is_urgent(finding, options) or finding.code in of_changes]
     whole = worst_of_each_check(urgent)[:most_whole]
     listed = [finding for finding in urgent if not any(finding is other for other in whole)]
-    information = [finding for finding in findings if not _is_urgent(finding, options)]
+    information = [
+        finding for finding in findings if not _is_urgent(finding, options) and finding.code not in of_changes
+    ]
     listed += [finding for finding in information if _is_worth_a_line(finding, report, has_urgent=bool(urgent))]
     lines = [line for finding in whole for line in block(finding, sources, options)]
     is_gate = report.since is not None

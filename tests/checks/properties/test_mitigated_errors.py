@@ -278,7 +278,7 @@ flows:
   send: {entry: api, operation: pay, slo: 99.9%}
 """
     (finding,) = found("LAW128", body)
-    assert finding.message.endswith("losing it stops send")
+    assert finding.message.endswith("losing it stops the flow send")
     assert "cached" not in finding.remedy
 
 

@@ -302,7 +302,7 @@ def test_streams_that_are_full_or_closed(command, code):
 def test_a_log_that_is_open_keeps_its_lines(archlint):
     with open("notes.md", "a") as log:
         archlint("check", "-o", f"/dev/fd/{log.fileno()}")
-    assert files()["notes.md"].startswith("# Notes\narchlint.yaml")
+    assert files()["notes.md"].startswith("# Notes\nGood to know")
 
 
 def test_a_name_that_has_no_page_is_said(archlint):

@@ -243,7 +243,7 @@ def test_a_question_of_a_plugin_is_asked(team):
     assert "ACM001" not in codes(team.check())
     (question,) = (question for question in team.report["questions"] if "ACM001" in question["codes"])
     assert question["path"] == "services.web.x-pager"
-    assert "Who is paged for web?" in team.archlint("check").out
+    assert "services.web.x-pager: State its rota; who is paged for web?" in team.archlint("check").out
 
 
 def test_a_finding_on_a_block_stands_in_the_manifest(team):

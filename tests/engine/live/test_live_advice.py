@@ -95,4 +95,5 @@ def test_a_live_manifest_without_an_objective_says_so(archlint):
 
 def test_the_fix_for_an_unknown_technology_says_how_to_state_its_limits(archlint):
     write({"archlint.yaml": "archlint: 1\nsystem: {name: shop}\nexternals: {fax: {technology: quillwire}}\n"})
-    assert "State its limits as `rate_limit` or `ceilings`" in words(archlint("check", "--select", "MAN015"))
+    result = archlint("check", "--select", "MAN015", "--format", "full")
+    assert "State its limits as `rate_limit` or `ceilings`" in words(result)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Sequence, Set
 from difflib import SequenceMatcher
+from itertools import zip_longest
 from typing import TYPE_CHECKING
 
 from archlint.engine.linting import load_catalogue
@@ -66,14 +67,11 @@ def _pieces(old: Sequence[str], new: Sequence[str]) -> list[_Piece]:
 
 
 def _split(hunk: _Piece) -> Iterator[_Piece]:
-    """Yield the edited words of a hunk, and each added or deleted line by itself."""
+    """Yield the edited words of a hunk. What is edited over several lines is split into these."""
     old, new = _WORD.findall(hunk.old), _WORD.findall(hunk.new)
     for piece in _pieces(old, new) if len(old) + len(new) <= _MAX_WORDS else [hunk]:
-        if piece.old and piece.new:
-            yield piece
-        else:
-            yield from (_Piece(line, "") for line in piece.old.splitlines(True))
-            yield from (_Piece("", line) for line in piece.new.splitlines(True))
+        lines = zip_longest(piece.old.splitlines(True), piece.new.splitlines(True), fillvalue="")
+        yield from (_Piece(old_line, new_line) for old_line, new_line in lines)
 
 
 def _edited(pieces: Sequence[_Piece]) -> set[int]:
