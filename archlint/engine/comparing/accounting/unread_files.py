@@ -25,10 +25,10 @@ if TYPE_CHECKING:
 _PROSE = (".md", ".rst", ".adoc", ".txt")
 _COMMENT_LINE = re.compile(r"\s*(?:#(?!@)|//|$)")
 _IMAGE_TAGS = (
-    re.compile(r"""(?i)(image\w{0,30}"? ?[:=] ?["']?[^\s"']{1,300}?)(?::[\w.-]++)?(?:@sha256:\w++)?(?=["',]{0,2}$)"""),
-    re.compile(r"""(?i)^([\s"'-]*(?:\w*image_?(?:tag|version)|tag|newTag|digest|appVersion)["']?\s*[:=]).*"""),
+    re.compile(r"""(?i)(image\w{0,30}"? ?[:=] ?["']?[^\s"']{1,300}?)(?::[\w.-]++)?(?:@sha256:\w++)?(?=["',} ]|$)"""),
+    re.compile(r"""(?i)\b((?:\w{0,40}image_?(?:tag|version)|tag|newTag|digest|appVersion)"? ?[:=])[^,}]*+"""),
 )
-"""Each matches a line that names the version of an image. Its group is the line without that version."""
+"""Each matches the version of an image, with its key. Its group is that text without the version."""
 _CHART_VERSION = "version:"
 
 

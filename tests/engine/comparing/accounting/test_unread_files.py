@@ -206,6 +206,9 @@ def test_an_unread_file_fails_only_on_request_and_is_in_the_comment(gate):
     ("name", "text"),
     [
         ("compose.yaml", COMPOSE),
+        ("compose.yaml", "services: {web: {image: 'web:2', deploy: {replicas: 3}}}\n"),
+        ("web.yaml", "{apiVersion: apps/v1, kind: Deployment, spec: {replicas: 3}}\n"),
+        ("values.yaml", "web: {image: 'web:2', tag: v2, replicas: 3}\n"),
         ("docker-compose.prod.yml", "services:\n  app: {image: app, scale: 3}\n"),
         ("overlays/prod/patch.yaml", "- op: replace\n  path: /spec/replicas\n  value: 3\n"),
         ("deploy/web/prod.yaml", "replicaCount: 3\n"),
@@ -218,6 +221,23 @@ def test_other_formats_are_named(gate, name, text):
     commit({"archlint.yaml": PLAIN, name: text})
     edit(name, "3", "1")
     assert is_stopped_or_named(gate(), name)
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        ("values.yaml", "image: {repository: web, tag: 1.3.0}\n"),
+        ("values.yaml", "containers: [{image: 'example.org:5000/web:1.3.0', port: 80}]\n"),
+        ("values.yaml", "image: web@sha256:ab3\n"),
+        ("kustomization.yaml", "images:\n  - name: web\n    newTag: v3\n"),
+        ("prod.tfvars", 'web_image_tag = "v3"\n'),
+        ("compose.yaml", "services: {web: {build: ., restart: always, volumes: ['.:/app'], ports: [3000]}}\n"),
+    ],
+)
+def test_a_new_image_or_a_file_for_development_is_not_named(gate, name, text):
+    commit({"archlint.yaml": PLAIN, name: text})
+    edit(name, "3", "1")
+    assert gate()[1].endswith("Passed.")
 
 
 def test_a_run_for_one_folder_names_no_file_of_another(gate):
