@@ -81,8 +81,8 @@ def _finding_lines(
         lines += [paint(line, "strong", options.color) for line in wrapped(heading, options.columns, "", "  ")]
     if listed:
         lines += [*short_lines(listed, options), ""]
-    elif findings and not is_gate and not options.quiet:
-        more = wrapped(f"More: {_where_to_read_more(findings[0])}.", options.columns, "", "  ")
+    elif whole and not is_gate and not options.quiet:
+        more = wrapped(f"More: {_where_to_read_more(whole[0])}.", options.columns, "", "  ")
         lines += [*(paint(line, "faint", options.color) for line in more), ""]
     return lines
 
@@ -100,8 +100,7 @@ def _is_worth_a_line(information: ReportedFinding, report: Report, *, has_urgent
     # All limits and defaults depend on the technology. A draft guesses it, and nobody can correct that here.
     if information.code == UNKNOWN_TECHNOLOGY:
         return not report.drafted
-    # Who commits a change hears only of risks, and not of how the manifest is written.
-    return not has_urgent and (report.since is None or bool(information.harm))
+    return bool(information.harm) and not has_urgent
 
 
 def _split_errors(findings: Sequence[ReportedFinding]) -> tuple[list[ReportedFinding], list[ReportedFinding]]:
