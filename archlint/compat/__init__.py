@@ -16,7 +16,7 @@ from typing import Any
 
 from archlint.compat.moved import FORMER_PACKAGES, MEMBERS, MOVED, RENAMED
 
-_WITH_OLD_NAMES = ("archlint.analysis", "archlint.checks")
+_WITH_OLD_NAMES = ("archlint.analysis", "archlint.checks", "archlint.system")
 
 
 def install() -> None:

@@ -24,12 +24,6 @@ def ages_before(self: Losses, component: Component | None) -> Sequence[float]:
     )
 
 
-@property  # type: ignore[misc]
-def flows_restrict(self: Losses) -> bool:
-    """Return whether some call is made only for certain flows."""
-    return any(item.in_flows for system in self.systems.values() for item in system.sends)
-
-
 def carries(self: SingleFailures, component: Component) -> bool:
     """Return whether a flow with an objective uses a component. A system without one counts from its entries.
 

@@ -614,7 +614,7 @@ MEMBERS: dict[str, dict[str, str]] = {
     "archlint.analysis.availability.losses": {
         "Losses.ways": "graph",
         "Losses.ages_before": "archlint.compat.failures.ages_before",
-        "Losses.flows_restrict": "archlint.compat.failures.flows_restrict",
+        "Losses.flows_restrict": "archlint.compat.sends.flows_restrict",
         "Losses.able": "providers",
         "Losses.able_components": "provider_components",
         "Losses.rescuers": "failover_targets",
@@ -666,6 +666,11 @@ MEMBERS: dict[str, dict[str, str]] = {
         "Latencies.mean_of": "archlint.compat.timing.mean_of",
     },
     "archlint.analysis.timing.retries": {"Retries.patience": "caller_deadline"},
+    "archlint.system.elements": {
+        "Send.is_always_made": "archlint.compat.sends.is_always_made",
+        "Send.is_only_for_messages": "archlint.compat.sends.is_only_for_messages",
+        "Send.taken_by": "archlint.compat.sends.taken_by",
+    },
 }
 """Members that a class no longer has, by today's module and class.
 

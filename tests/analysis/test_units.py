@@ -25,7 +25,7 @@ READERS = {
     "archlint/analysis/load/pace.py": "a publish that names its work needs no `share`, whatever the names are",
     "archlint/measuring/calls.py": "chooses the series to measure by the names as they are written",
     "archlint/measuring/routes.py": "chooses the series to measure by the names as they are written",
-    "archlint/compat/failures.py": "keeps a released property",
+    "archlint/compat/sends.py": "keeps released members",
 }
 """The only modules that read the fields behind `in`. All others ask `requests.units`. This list may only shrink."""
 
