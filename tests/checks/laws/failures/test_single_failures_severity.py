@@ -186,3 +186,36 @@ def test_a_readiness_probe_takes_a_pod_away_from_any_balancer(service, severity)
 networks: {{ingress: {{kind: balancer, technology: traefik, nodes: 3, health_check: none}}}}
 services: {{api: {{replicas: 3, {service}}}}}"""
     assert worst(text, "LAW120") == severity
+
+
+@pytest.mark.parametrize(("share", "severity"), [("50%", "warning"), ("80%", "error")])
+def test_one_outage_proves_a_missed_slo_only_if_it_fails_enough_requests(share: str, severity: str) -> None:
+    # 99.9% allows 8.76h a year, or 2.19h a quarter. One outage of 4h costs 2h at 50%, and 3.2h at 80%.
+    report = lint(f"""
+archlint: 1
+system: {{name: shop}}
+flows: {{buy: {{entry: web, slo: 99.9%}}}}
+services:
+  web: {{replicas: 3, calls: [{{to: db, share: {share}}}]}}
+datastores:
+  db: {{technology: postgresql, nodes: 1, rto: 4h}}
+""")
+    assert severities(report, "LAW120") == [("LAW120", severity)]
+
+
+@pytest.mark.parametrize(("code", "place"), [("LAW121", "zones: [a]"), ("LAW124", "domains: {host: box}")])
+def test_a_domain_gets_the_worst_severity_of_its_immediate_and_delayed_outages(code: str, place: str) -> None:
+    def severities_with(max_age: str) -> list[tuple[str, str]]:
+        # 'browse' fails at once, but has room in its budget. 'buy' fails once its cached responses expire.
+        report = lint(f"""
+archlint: 1
+system: {{name: shop}}
+flows: {{browse: {{entry: api, slo: 90%}}, buy: {{entry: web, slo: 99.99%}}}}
+services:
+  web: {{replicas: 3, calls: [{{to: api, fallback: {{use: cached, max_age: {max_age}}}}}]}}
+  api: {{replicas: 2, {place}}}
+""")
+        return severities(report, code)
+
+    assert severities_with("1d") == [(code, "info")]
+    assert severities_with("10m") == [(code, "warning")]
