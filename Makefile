@@ -5,6 +5,7 @@ VENV := .venv
 BIN := $(VENV)/bin
 PIP := $(BIN)/python -m pip --quiet --disable-pip-version-check
 SEED ?= 0
+TIERS := test
 PYTEST := $(BIN)/python -m pytest -n 2 --dist loadfile --no-loadscope-reorder --durations 10 --seed "$(SEED)"
 REAL := tests/real tests/report/test_review_in_browser.py
 NOT_REAL := $(addprefix --ignore ,$(REAL))
@@ -30,10 +31,10 @@ demo: $(VENV)/.run ## check a manifest, a repository and a real system, explain 
 	@sh tools/demo_gate.sh $(BIN)/archlint
 	@sh tools/demo_teams.sh $(BIN)/archlint
 
-test: style test-quick ## the first tier: ruff, the fixtures of all checks and the cheap tests
+test: style test-quick ## the first tier: ruff, the fixtures of all checks and the cheap tests; TIERS="test ci" adds the second
 
 test-quick: $(VENV)/.dev ## the same without ruff
-	$(PYTEST) --tier test $(NOT_REAL)
+	$(PYTEST) $(addprefix --tier ,$(TIERS)) $(NOT_REAL)
 
 test-long: $(VENV)/.dev ## what CI adds, but for real programs; SEED=7 draws other samples of the sweeps
 	$(PYTEST) --tier ci $(NOT_REAL)
@@ -44,15 +45,15 @@ test-ci: $(VENV)/.dev ## the quick and the long tests in one run
 test-real: $(VENV)/.browser ## CI's tests with a database, promtool, Chromium or yaml-language-server; each says if it is skipped
 	$(PYTEST) --tier test --tier ci -rsfE $(REAL)
 
-# Tracing doubles the time of a test, so the first two tiers alone have to hold the floors.
+# Tracing makes tests 2.6 times slower, so this is a separate nightly job, and it runs only the first two tiers.
 test-coverage: $(VENV)/.dev ## the quick and the long tests, with a floor for the lines and branches that they cover
 	$(PYTEST) --tier test --tier ci $(NOT_REAL) --cov --cov-report=
 	$(BIN)/coverage report --include "archlint/analysis/*" --fail-under 98.4
 	$(BIN)/coverage report --include "checks/*" --fail-under 96.9
 	$(BIN)/coverage report --include "archlint/engine/*" --fail-under 92.1
 
-test-all: $(VENV)/.all lint test-coverage test-real ## lint, each case of each test, and the floors of coverage
-	$(PYTEST) --tier all -rsfE
+test-all: $(VENV)/.all lint ## lint, then every case of every tier in one run
+	$(PYTEST) -rsfE
 
 style: $(VENV)/.dev ## ruff alone
 	$(BIN)/ruff check

@@ -16,6 +16,8 @@ from typing import Any
 
 import pytest
 
+from tests.environments import create_environment
+
 
 @dataclass(frozen=True, slots=True)
 class Environment:
@@ -32,10 +34,7 @@ class Environment:
 @pytest.fixture(scope="session")
 def environment(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Environment:
     base = tmp_path_factory.mktemp("environment")
-    subprocess.run([sys.executable, "-m", "venv", "--without-pip", str(base)], check=True)
-    python = Path(sysconfig.get_path("scripts", "venv", {"base": str(base)})) / "python"
-    pip = [sys.executable, "-m", "pip", "--quiet", "--disable-pip-version-check", "--python", str(python)]
-    subprocess.run([*pip, "install", str(wheel)], check=True)
+    python = create_environment(base, wheel, bytecode=True)  # as pip does; it counts towards the size limit
     return Environment(python, Path(sysconfig.get_path("purelib", "venv", {"base": str(base)})))
 
 

@@ -6,13 +6,13 @@ import os
 import re
 import shutil
 import subprocess
-import sys
-import sysconfig
 import textwrap
 from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
+
+from tests.environments import create_environment
 
 ROOT = Path(__file__).resolve().parents[2]
 EXAMPLE = ROOT / "examples" / "archlint-example-plugin"
@@ -36,12 +36,7 @@ class Environment:
 def environment(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Environment:
     base = tmp_path_factory.mktemp("environment")
     shutil.copytree(EXAMPLE, base / "example", ignore=shutil.ignore_patterns("build", "*.egg-info", "__pycache__"))
-    subprocess.run([sys.executable, "-m", "venv", "--without-pip", str(base / "venv")], check=True)
-    python = Path(sysconfig.get_path("scripts", "venv", {"base": str(base / "venv")})) / "python"
-    pip = [sys.executable, "-m", "pip", "--quiet", "--disable-pip-version-check", "--python", str(python)]
-    install = [*pip, "install", "--no-compile"]  # most of an installation is never imported
-    subprocess.run([*install, f"{wheel}[rules]", str(base / "example")], check=True)
-    return Environment(python)
+    return Environment(create_environment(base / "venv", f"{wheel}[rules]", base / "example"))
 
 
 @dataclass(frozen=True, slots=True)

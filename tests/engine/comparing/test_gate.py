@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from archlint.engine.asking.questions import Questions
 from archlint.engine.comparing.edits.lines import stated_on
 
 pytestmark = pytest.mark.tier("ci")
@@ -97,12 +98,21 @@ def repository(tmp_path, monkeypatch):
 
 @pytest.fixture
 def gate(archlint):
-    """Gives the findings that stop the change; `gate.report` is the whole report."""
+    """Return a function that gives the blocking findings, and keeps the report as `gate.report`.
 
-    def run(*options: str) -> list[dict]:
-        result = archlint(*GATE, *options)
+    Questions take a quarter of the time, so they are left out. Tests of secrets, caches or identical output must pass
+    `questions=True`.
+    """
+
+    def run(*options: str, questions: bool = False) -> list[dict]:
+        with pytest.MonkeyPatch.context() as patch:
+            if not questions:
+                patch.setattr(Questions, "_all", lambda self: ())
+            result = archlint(*GATE, *options)
         assert result.out, result.err
         run.report = json.loads(result.out)
+        if not questions:
+            del run.report["questions"]
         found = [own for own in run.report["findings"] if own["severity"] != "info" and not own["suppressed"]]
         assert result.code == (1 if found else 0), result.err
         return found
@@ -837,7 +847,7 @@ READS_KEY = POD % ("", "env: [{name: U, valueFrom: {secretKeyRef: {name: login, 
 def test_a_secret_or_its_key_goes_while_it_is_in_use(gate, user, after, stops):
     commit({"deploy/login.yaml": SECRET, "deploy/web.yaml": user})
     write({"deploy/login.yaml": after})
-    assert codes(gate(*FILES)) == ["CHG003"] * stops
+    assert codes(gate(*FILES, questions=True)) == ["CHG003"] * stops
     assert "hunter2" not in json.dumps(gate.report)
 
 
