@@ -24,8 +24,11 @@ inputs:
 runs:
   using: composite
   steps:
+    # On Linux, this Python needs LD_LIBRARY_PATH when the tool cache isn't at its build path (self-hosted runners,
+    # containers). `update-environment: false` doesn't set it, so each step that runs Python does.
+    # Never add an empty entry, because that would load libraries from the checkout.
     - id: python
-      uses: actions/setup-python@v5
+      uses: actions/setup-python@v7
       with:
         python-version: "3.13"
         update-environment: false # the job keeps its own Python
@@ -52,6 +55,7 @@ runs:
         PYTHONPATH: ""
         PLUGINS: ${{ inputs.plugins }}
       run: |
+        export LD_LIBRARY_PATH="${PYTHON%/bin/*}/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
         packages=("${GITHUB_ACTION_PATH}[rules]")
         while IFS= read -r line; do
           if [[ -n "$line" ]]; then packages+=("$line"); fi
@@ -96,6 +100,13 @@ runs:
         SARIF: ${{ inputs.sarif }}
         COMMENT: ${{ runner.temp }}/archlint-comment.md
       run: |
+        export LD_LIBRARY_PATH="${PYTHON%/bin/*}/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
+
+        # In a container, another user owns the workspace, and actions/checkout trusts it only for its own step.
+        count=${GIT_CONFIG_COUNT:-0}
+        export "GIT_CONFIG_KEY_$count=safe.directory" "GIT_CONFIG_VALUE_$count=$GITHUB_WORKSPACE"
+        export GIT_CONFIG_COUNT=$((count + 1))
+
         rm -f -- "$COMMENT" # of an earlier use of the action in this job
         arguments=(check --format github --output "sarif=$SARIF" --output "markdown=$GITHUB_STEP_SUMMARY")
         arguments+=(--output "markdown=$COMMENT")
@@ -114,4 +125,5 @@ runs:
         ARCHLINT_COMMENT_KEY: ${{ inputs.args }} # jobs of a matrix have one name
         COMMENT: ${{ runner.temp }}/archlint-comment.md
       run: |
+        export LD_LIBRARY_PATH="${PYTHON%/bin/*}/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
         "$PYTHON" -P -m archlint.cli.comment "$COMMENT" "$FOLDER"

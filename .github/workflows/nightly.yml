@@ -13,15 +13,31 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-python@v5
+      - uses: actions/setup-python@v7
         with:
           python-version: "3.13"
           cache: pip
           cache-dependency-path: .ci/constraints.txt
       - run: .ci/install-programs
       - run: make test-all
+        env:
+          PIP_CONSTRAINT: ${{ github.workspace }}/.ci/constraints.txt
+
+  coverage:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@v7
+        with:
+          python-version: "3.13"
+          cache: pip
+          cache-dependency-path: .ci/constraints.txt
+      - run: make test-coverage
         env:
           PIP_CONSTRAINT: ${{ github.workspace }}/.ci/constraints.txt
