@@ -7,7 +7,7 @@ PIP := $(BIN)/python -m pip --quiet --disable-pip-version-check
 SEED ?= 0
 TIERS := test
 PYTEST := $(BIN)/python -m pytest -n 2 --dist loadfile --no-loadscope-reorder --durations 10 --seed "$(SEED)"
-REAL := tests/real tests/report/test_review_in_browser.py
+REAL := tests/real tests/report/html/test_page_in_browser.py
 NOT_REAL := $(addprefix --ignore ,$(REAL))
 DEMO := fixtures/systems/opentelemetry-demo.archlint.yaml
 

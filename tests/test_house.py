@@ -72,14 +72,14 @@ def is_named_after_code(file: Path) -> bool:
     return any(f"{subject}_".startswith(f"{name}_") or name.startswith(f"{subject}_") for name in names)
 
 
-@pytest.mark.parametrize("package", ["checks", "cli", "engine"])
+@pytest.mark.parametrize("package", ["analysis", "checks", "cli", "engine", "importers", "queries", "report"])
 def test_the_folders_of_tests_mirror_the_source(package: str) -> None:
     folders = {file.parent for file in files_with_tests(package)}
     assert folders
     assert [folder for folder in folders if not (ROOT / "archlint" / folder / "__init__.py").is_file()] == []
 
 
-@pytest.mark.parametrize("package", ["checks", "cli"])
+@pytest.mark.parametrize("package", ["analysis", "checks", "cli", "importers", "queries", "report"])
 def test_a_file_of_tests_is_named_after_its_module(package: str) -> None:
     assert [file for file in files_with_tests(package) if not is_named_after_code(file)] == []
 

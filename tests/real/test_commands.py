@@ -1,7 +1,7 @@
 """The commands of runbooks on real servers, each in the situation that it is for.
 
 A command is taken from the page of `db`, filled in as its reader would, and run by a shell.
-tests/queries/runbook_commands.tsv names the test of each command.
+tests/queries/runbook/runbook_commands.tsv names the test of each command.
 """
 
 import contextlib
@@ -20,7 +20,7 @@ import pytest
 
 pytestmark = pytest.mark.tier("ci")
 
-TABLE = Path(__file__).parents[1] / "queries" / "runbook_commands.tsv"
+TABLE = Path(__file__).parents[1] / "queries" / "runbook" / "runbook_commands.tsv"
 MANUAL = "failover: {automatic: false}"
 AUTOMATIC = "failover: {automatic: true}"
 LOOPBACK = "127.0.0.1"

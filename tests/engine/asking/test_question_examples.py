@@ -14,7 +14,7 @@ from archlint.plugin import INFO
 from archlint.records import replace
 from tests.screen import first_questions, is_asked
 
-SCREENS = Path(__file__).parents[2] / "report" / "screens"
+SCREENS = Path(__file__).parents[2] / "report" / "findings" / "screens"
 TODAY = datetime.date(2026, 11, 20)
 FLOW = "flows: {buy: {entry: web, peak: 6000/s, slo: 99.9%}}\n"
 DB = "datastores: {db: {technology: postgresql@16, nodes: 2}}\n"
