@@ -11,7 +11,7 @@ import pytest
 
 from archlint.plugin import Call, Workload
 from archlint.system.elements import Send
-from tests.analysis.test_load import system_of
+from tests.analysis.load.test_load import system_of
 from tests.plugins.public_members import (
     current_entries,
     members_of,
