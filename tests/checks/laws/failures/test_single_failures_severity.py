@@ -188,17 +188,17 @@ services: {{api: {{replicas: 3, {service}}}}}"""
     assert worst(text, "LAW120") == severity
 
 
-@pytest.mark.parametrize(("share", "severity"), [("50%", "warning"), ("80%", "error")])
-def test_one_outage_proves_a_missed_slo_only_if_it_fails_enough_requests(share: str, severity: str) -> None:
-    # 99.9% allows 8.76h a year, or 2.19h a quarter. One outage of 4h costs 2h at 50%, and 3.2h at 80%.
+@pytest.mark.parametrize(("rto", "severity"), [("4h", "warning"), ("7h", "error")])
+def test_one_outage_proves_a_missed_slo_only_if_it_fails_enough_requests(rto: str, severity: str) -> None:
+    # 99.9% allows 2.19h a quarter. A lost shard fails a third of the requests, so it costs 1.33h or 2.33h.
     report = lint(f"""
 archlint: 1
 system: {{name: shop}}
 flows: {{buy: {{entry: web, slo: 99.9%}}}}
 services:
-  web: {{replicas: 3, calls: [{{to: db, share: {share}}}]}}
+  web: {{replicas: 3, calls: [db]}}
 datastores:
-  db: {{technology: postgresql, nodes: 1, rto: 4h}}
+  db: {{technology: cassandra, nodes: 3, shards: 3, replication: {{factor: 1}}, rto: {rto}}}
 """)
     assert severities(report, "LAW120") == [("LAW120", severity)]
 
