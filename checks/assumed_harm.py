@@ -7,9 +7,14 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.primitives.message_loss import must_be_kept
-from archlint.plugin import Component, Datastore, Topic, stated
+from archlint.plugin import Component, Datastore, Topic, Trait, stated
 
 _BEST_EFFORT = "`tier: best-effort`"
+
+
+def traits_for(assumed_harm: tuple[str, ...]) -> tuple[Trait, ...]:
+    """Return `ASSUMED_HARM` if a function of this module has returned an assumption."""
+    return (Trait.ASSUMED_HARM,) if assumed_harm else ()
 
 
 def assume_data_matters(store: Component) -> tuple[str, ...]:

@@ -223,7 +223,7 @@ def _check_whole_or_in_parts(
     """
     # A workspace with a live manifest is always checked whole: the text of that manifest does not decide its results.
     is_large = len(sources) > 1 and sum(len(source.content) for source in sources) >= LARGE
-    if is_large and not request.lists_accepted and not any(map(is_live, sources)):
+    if is_large and not request.lists_accepted and not request.is_what_if and not any(map(is_live, sources)):
         from archlint.engine.caching.run import check_in_parts
 
         return check_in_parts(sources, request, settings_of, registry, admits), None
@@ -254,7 +254,7 @@ def check_side(
     report, linked = _check_whole_or_in_parts(sources, request, settings_of, registry, admits)
     if linked is None:
         return Side(report, sources, {}, request)
-    return Side(report, sources, linked.drafts.of, request, list(linked.workspace.systems.values()))
+    return Side(report, sources, linked.drafts.of, request, linked.analyses)
 
 
 def both_sides(request: Request) -> tuple[tuple[Request, Sequence[Source]], tuple[Request, Sequence[Source]]]:

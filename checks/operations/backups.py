@@ -11,7 +11,7 @@ from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.replication.failover import coordinates
 from archlint.analysis.requests.slo_scope import is_critical
 from archlint.analysis.technology import is_search_index, keeps_objects, runs, server_of
-from archlint.checks.assumed_harm import assume_data_matters
+from archlint.checks.assumed_harm import assume_data_matters, traits_for
 from archlint.checks.setting_advice import in_manifest
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
@@ -114,6 +114,7 @@ def no_backup(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
         evidence=_size_evidence(store),
         remedy=_backup_remedy(store),
         also_assumes=assume_data_matters(store),
+        traits=traits_for(assume_data_matters(store)),
         unstated="backup" if backup is None else "",
         question=backup is None,
         cause="no backup",
@@ -149,6 +150,7 @@ def _no_point_in_time_findings(store: Datastore, analyses: Analyses) -> Iterator
             summary=fitting(f"{store.label} has no known backup", "no known backup"),
             remedy="Switch on point-in-time recovery" + in_manifest(store, _POINT_IN_TIME) + ".",
             also_assumes=assume_data_matters(store),
+            traits=traits_for(assume_data_matters(store)),
             cause="no backup",
             loses_store=True,
         )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.operations.derived_data import fills_again, has_a_source
 from archlint.analysis.replication.counts import has_one_copy
-from archlint.checks.assumed_harm import assume_data_matters
+from archlint.checks.assumed_harm import assume_data_matters, traits_for
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -88,6 +88,7 @@ def data_lost_with_its_instance(store: Datastore | Broker, analyses: Analyses) -
             + ")."
         ),
         also_assumes=assume_data_matters(store) if is_important else (),
+        traits=traits_for(assume_data_matters(store)),
         cause="no volume for messages" if is_broker else "no persistent volume",
         when=1 if is_broker else None,  # messages must be waiting at that moment
         loses_store=True,

@@ -27,7 +27,7 @@ from archlint.analysis.requests.units import request_makes
 from archlint.analysis.settings.configuration import flag
 from archlint.analysis.technology import behaves, reached_by
 from archlint.analysis.timing.library_defaults import LibraryDefault, worker_default
-from archlint.checks.assumed_harm import assume_data_matters, assume_messages_matter
+from archlint.checks.assumed_harm import assume_data_matters, assume_messages_matter, traits_for
 from archlint.checks.outbox_advice import change_log_of, place_of_outbox
 from archlint.checks.primitives.leases import advise_lease_for_late_commit
 from archlint.checks.wal_limits import limit_new_slot
@@ -428,6 +428,7 @@ def commit_before_work(consume: Consume, analyses: Analyses) -> Iterator[Finding
             message=f"{name} may commit a message of {consume.name} before its work is done: a crash then loses it",
             remedy=_commit_later_remedy(consume, analyses),
             also_assumes=() if may_be_lost else assume_messages_matter(consume.topic),
+            traits=traits_for(assume_messages_matter(consume.topic)),
             mistake=delivery is not None,
         )
 
@@ -445,6 +446,7 @@ def _lost_job_finding(consume: Consume, early: LibraryDefault, analyses: Analyse
         message=f"{library} takes a job from {consume.name} before its work is done: if {name} is killed, it is lost",
         remedy=f"Turn on `{key}` in {library}. " + _commit_later_remedy(consume, analyses),
         also_assumes=assume_messages_matter(consume.topic) if is_harmful else (),
+        traits=traits_for(assume_messages_matter(consume.topic)),
         assumes="" if early.setting or consume.spec.commit else f"the default of {library} for `{key}` (off)",
     )
 

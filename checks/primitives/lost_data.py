@@ -12,7 +12,7 @@ from archlint.analysis.load.callers import calls_to
 from archlint.analysis.primitives.cache_entries import memory_of, ttl_of, working_set_of, writes_to
 from archlint.analysis.replication.failover import provider_fails_over, spreads_itself
 from archlint.analysis.technology import does, runs, runs_itself, technology_of
-from archlint.checks.assumed_harm import assume_data_matters
+from archlint.checks.assumed_harm import assume_data_matters, traits_for
 from archlint.checks.summaries import fitted
 from archlint.plugin import (
     ERROR,
@@ -250,6 +250,7 @@ def cache_as_system_of_record(cache: Cache, analyses: Analyses) -> Iterator[Find
             "Give it " + edit("memory.size", enough.text) + " of memory",
         ),
         also_assumes=assume_data_matters(cache),
+        traits=traits_for(assume_data_matters(cache)),
         related=(Related(cache, "has nothing behind it", "backed_by"), *related),
     )
 

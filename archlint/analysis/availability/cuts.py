@@ -478,7 +478,7 @@ class SingleFailures:
         """
         handled = {*points, *((other, point.place.system) for point in points.values() for other in point.others)}
         all_points = list(points.values())
-        for is_bad in (_exceeds_as_stated, _is_major):
+        for is_bad in (_exceeds_as_stated, is_major):
             reported = {component for point in all_points if is_bad(point) for component in point.components}
             for place in self._places:
                 point = None if place in handled else self._domain_point(place, reported)
@@ -671,7 +671,7 @@ def _exceeds_as_stated(point: SinglePoint) -> bool:
     return is_stated and point.is_over_budget
 
 
-def _is_major(point: SinglePoint) -> bool:
+def is_major(point: SinglePoint) -> bool:
     """Return whether the loss exceeds an error budget, or is neither minor nor of a wide or software domain."""
     is_usual = isinstance(point.element, Domain) and (is_wide(point.element) or point.element.kind in SOFTWARE)
     return point.is_over_budget or not (point.is_minor or is_usual)

@@ -42,7 +42,7 @@ _STATED = {"harmful": Harm.HARMFUL, "harmless": Harm.HARMLESS}
 
 def harm_of_call(call: Call) -> Harm:
     """Return the harm that the call states, else the worst at its targets and fallbacks, and behind them."""
-    harm = _harm_at_targets(call)
+    harm = harm_at_targets(call)
     return Harm.HARMFUL if harm is not Harm.HARMFUL and _HARMFUL_WRITES.first_behind(call) else harm
 
 
@@ -51,7 +51,7 @@ def causes_harmful_unsafe_write(call: Call) -> bool:
     return _HARMFUL_UNSAFE_WRITES.first_behind(call) is not None
 
 
-def _harm_at_targets(call: Call) -> Harm:
+def harm_at_targets(call: Call) -> Harm:
     """Return the harm of the call, without that of the writes which its targets make in turn."""
     if harmful_write_behind(call):
         return Harm.HARMFUL
@@ -60,7 +60,7 @@ def _harm_at_targets(call: Call) -> Harm:
     return _worst(_harm_at(target, call) for target in (*call.targets, *filter(None, call.fallbacks)))
 
 
-def _exposed_behind(sent: Sent) -> Iterator[Sent]:
+def exposed_behind(sent: Sent) -> Iterator[Sent]:
     """Yield what the receivers of a call or publish do a second time, unless they state the harm themselves."""
     if isinstance(sent, Call) and sent.spec.duplicates is not None:
         return
@@ -79,7 +79,7 @@ def _exposed_behind(sent: Sent) -> Iterator[Sent]:
             yield send
 
 
-_HARMFUL_WRITES = Trail(_exposed_behind, lambda _: True, lambda write: _harm_at_targets(write) is Harm.HARMFUL)
+_HARMFUL_WRITES = Trail(exposed_behind, lambda _: True, lambda write: harm_at_targets(write) is Harm.HARMFUL)
 _HARMFUL_UNSAFE_WRITES = UNSAFE_WRITES._replace(
     is_goal=lambda write: is_unsafe(write) and harm_of_call(write) is Harm.HARMFUL
 )
@@ -87,13 +87,13 @@ _HARMFUL_UNSAFE_WRITES = UNSAFE_WRITES._replace(
 
 def harm_of_message(consume: Consume) -> Harm:
     """Return the harm that the consumer states, else the worst of the writes that a message causes."""
-    word = _stated_harm(consume)
+    word = stated_harm(consume)
     return _STATED[word] if word else _harm_of_work(consume)
 
 
 def harm_of_writes(consume: Consume, writes: Iterable[Call]) -> Harm:
     """Return the harm that the consumer states, else the worst of these writes."""
-    word = _stated_harm(consume)
+    word = stated_harm(consume)
     return _STATED[word] if word else _worst(map(harm_of_call, writes))
 
 
@@ -106,7 +106,7 @@ def harmful_write_behind(edge: Call | Consume) -> Call | None:
     return next((write for write in writes if stated_duplicates(write) == "harmful" and is_exposed(write)), None)
 
 
-def _stated_harm(consume: Consume) -> str | None:
+def stated_harm(consume: Consume) -> str | None:
     return "harmful" if harmful_write_behind(consume) else _word_of_consumer(consume)
 
 

@@ -44,7 +44,7 @@ def work_started_by(starts: Iterable[tuple[Element, Component]]) -> dict[Element
         source = step.source.component
         if step.kind != "link" or (source not in entries and getattr(source.spec, "tier", None) == "best-effort"):
             return False
-        return not isinstance(step.item, Call) or _must_be_done(step.item)
+        return not isinstance(step.item, Call) or must_be_done(step.item)
 
     for cause, unit in firsts:
         if unit not in at_unit:
@@ -61,7 +61,7 @@ def work_started_by(starts: Iterable[tuple[Element, Component]]) -> dict[Element
     return work
 
 
-def _must_be_done(call: Call) -> bool:
+def must_be_done(call: Call) -> bool:
     """Return whether a request needs the call, at once or after it has waited in the queue of its fallback."""
     return call.spec.required or any(isinstance(fallback, Topic) for fallback in call.fallbacks)
 

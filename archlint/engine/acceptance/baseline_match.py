@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
 from itertools import chain
 
@@ -21,13 +21,22 @@ class BaselineMatch:
     """A baseline whose entries are matched with the findings of one report. It is a Suppressor.
 
     `is_whole` means that the run read the baseline's whole folder. `used` are the entries that have a finding.
+    An entry doesn't record whom its finding affects, so the gate passes `has_new_harm`.
     """
 
-    def __init__(self, baseline: Baseline, report: Report, tree: Tree = DISK, is_whole: bool = False) -> None:
+    def __init__(
+        self,
+        baseline: Baseline,
+        report: Report,
+        tree: Tree = DISK,
+        is_whole: bool = False,
+        has_new_harm: Callable[[ReportedFinding], bool] = lambda _: False,
+    ) -> None:
         self.baseline = baseline
         self.projects = Projects(baseline.file, report.scope.own_sites, tree)
         self._report = report
         self._is_whole = is_whole
+        self._has_new_harm = has_new_harm
         self._by_fingerprint: dict[str, list[Entry]] = {}
         for entry in baseline.entries.values():
             self._by_fingerprint.setdefault(entry.fingerprint, []).append(entry)
@@ -56,7 +65,7 @@ class BaselineMatch:
     def suppress(self, finding: ReportedFinding) -> Suppressed | None:
         """Return how the baseline suppresses the finding, or None if it has no entry or has become worse."""
         entry = self.entry_of(finding)
-        if entry is None or entry.outgrown_by(finding):
+        if entry is None or entry.outgrown_by(finding) or self._has_new_harm(finding):
             return None
         return Suppressed("baseline", entry.reason and without_credentials(entry.reason))
 

@@ -70,7 +70,10 @@ def compare_production(
     if baselines:
         from archlint.engine.acceptance.baseline_match import BaselineMatch
 
-        suppressors[:0] = (BaselineMatch(baseline, report, request.tree) for baseline in baselines)
+        suppressors[:0] = (
+            BaselineMatch(baseline, report, request.tree, has_new_harm=comparison.has_new_harm)
+            for baseline in baselines
+        )
     report = suppressed(report, suppressors)
     # 6. Say what is worse and what is fixed. Each finding that still counts gets its edits, and how to accept it.
     report = comparison.add_edits_and_summary(report)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import ReportedFinding
-from archlint.plugin import ERROR, Broker, Trait
+from archlint.plugin import ERROR, WARNING, Broker, Trait
 
 if TYPE_CHECKING:
     from archlint.analysis.requests.graph import RequestGraph
@@ -72,6 +72,24 @@ def is_practice(finding: ReportedFinding) -> bool:
     return Trait.PRACTICE in finding.traits and (bool(finding.rule) or not finding.mistake)
 
 
+def can_spread(finding: ReportedFinding) -> bool:
+    """Return whether the finding is a warning or an error that flows can suffer from."""
+    return finding.severity >= WARNING and finding.harm >= _SLOWER and not finding.unproven and finding.address is None
+
+
+def is_single_point(finding: ReportedFinding) -> bool:
+    return Trait.SINGLE_INSTANCE in finding.traits or Trait.FAILURE_DOMAIN in finding.traits
+
+
+def loses_data(finding: ReportedFinding) -> bool:
+    return finding.loses_store or Trait.LOSES_DATA in finding.traits
+
+
+def has_known_harm(finding: ReportedFinding) -> bool:
+    """Return whether the finding is a duplicate or a data loss whose harm is declared, or known of the technology."""
+    return (loses_data(finding) or Trait.IRREVERSIBLE in finding.traits) and Trait.ASSUMED_HARM not in finding.traits
+
+
 def by_urgency(finding: ReportedFinding) -> tuple[object, ...]:
     """Return the sort key that puts the worst finding first. Exposure only orders findings of the same code."""
     # A finding that is only about the manifest comes last, unless it is an error.
@@ -84,7 +102,8 @@ def by_urgency(finding: ReportedFinding) -> tuple[object, ...]:
 
 def _kind_of_harm(finding: ReportedFinding) -> _Harm:
     # A team knows its choices, such as one replica. It does not know its mistakes.
-    if (finding.mistake and not is_practice(finding)) or finding.code in MANIFEST_ERRORS or _passes_a_limit(finding):
+    is_over_limit = not finding.assumes and exceeds_a_limit(finding)
+    if (finding.mistake and not is_practice(finding)) or finding.code in MANIFEST_ERRORS or is_over_limit:
         return _Harm.CONTRADICTION
     if finding.loses_store:
         return _Harm.LOST_STORE
@@ -104,8 +123,8 @@ def _kind_of_harm(finding: ReportedFinding) -> _Harm:
     return _Harm.KNOWN
 
 
-def _passes_a_limit(finding: ReportedFinding) -> bool:
-    """Return whether stated figures ask more of something than it can give, so that requests fail or wait."""
-    if finding.assumes or finding.harm < _SLOWER or finding.limit_kind in ("near", "recommended"):
+def exceeds_a_limit(finding: ReportedFinding) -> bool:
+    """Return whether demand is above a limit or a capacity, so requests fail or wait."""
+    if finding.harm < _SLOWER or finding.limit_kind in ("near", "recommended"):
         return False
     return (finding.exposure or 0) > 1 and not _OF_LIMITS.isdisjoint(finding.traits)

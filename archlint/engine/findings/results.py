@@ -286,6 +286,10 @@ class ReportedFinding:
     """The file and line of the innermost call of a module that deploys what it is about."""
     quoted: tuple[str, ...] = ()
     """The names and values of deployment files that the message prints."""
+    subject: tuple[str, str] = ("", "")
+    """The system and route of the element that has the risk. `path` may point elsewhere, at the field to change."""
+    replaced_by: tuple[tuple[str, str, str], ...] = ()
+    """For a subsumed finding: the code, system and path of all findings that are shown in its place."""
 
     @property
     def advised(self) -> tuple[AdvisedValue, ...]:

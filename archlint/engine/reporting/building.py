@@ -227,6 +227,14 @@ def code_system_and_route(raised: Raised) -> tuple[str, str, str]:
     return raised.check.code, raised.finding.at.system.name, route_of(raised.finding.at, raised.finding.field)
 
 
+def _system_and_route_of_risk(raised: Raised) -> tuple[str, str]:
+    """Return the element that the check visited. For a system or a broker, return the part that the finding is at."""
+    visited, place = raised.subject, raised.finding.at
+    is_at_topic = isinstance(place, Component) and place.host is visited
+    element = place if visited.component is None or is_at_topic else visited
+    return element.system.name, route_of(element)
+
+
 def _shorten_queue_names(text: str, system: System) -> str:
     """Return the text with `jobs` in place of `jobs/jobs` for the queues of a drafted system."""
     # A drafted queue is a broker with one topic of the same name.
@@ -266,6 +274,8 @@ def _to_reported_finding(raised: Raised) -> ReportedFinding:
         key=finding.key,
         rule=finding.rule,
         hidden_by=tuple(map(code_system_and_route, raised.hidden_by)),
+        replaced_by=tuple(map(code_system_and_route, raised.replaced_by)),
+        subject=_system_and_route_of_risk(raised),
         summary=_shorten_queue_names(finding.summary, finding.at.system),
         harm=harm,
         unstated=finding.unstated,

@@ -34,10 +34,15 @@ class Raised:
     reach: int = 1
     origins: tuple[tuple[str, str], ...] = ()
     dependants: int = 0
-    hidden_by: tuple[Raised, ...] = ()
-    """For a subsumed finding: the findings of other risks that replace it. Empty if one of the same risk does."""
+    replaced_by: tuple[Raised, ...] = ()
+    """For a subsumed finding: the findings that are shown in its place."""
     deciding_guess: Path | None = None
     """The guessed field without which this is only information, and with which it would be a risk."""
+
+    @property
+    def hidden_by(self) -> tuple[Raised, ...]:
+        """Return the findings of other risks that replace this one. It is empty if one of the same risk does."""
+        return self.replaced_by if all(self.check.code in other.check.hides for other in self.replaced_by) else ()
 
     @property
     def severity(self) -> Severity:

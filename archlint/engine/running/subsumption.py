@@ -31,8 +31,7 @@ def without_subsumed(outcomes: Outcomes) -> Outcomes:
         if not (explaining := tuple(other for other in candidates if _explains(other, raised))):
             remaining.append(raised)
         else:
-            is_other_risk = all(code in other.check.hides for other in explaining)
-            subsumed.append(replace(raised, hidden_by=explaining) if is_other_risk else raised)
+            subsumed.append(replace(raised, replaced_by=explaining))
     return replace(outcomes, raised=remaining, subsumed=subsumed)
 
 

@@ -109,10 +109,12 @@ def change_lines(report: Report, since: Since, most_revealed: int | None = None)
     yield from waiver_lines(report, since)
     yield from (f"{sentence}." for sentence in since.switched_off)
     for finding in accepted_worse(since):
-        yield f"Accepted earlier, and now worse: {place_of(finding)} {finding.selector}: {finding.full_message}."
+        line = f"Accepted earlier, and now worse: {place_of(finding)} {finding.selector}: {finding.full_message}."
+        yield with_changed_values(line, finding)
     revealed = revealed_findings(since)
     for finding, reason in revealed[:most_revealed]:
-        yield f"Not new: {place_of(finding)} {finding.selector}: {finding.full_message} ({reason})."
+        line = f"Not new: {place_of(finding)} {finding.selector}: {finding.full_message} ({reason})."
+        yield with_changed_values(line, finding)
     if most_revealed is not None and len(revealed) > most_revealed:
         yield f"Not new: {len(revealed) - most_revealed:,} more (--format concise lists all)."
     yield from unjudged_lines(since)
@@ -121,6 +123,11 @@ def change_lines(report: Report, since: Since, most_revealed: int | None = None)
 
         yield from named_edit_lines(report, since)
     yield from deletion_lines(since)
+
+
+def with_changed_values(text: str, finding: ReportedFinding) -> str:
+    """Return the text, followed by the edits that caused the finding if any are known."""
+    return f"{text} Changed: {'; '.join(edit.text for edit in finding.edits)}." if finding.edits else text
 
 
 def unjudged_lines(since: Since) -> Iterator[str]:

@@ -16,6 +16,7 @@ from archlint.report.findings.changes import (
     deletion_lines,
     unjudged_lines,
     waiver_lines,
+    with_changed_values,
 )
 from archlint.report.findings.comment_text import Writer, first_that_fit, table_row, with_full_stop
 from archlint.report.findings.edits import by_importance, label_of, sentence_of
@@ -65,7 +66,8 @@ def edit_line(edit: ListedEdit, writer: Writer) -> str:
 
 def finding_line(finding: ReportedFinding, writer: Writer) -> str:
     """Return a finding that does not count in this run, with its place."""
-    text = writer.text(f"{finding.selector}: {with_full_stop(finding.message)}")
+    sentences = " ".join(map(with_full_stop, (finding.message, *finding.remarks)))
+    text = writer.text(with_changed_values(f"{finding.selector}: {sentences}", finding))
     return f"{finding.severity.label} {writer.place(finding.file, finding.place.line)} {text}"
 
 

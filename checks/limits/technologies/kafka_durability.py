@@ -16,7 +16,7 @@ from archlint.analysis.limits.partitioned_logs import (
     waits_for_in_sync,
 )
 from archlint.analysis.technology import mode_of, release_of, technology_of
-from archlint.checks.assumed_harm import assume_messages_matter
+from archlint.checks.assumed_harm import assume_messages_matter, traits_for
 from archlint.checks.limits.technologies.kafka_replication import advise_three_copies
 from archlint.checks.setting_advice import set_settings
 from archlint.plugin import (
@@ -176,6 +176,7 @@ def _single_in_sync_finding(
         if copy_count.value >= 3
         else advise_three_copies(topic),
         also_assumes=assume_messages_matter(topic),
+        traits=traits_for(assume_messages_matter(topic)),
         related=(Related(publish, "waits for all copies", "acks"),),
         unstated=min_in_sync.field if min_in_sync.by_default else "",
         concerns=(topic,),
@@ -310,5 +311,6 @@ def _unclean_election_finding(component: Broker | Topic, unclean_setting: Settin
         remedy="Elect only leaders that have all writes: " + set_settings(component, {UNCLEAN_KEY: "false"}) + ".",
         related=tuple(Related(topic, text) for topic, text in related),
         also_assumes=assume_messages_matter(*topics),
+        traits=traits_for(assume_messages_matter(*topics)),
         unstated=UNCLEAN_FIELD if unclean_setting.by_default else "",
     )

@@ -15,7 +15,7 @@ from archlint.analysis.limits.crash_loss import (
     scopes_without_copy,
 )
 from archlint.analysis.settings.configuration import named_setting
-from archlint.checks.assumed_harm import assume_data_matters
+from archlint.checks.assumed_harm import assume_data_matters, traits_for
 from archlint.checks.limits.technologies.redis_memory import is_redis
 from archlint.checks.setting_advice import set_settings
 from archlint.checks.summaries import fitting
@@ -154,6 +154,7 @@ def _lost_jobs_findings(queue: Component, analyses: Analyses) -> Iterator[Findin
         related=(Related(queue, "holds jobs", "holds_jobs"),) if isinstance(queue, Cache) else (),
         unstated="" if loss.said else f"settings.{loss.key}",
         also_assumes=assume_data_matters(queue),
+        traits=traits_for(assume_data_matters(queue)),
         cause="jobs in memory",
         mistake=True,
         harm=4,

@@ -98,7 +98,8 @@ class JudgedChange:
             name for side in (self.before, self.after) for draft in side.drafts.values() for name in draft.files
         }
         changed = [name for name in self.changed if name in read_files]
-        return Edits(pair, self.file, changed, RevertTrials(pair, self.request, self.settings_of, link))
+        trials = RevertTrials(self.matching, system, self.request, self.settings_of, link)
+        return Edits(pair, self.file, changed, trials)
 
     def differs_only_by_form(self, finding: ReportedFinding) -> bool:
         """Return whether a finding comes or goes although no fact changes: a name or an order decides a tie."""

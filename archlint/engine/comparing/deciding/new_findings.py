@@ -112,6 +112,7 @@ class Comparison(JudgedChange):
         The findings that are not new must already be suppressed.
         """
         findings = tuple(self._with_way_back(self.with_edits(finding)) for finding in report.findings)
+        findings = tuple(map(self._with_new_harm, findings))
         not_new = (finding for finding in findings if finding.suppressed and finding.suppressed.by == SUPPRESSOR_NAME)
         revealed = tuple(finding for finding in not_new if (reason := self._reason(finding)) and reason.is_listed)
         waivers = WaiverDates(self)
@@ -140,6 +141,22 @@ class Comparison(JudgedChange):
         unexplained = (unjudged.text for unjudged in since.no_longer_judged if not unjudged.edits)
         notes = (*report.notes, *old, *unexplained)
         return replace(report, findings=findings, since=since, source_errors=errors, notes=notes)
+
+    def has_new_harm(self, finding: ReportedFinding) -> bool:
+        """Return whether an existing finding harms a flow, write or successor that it spared before."""
+        if finding.fingerprint in self.in_other_parents:
+            return False
+        return bool(self.matching.newly_affected(finding)) or self.matching.reveals_harm(finding)
+
+    def _with_new_harm(self, finding: ReportedFinding) -> ReportedFinding:
+        """Return an existing finding with its new harm and the edits behind that, even if it is suppressed."""
+        if not self.has_new_harm(finding):
+            return finding
+        from archlint.engine.comparing.spread.remarks import remarks_on
+
+        remarks = remarks_on(self.matching.newly_affected(finding))
+        edits = self.with_edits(replace(finding, suppressed=None)).edits
+        return replace(finding, remarks=(*remarks, *finding.remarks), edits=edits)
 
     def _unjudged_findings(self) -> Iterator[UnjudgedFinding]:
         """Yield the old warnings and errors that are gone because their check misses a value, or has an eased one."""
@@ -177,12 +194,16 @@ class Comparison(JudgedChange):
         return finding if is_added else with_rollback(finding)
 
     def _is_accepted_and_worse(self, finding: ReportedFinding) -> bool:
-        """Return whether the finding got worse under an older ignore, or an older waiver without `at`.
+        """Return whether the finding got worse under an older ignore, or in a way that an older waiver doesn't limit.
 
-        These accept a risk of any size, so the reviewer must be told.
+        The change then passes, so the reviewer must be told.
         """
         accepted = finding.suppressed
-        if accepted is None or accepted.by not in ("inline", "waiver") or accepted.is_new or accepted.at is not None:
+        if accepted is None or accepted.by not in ("inline", "waiver") or accepted.is_new:
+            return False
+        if self.has_new_harm(finding):
+            return True
+        if accepted.at is not None:
             return False
         before = self.matching.old.get(finding.fingerprint)
         return before is not None and is_worse_for_gate(finding, before) and self.is_new(finding)

@@ -57,6 +57,11 @@ class Reason:
 
 def _existed_before(finding: ReportedFinding, change: JudgedChange) -> bool:
     """Return whether the older revision, as it was written, had the finding and it is no worse now."""
+    return change.matching_as_written.existed_before(finding) and not change.matching.newly_affected(finding)
+
+
+def _only_reaches_more_flows(finding: ReportedFinding, change: JudgedChange) -> bool:
+    """Return whether the finding is no worse, except that it reaches more flows in a way that doesn't block."""
     return change.matching_as_written.existed_before(finding)
 
 
@@ -109,6 +114,8 @@ def _follows_from_other_guess(finding: ReportedFinding, change: JudgedChange) ->
 
 def _is_left_by_repair(finding: ReportedFinding, change: JudgedChange) -> bool:
     """Return whether the finding is what remains of a worse finding on its component that the change has eased."""
+    if change.matching.adds_harm(finding):
+        return False
     older = change.matching.old_findings_of(finding.system, finding.component) if finding.component else []
     is_matched = finding.fingerprint in change.matching.old
     # 1. A limit that was passed is now only near.
@@ -274,6 +281,7 @@ REASONS = (
     # The same risk, no worse. These come first, so that no other reason lists a finding that nobody needs to hear of.
     Reason("stood at {revision}", _existed_before, is_listed=False, for_changes=True),
     Reason("only names or the form have changed", _has_same_facts, is_listed=False),
+    Reason("it only reaches more flows, which doesn't block for this risk", _only_reaches_more_flows),
     # Production had the risk, whatever the change edits.
     Reason("the branch that is merged has it", _is_merged, for_changes=True),
     Reason("the change adds the first manifest", _is_in_first_manifest),

@@ -23,11 +23,17 @@ _Line = tuple[str, int]
 def drop_repeated_findings(comparison: Comparison) -> None:
     """Remove the findings on weakenings, cuts and lost volumes that repeat another finding or go with a fix."""
     findings = comparison.after.report.findings
-    new = [replace(finding, suppressed=None) for finding in findings if comparison.is_new(finding)]
+    reporting = (finding for finding in findings if not _has_spread_under_older_acceptance(finding, comparison))
+    new = [replace(finding, suppressed=None) for finding in reporting if comparison.is_new(finding)]
     repeated = _repeated_weakenings(new, lambda finding: comparison.with_edits(finding).edits)
     repeated |= _repairing_cuts(new, filter(comparison.repairs.is_fixed, comparison.matching.gone))
     remaining = [finding for finding in findings if finding.fingerprint not in repeated]
     comparison.set_findings(_merge_lost_volumes(remaining, new, comparison.matching))
+
+
+def _has_spread_under_older_acceptance(finding: ReportedFinding, comparison: Comparison) -> bool:
+    """Return whether the finding's ignore or waiver predates its new harm, so nobody has decided on that edit."""
+    return finding.suppressed is not None and not finding.suppressed.is_new and comparison.has_new_harm(finding)
 
 
 def _repairing_cuts(new: Iterable[ReportedFinding], fixed: Iterable[ReportedFinding]) -> set[str]:

@@ -18,7 +18,7 @@ from archlint.manifest.loading import Loaded, load_document
 from archlint.records import replace
 
 if TYPE_CHECKING:
-    from archlint.engine.comparing.matching.systems import Pair
+    from archlint.engine.comparing.matching.findings import Matching
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.findings.results import ReportedFinding
     from archlint.engine.request import Request
@@ -36,9 +36,15 @@ class RevertTrials:
     """Rolls back edits of one system that both revisions have, and runs a check again."""
 
     def __init__(
-        self, pair: Pair, request: Request, settings_of: SettingsOf, link: LinkWithOthers | None = None
+        self,
+        matching: Matching,
+        system: str,
+        request: Request,
+        settings_of: SettingsOf,
+        link: LinkWithOthers | None = None,
     ) -> None:
-        self._pair = pair
+        self._matching = matching
+        self._pair = matching.pair(system)
         self._link = link
         self._request = request
         self._settings_of = settings_of
@@ -49,9 +55,18 @@ class RevertTrials:
 
     def is_cause(self, fields: Sequence[ChangedField], finding: ReportedFinding) -> bool | None:
         """Return whether the finding is gone or milder with the old values of these fields; None if not testable."""
-        if not self._linked(tuple(fields)) or not self._findings_like(finding, ()):
+        if not (reverted := self._linked(tuple(fields))) or not self._findings_like(finding, ()):
             return None
+        if self._affects_less(reverted, finding):
+            return True
         return self._trials(finding.code).try_change(fields).is_gone_or_milder(_risk_without_field(finding))
+
+    def _affects_less(self, reverted: Linked, finding: ReportedFinding) -> bool:
+        """Return whether the rollback spares a flow or write that the finding newly affects."""
+        # Compare two trials, because a trial may lack the other systems and their flows.
+        unchanged = self._linked(()) or reverted
+        affected_in = partial(self._matching.newly_affected_in, finding=finding)
+        return affected_in(reverted.analyses) < affected_in(unchanged.analyses)
 
     def has_with_old_value(self, field: ChangedField, finding: ReportedFinding) -> bool:
         """Return whether the system has the finding, at least as bad, with the old value of this field."""

@@ -10,12 +10,15 @@ from archlint.engine.comparing.loading.manifest_facts import former_file
 from archlint.engine.comparing.loading.versions import Version
 from archlint.engine.linting import load_catalogue
 from archlint.engine.reporting.building import system_name_in
-from archlint.engine.trials import link_alone
+from archlint.engine.trials import link_alone, link_files
+from archlint.files.discovery import shown_path
 from archlint.files.inventory import Contents
+from archlint.manifest.loading import load_document
 from archlint.manifest.text.reader import Document, read
 from archlint.records import replace
 
 if TYPE_CHECKING:
+    from archlint.analysis.analyses import Analyses
     from archlint.engine.findings.results import Report
     from archlint.engine.live.joining import Joined
     from archlint.engine.request import Request
@@ -26,7 +29,7 @@ if TYPE_CHECKING:
 class Side:
     """One checked revision. `written` are its manifests as their files have them; `sources` may have added facts.
 
-    `systems` are the linked systems of the run, if it has kept them. Others are read again when they are needed.
+    `analyses` has the linked systems of the run, if it has kept them. Otherwise they are linked again on first use.
     """
 
     def __init__(
@@ -35,13 +38,15 @@ class Side:
         sources: Sequence[Source],
         drafts: Mapping[str, Joined],
         request: Request,
-        systems: Sequence[System] = (),
+        analyses: Analyses | None = None,
     ) -> None:
         self.report = report
         self.sources = sources
         self.drafts = drafts
         self.request = request
         self.written = sources
+        self._analyses = analyses
+        systems = analyses.systems.values() if analyses else ()
         # With `--set`, they are not what the manifests state.
         self._linked = {system.document.name: system for system in systems if not request.is_what_if}
         self._version_of = cache(self._read_version)
@@ -50,6 +55,19 @@ class Side:
     def versions(self) -> dict[str, Version]:
         """Return each system's version, by name. Manifests are parsed only now: results may be cached."""
         return self._by_name(self.sources)
+
+    @cached_property
+    def analyses(self) -> Analyses:
+        """Return the analyses of at least those systems that the change can affect."""
+        if self._analyses is not None:
+            return self._analyses
+        others = self.request.others
+        near = others.joined | others.touched | self.drafts.keys()
+        # The change may have moved a manifest of the older side.
+        changed = set(map(shown_path, self.request.revision.changed if self.request.revision else ()))
+        sources = (source for source in self.sources if not near or source.name in near or source.name in changed)
+        files = [load_document(self._version_of(source).document) for source in sources]
+        return link_files(files, self.request, load_catalogue(self.request)).analyses
 
     def versions_unlike(self, other: Side, left_out: Container[str] = ()) -> dict[str, Version]:
         """Return the versions of the own manifests that have a draft, or that the other side has not like this."""

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable
+from collections.abc import Callable, Hashable, Sequence
 from functools import cache, cached_property, partial
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.loading.sides import Side
 from archlint.engine.comparing.matching.pairing import Pairing
-from archlint.engine.comparing.matching.parts import Part, part_at
 from archlint.engine.comparing.matching.risks import (
     Risk,
     has_less_exposure,
@@ -21,11 +20,16 @@ from archlint.engine.comparing.matching.risks import (
 )
 from archlint.engine.comparing.matching.systems import Pair
 from archlint.engine.findings.fingerprint import replace_names, route_steps
+from archlint.engine.findings.priority import can_spread, has_known_harm
 from archlint.engine.findings.results import ReportedFinding
+from archlint.plugin import WARNING, Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
+    from archlint.analysis.analyses import Analyses
+    from archlint.engine.comparing.matching.spreads import Spreads
     from archlint.engine.comparing.matching.takeovers import Place
+    from archlint.engine.comparing.spread.newly_affected import Affected
 
 _Risks = list[tuple[Risk, ReportedFinding]]
 _IDENTITIES: tuple[Callable[[Risk], Hashable], ...] = (
@@ -137,33 +141,52 @@ class Matching:
         own = self.old.get(finding.fingerprint)
         older = [*predecessors, own] if own else predecessors
         as_bad = [before for before in older if not is_worse_for_gate(finding, before)]
-        self._predecessors[finding.fingerprint] = as_bad
+        self._predecessors[finding.fingerprint] = [before for before in older if before.severity >= finding.severity]
         self.old[finding.fingerprint] = as_bad[0] if as_bad else older[-1]
 
     def existed_before(self, finding: ReportedFinding) -> bool:
         """Return whether the older revision has the finding, and it is no worse now."""
         before = self.old.get(finding.fingerprint)
-        if before is None or is_worse_for_gate(finding, before):
-            return False
-        return not self._is_for_further_flow(finding, before)
+        return before is not None and not is_worse_for_gate(finding, before) and not self.adds_harm(finding)
 
-    def _is_for_further_flow(self, finding: ReportedFinding, before: ReportedFinding) -> bool:
-        """Return whether a successor has a finding of what it replaces, and a flow that did not reach that."""
-        older = self._predecessors.get(finding.fingerprint, [before])
-        if not finding.harm or all(old.component == finding.component for old in older):
-            return False
-        # The risk of a link or a zone is the same for each component that has it.
-        thing = risk_of(finding).thing
-        part = part_at(finding.system, thing)
-        if part is None or part.route != thing:
-            return False
-        old_parts = [Part(old.system, part.namespace, old.component) for old in older]
-        is_renamed = self.pairing.is_stated(part) and self.pairing.former.get(part) in old_parts
-        if not is_renamed and finding.fingerprint not in self._predecessors:
-            return False
-        from archlint.engine.comparing.matching.reach import has_further_flow
+    def adds_harm(self, finding: ReportedFinding) -> bool:
+        """Return whether an existing finding does new harm that blocks, whatever its severity and exposure are."""
+        return any(affected.blocks for affected in self.newly_affected(finding)) or self.reveals_harm(finding)
 
-        return has_further_flow(part, old_parts, self.pairing)
+    def reveals_harm(self, finding: ReportedFinding) -> bool:
+        """Return whether the finding is on a successor whose harm is known, while it was only assumed before."""
+        older = self._matches_of(finding) if has_known_harm(finding) else ()
+        return bool(older) and all(Trait.ASSUMED_HARM in old.traits and old.path != finding.path for old in older)
+
+    def newly_affected(self, finding: ReportedFinding) -> tuple[Affected, ...]:
+        """Return the existing flows and the harmful writes that a matched finding affects only in the newer side."""
+        if finding.fingerprint not in self.old or finding.severity < WARNING or self._spreads is None:
+            return ()
+        return self._spreads.by_fingerprint.get(finding.fingerprint, ())
+
+    def newly_affected_in(self, trial: Analyses, finding: ReportedFinding) -> set[Affected]:
+        """Return those of the newly affected flows and writes that are also affected in a trial of the newer side."""
+        affected = set(self.newly_affected(finding))
+        return affected.intersection(self._spreads.in_trial(trial, finding)) if affected and self._spreads else set()
+
+    @cached_property
+    def _spreads(self) -> Spreads | None:
+        """Return the comparison of whom findings affect, or None if no finding can have spread."""
+        before, after = self._before, self._after
+        if before.has_systems_of(after) and not after.request.is_what_if:
+            return None
+        if not any(can_spread(finding) and finding.fingerprint in self.old for finding in after.report.with_subsumed):
+            return None
+        if not before.analyses.systems or not after.analyses.systems:
+            return None
+        from archlint.engine.comparing.matching.spreads import Spreads
+
+        return Spreads(self.pairing, self._matches_of, self.gone)
+
+    def _matches_of(self, finding: ReportedFinding) -> Sequence[ReportedFinding]:
+        """Return the older findings of the same risk. After a merge of components there are several."""
+        before = self.old.get(finding.fingerprint)
+        return self._predecessors.get(finding.fingerprint) or ([before] if before else [])
 
     def is_gone(self, old: ReportedFinding) -> bool:
         """Return whether an old finding has no match in the newer revision."""

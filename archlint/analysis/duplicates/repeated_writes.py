@@ -1,0 +1,72 @@
+"""Lists the writes that a retried call or a redelivered message duplicates, at any depth."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from archlint.analysis.analyses import Analyses
+from archlint.analysis.duplicates.detection import RepeatedMessage, duplicates_of_consume
+from archlint.analysis.duplicates.harm import Harm, exposed_behind, harm_at_targets, stated_harm
+from archlint.analysis.formulas.closures.bits import Bits
+from archlint.analysis.formulas.closures.widest import Closures, Edges
+from archlint.analysis.primitives.repeats import Sent
+from archlint.analysis.requests.units import NO_FLOW, causes_of
+from archlint.analysis.values import Unknown
+from archlint.manifest.absent import NotApplicable
+from archlint.system.elements import Call, Consume, Element
+
+
+class RepeatedWrites:
+    """The duplicated writes of a workspace. Calls that lead to the same services share one search."""
+
+    def __init__(self, analyses: Analyses) -> None:
+        self._analyses = analyses
+        self._bits = Bits[Call]()
+        self._harmful = 0
+        self._behind = Closures[Sent](_next_sends, self._register)
+
+    def all_of(self, repeated: Element) -> list[Call]:
+        """Return the unprotected writes that happen again when the call or the consumer's work is repeated."""
+        first = self._first_writes(repeated)
+        return _of_same_flows(self._bits.named(self._behind.of(first)), first)
+
+    def harmful_of(self, repeated: Element) -> list[Call]:
+        """Return those of the writes whose duplicates are known to be harmful."""
+        first = self._first_writes(repeated)
+        writes = self._behind.of(first)
+        harmful = writes & self._harmful
+        if isinstance(repeated, Consume) and stated_harm(repeated) == "harmful":
+            # The consumer's own setting covers each write that nothing else describes.
+            unknown = (write for write in first if harm_at_targets(write) is Harm.UNKNOWN)
+            harmful |= self._bits.of(*(write for write in unknown if not self._behind.of([write]) & self._harmful))
+        return _of_same_flows(self._bits.named(harmful), first)
+
+    def _first_writes(self, repeated: Element) -> list[Call]:
+        if not isinstance(repeated, Consume):
+            return [repeated] if isinstance(repeated, Call) else []
+        try:
+            duplicates = list(duplicates_of_consume(repeated, self._analyses))
+        except (NotApplicable, Unknown):
+            return []
+        return [write for found in duplicates if isinstance(found, RepeatedMessage) for write in found.writes]
+
+    def _register(self, sent: Sent) -> int:
+        """Return the bit of a call, and record whether its duplicates are harmful."""
+        if not isinstance(sent, Call):
+            return 0
+        bit = self._bits.of(sent)
+        if harm_at_targets(sent) is Harm.HARMFUL:
+            self._harmful |= bit
+        return bit
+
+
+def _next_sends(sent: Sent) -> Edges[Sent]:
+    return ((1.0, following) for following in exposed_behind(sent))
+
+
+def _of_same_flows(writes: list[Call], first: Sequence[Call]) -> list[Call]:
+    """Return the writes without those that a shared service makes only for other flows."""
+    flows = 0
+    for call in first:
+        flows |= causes_of(call).origins or NO_FLOW
+    return writes if flows & NO_FLOW else [write for write in writes if causes_of(write).origins & flows]

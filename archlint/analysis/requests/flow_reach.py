@@ -1,0 +1,105 @@
+"""Finds the flows that use, need or write to each element. Results are bit masks over `Units.origins`."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import cache, reduce
+from operator import or_
+
+from archlint.analysis.requests.paths import only_provider, passed_by, share_of
+from archlint.analysis.requests.started_work import must_be_done
+from archlint.analysis.requests.units import Step, Unit, Units, starts_of
+from archlint.system.elements import Broker, Cache, Call, Component, Consume, Element, Flow, Send, stated
+
+_Follows = Callable[[Step], bool]
+
+
+class FlowReach:
+    """Answers for all flows at once. Each kind of question takes one walk, however many flows and elements exist."""
+
+    def __init__(self, units: Units, flows: Sequence[Flow]) -> None:
+        self._units = units
+        self._starts = [*starts_of(flows), *((flow, Unit(front)) for flow in flows for front in passed_by(flow))]
+        self._walked = cache(self._walk)
+        self._needs_of = cache(_needs_of)
+
+    def using(self, element: Element) -> int:
+        """Return the flows that reach the element in any way, including optional calls and fallbacks."""
+        return self._flows_at(_with_parts(element), None)
+
+    def sending_work_to(self, element: Element) -> int:
+        """Return the flows whose required work reaches the element, now or behind a queue."""
+        return self._flows_at(_with_parts(element), self._is_required_work)
+
+    def making(self, send: Send) -> int:
+        """Return the flows whose required work makes the call or publish, even if that itself is optional."""
+        return self.sending_work_to(send.owner) & self.using(send)
+
+    def accessing(self, store: Component, access: str | None) -> int:
+        """Return the flows whose required work has this access to a store or cache. None means that it is not set."""
+        return self._flows_at((Unit(part, access) for part in (store, *store.hosted)), self._is_required_work)
+
+    def needing(self, element: Element) -> int:
+        """Return the flows that fail or fall behind without the element, because they have no alternative."""
+        return self._flows_at(_with_parts(element), self._has_no_alternative)
+
+    def waiting_for(self, components: Iterable[Component]) -> int:
+        """Return the flows whose requests fail immediately without one of the components."""
+        return self._flows_at(components, self._fails_request)
+
+    def _flows_at(self, places: Iterable[Element | Unit], follows: _Follows | None) -> int:
+        reached = self._walked(follows)
+        return reduce(or_, (reached.get(place, 0) for place in places), 0)
+
+    def _walk(self, follows: _Follows | None) -> Mapping[Element | Unit, int]:
+        reached: dict[Element | Unit, int] = defaultdict(int)
+        for flow, unit in self._starts:
+            reached[unit.component] |= self._units.origins.of(flow)
+        for step, flows in self._units.walk(self._starts, follows):
+            for place in _places_of(step):
+                reached[place] |= flows
+        return reached
+
+    def _is_required_work(self, step: Step) -> bool:
+        if step.link is None:
+            return self._fails_request(step)
+        if step.kind == "fallback" or step.link.kind == "shadow":
+            return False
+        if isinstance(step.item, Consume):
+            return bool(stated(step.item.consumer.spec, "tier") != "best-effort")
+        return not isinstance(step.item, Call) or must_be_done(step.item)
+
+    def _has_no_alternative(self, step: Step) -> bool:
+        call = step.item
+        if isinstance(call, Call) and (call.has_fallback or len(call.targets) > 1):
+            return self._fails_request(step)
+        return self._is_required_work(step)
+
+    def _fails_request(self, step: Step) -> bool:
+        needs = self._needs_of(step.source.component)
+        target = step.end.component
+        # The way to a needed store may lead through a cache that requests can bypass.
+        return step.is_among(needs) or (isinstance(target, Cache) and (step.item, target.backed_by) in needs)
+
+
+def _needs_of(component: Component) -> set[tuple[Element | None, Component]]:
+    """Return each provider that the component's requests can't do without, after the item that needs it."""
+    providers = ((edge.item, only_provider(edge)) for edge in component.outgoing if share_of(edge, None))
+    return {(item, provider) for item, provider in providers if provider is not None}
+
+
+def _places_of(step: Step) -> Iterator[Element | Unit]:
+    """Yield the unit that a step leads to, the components that serve it, and its call, publish or consumer."""
+    target = step.end.component
+    yield step.end
+    yield from step.item.served_by(target) if isinstance(step.item, Call) else (target,)
+    if step.link is not None and step.item is not None:
+        yield step.item
+
+
+def _with_parts(element: Element) -> tuple[Element, ...]:
+    """Return the element with the topics or logical stores that it hosts."""
+    if isinstance(element, Broker):
+        return element, *element.topics.values()
+    return (element, *element.hosted) if isinstance(element, Component) else (element,)

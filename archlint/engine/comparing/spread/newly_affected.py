@@ -1,0 +1,110 @@
+"""Compares the blast radius of a finding with the one it had in the base commit."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from archlint.analysis.requests.slo_scope import is_best_effort
+from archlint.analysis.technology import slug_of
+from archlint.plugin import Trait
+from archlint.records import dataclass
+
+if TYPE_CHECKING:
+    from archlint.engine.comparing.spread.blast_radius import BlastRadius
+    from archlint.engine.findings.results import ReportedFinding
+    from archlint.system.elements import Call, Flow
+
+FlowName = tuple[str, str]
+"""The names of a system and of one of its flows."""
+
+
+@dataclass(frozen=True, slots=True)
+class Affected:
+    """A flow that a finding newly reaches, or the target of a harmful write that it newly duplicates."""
+
+    name: str
+    is_write: bool
+    blocks: bool
+
+
+class NewlyAffected:
+    """Finds what findings affect only `after` a change. `new_name` returns the name that an older flow has then."""
+
+    def __init__(self, before: BlastRadius, after: BlastRadius, new_name: Callable[[Flow], FlowName]) -> None:
+        self._before = before
+        self._after = after
+        self._new_name = new_name
+
+    def by(self, finding: ReportedFinding, older: Sequence[ReportedFinding]) -> list[Affected]:
+        """Return what the finding affects, and none of the `older` findings of the same risk did."""
+        older = [old for old in older if self._before.subject_of(old) is not None]
+        return [*self._flows(finding, older), *self._writes(finding, older)] if older else []
+
+    def _flows(self, finding: ReportedFinding, older: Sequence[ReportedFinding]) -> Iterator[Affected]:
+        old_impacts = [impacts for old in older if (impacts := self._before.impacts_of(old))]
+        for kind, impact in enumerate(self._after.impacts_of(finding)):
+            spared = self._existing_flows
+            for impacts in old_impacts:
+                spared &= ~self._renumbered(impacts[min(kind, len(impacts) - 1)].reached)
+            for flow in self._after.units.flows_in(impact.harmed & spared):
+                if not is_best_effort(flow) and impact.matters_to(flow):
+                    name = flow.name if flow.system.name == finding.system else flow.label
+                    yield Affected(name, is_write=False, blocks=impact.blocks)
+
+    def _writes(self, finding: ReportedFinding, older: Sequence[ReportedFinding]) -> list[Affected]:
+        subject = self._after.subject_of(finding)
+        if subject is None or Trait.IRREVERSIBLE not in finding.traits:
+            return []
+        old_subjects = list(filter(None, map(self._before.subject_of, older)))
+        harmful = self._after.writes.harmful_of(subject)
+        old_harmful = list(dict.fromkeys(call for old in old_subjects for call in self._before.writes.harmful_of(old)))
+        if len(harmful) <= len(old_harmful):
+            return []
+        # A write that only now declares its harm was duplicated before, and another provider is not one more write.
+        old_writes = list(dict.fromkeys(call for old in old_subjects for call in self._before.writes.all_of(old)))
+        added = _without_counterparts(harmful, old_writes)
+        if len(added) <= len(_without_counterparts(old_harmful, harmful)):
+            return []
+        return [Affected(write.name or write.called, is_write=True, blocks=True) for write in added]
+
+    @cached_property
+    def _existing_flows(self) -> int:
+        return self._renumbered(self._before.units.origins.of(*self._before.flows))
+
+    def _renumbered(self, old_flows: int) -> int:
+        """Return a mask of the older flows with the bits that they have in the newer revision."""
+        flows = 0
+        for shift, group in self._flows_by_shift.items():
+            moved = old_flows & group
+            flows |= moved << shift if shift >= 0 else moved >> -shift
+        return flows
+
+    @cached_property
+    def _flows_by_shift(self) -> dict[int, int]:
+        """Return the older flows, grouped by how far their bits move. Most changes leave one or two groups."""
+        new_bits = {(flow.system.name, flow.name): self._after.units.origins.of(flow) for flow in self._after.flows}
+        groups: dict[int, int] = defaultdict(int)
+        for flow in self._before.flows:
+            if new_bit := new_bits.get(self._new_name(flow)):
+                old_bit = self._before.units.origins.of(flow)
+                groups[new_bit.bit_length() - old_bit.bit_length()] |= old_bit
+        return groups
+
+
+def _without_counterparts(writes: Sequence[Call], others: Sequence[Call]) -> list[Call]:
+    """Return the writes that are left after each of the others has been paired with one to the same target."""
+    left = list(writes)
+    for other in others:
+        if counterpart := next((write for write in left if _has_same_target(write, other)), None):
+            left.remove(counterpart)
+    return left
+
+
+def _has_same_target(write: Call, other: Call) -> bool:
+    if [target.name for target in write.targets] != [target.name for target in other.targets]:
+        return False
+    technologies = zip(map(slug_of, write.targets), map(slug_of, other.targets), strict=True)
+    return all(first == second or not first or not second for first, second in technologies)

@@ -1,0 +1,94 @@
+"""Finds the flows that a single point of failure takes down, and those whose error budget has no room for it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from archlint.analysis.availability.cuts import Hit, SinglePoint, is_followed_with_others, is_major
+from archlint.analysis.availability.domains import Domain
+from archlint.analysis.availability.downtime import Budget
+from archlint.analysis.formulas.thresholds import exceeds
+from archlint.analysis.requests.objectives import BEYOND_ONE_PROVIDER
+from archlint.analysis.requests.slo_scope import SloScope
+from archlint.plugin import Trait
+from archlint.records import replace
+from archlint.system.elements import Component, External, Flow, Topic, stated
+
+if TYPE_CHECKING:
+    from archlint.analysis.analyses import Analyses
+    from archlint.engine.findings.results import ReportedFinding
+
+
+def flows_with_own_hits(analyses: Analyses) -> Iterator[Flow]:
+    """Yield the flows that `SinglePoint.hits` names. In a large workspace, one hit represents many flows."""
+    extents = analyses.single_failures.losses.extents
+    for flow in analyses.promises.flows:
+        extent = extents.of(flow)
+        if not is_followed_with_others(extent.size, extent.entries):
+            yield flow
+
+
+class Outage:
+    """The loss of an instance or a failure domain, as a finding reports it at `component`."""
+
+    def __init__(self, finding: ReportedFinding, component: Component, analyses: Analyses) -> None:
+        self._component = component
+        self._analyses = analyses
+        is_of_domain = Trait.FAILURE_DOMAIN in finding.traits
+        self.points = _domain_points(finding, component, analyses) if is_of_domain else _points(component, analyses)
+        self.lost = {component}.union(*((*point.components, *point.bystanders) for point in self.points))
+
+    @property
+    def hit_flows(self) -> list[Flow]:
+        return [hit.flow for point in self.points for hit in point.hits if hit.flow is not None]
+
+    def is_too_costly_for(self, flow: Flow) -> bool:
+        """Return whether a flow that the outage takes down has no room for it in its error budget."""
+        objective = SloScope.objective(flow)
+        if objective is None:
+            return flow.entry is not None and self._analyses.promises.matters(flow.entry)
+        budget = Budget.of(objective)
+        if isinstance(self._component, External) and not self.points:
+            return budget is not None and not exceeds(BEYOND_ONE_PROVIDER, budget.availability)
+        alone = self._alone.get(flow) or self._alone.get(budget)
+        return alone is None or any(is_major(replace(point, hits=(hit,))) for point, hit in alone)
+
+    def breaks_later_work_of(self, flow: Flow) -> bool:
+        """Return whether work that the flow has queued is lost, or misses the flow's completion target."""
+        objective = SloScope.objective(flow)
+        if isinstance(self._component, Topic):
+            return objective is not None
+        deadline = stated(objective, "completion")
+        return isinstance(deadline, float) and self._recovery > deadline
+
+    @cached_property
+    def _recovery(self) -> float:
+        failures = [point.failure for point in self.points if point.failure]
+        failures = failures or [self._analyses.single_failures.failure_of(self._component)]
+        return max(failure.recovery for failure in failures)
+
+    @cached_property
+    def _alone(self) -> dict[Flow | Budget | None, list[tuple[SinglePoint, Hit]]]:
+        """Return the hits by flow. For the flows that have no hit of their own, they are also listed by budget."""
+        hits: dict[Flow | Budget | None, list[tuple[SinglePoint, Hit]]] = {}
+        for point in self.points:
+            for hit in point.hits:
+                for key in (hit.flow, hit.budget):
+                    hits.setdefault(key, []).append((point, hit))
+        return hits
+
+
+def _points(component: Component, analyses: Analyses) -> list[SinglePoint]:
+    """Return what the loss of one instance stops, immediately or once a protection has run out."""
+    lapses = filter(None, (analyses.lapses.of_instance(component), analyses.lapses.of_full_answers(component)))
+    points = (*analyses.single_failures.points_at(component), *(lapse.point for lapse in lapses))
+    return [point for point in points if not isinstance(point.element, Domain)]
+
+
+def _domain_points(finding: ReportedFinding, component: Component, analyses: Analyses) -> list[SinglePoint]:
+    """Return what the loss of the finding's domain stops, immediately or once a protection has run out."""
+    lapses = (*analyses.lapses.of_domains(component), *analyses.lapses.of_full_answers_in_domains(component))
+    points = (*analyses.single_failures.points_at(component), *(lapse.point for lapse in lapses))
+    return [point for point in points if isinstance(point.element, Domain) and point.element.label in finding.lost]
