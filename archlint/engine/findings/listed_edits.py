@@ -6,7 +6,7 @@ from typing import Literal
 
 from archlint.records import dataclass
 
-EditKind = Literal["added", "gone", "renamed", "changed"]
+EditKind = Literal["added", "gone", "renamed", "changed", "replaced"]
 EffectKind = Literal["replaced", "weakened", "cut", "eased", "deleted", "raised", "measured"]
 """What an edit means, the most severe first. knowledge/manifest_edits.tsv says which field has which effect."""
 
@@ -15,7 +15,7 @@ EffectKind = Literal["replaced", "weakened", "cut", "eased", "deleted", "raised"
 class ListedEdit:
     """One edit. It is of a `field` of its `owner`, or without one, of the whole owner: a service, a call, a flow.
 
-    `before` and `after` are the values as they are written, or the names of what is renamed. A side that does not have
+    `before` and `after` are the values as they are written, or the names in a rename or replacement. A side without
     the field or the thing has None. `path` is the route in the newer revision, or in the older for what is gone.
     """
 

@@ -479,7 +479,7 @@ class Since:
     edits: Sequence[ListedEdit] = ()
     """All that differs in the systems. It is computed when a format asks for it."""
     named_edits: tuple[ListedEdit, ...] = ()
-    """Those of the edits that even the shortest report names: a manifest weakens, eases or deletes something."""
+    """The edits that even the shortest report lists: a manifest weakens, eases, deletes or replaces something."""
     is_same: bool = False
     has_same_systems: bool = False
     """Whether both revisions have the same manifests, and their deployment files give the same drafts."""

@@ -33,7 +33,7 @@ _LINK = re.compile(r"(?:calls|publishes|consumes)\[[^]]*+\]")
 
 
 def needs_a_look(edit: ListedEdit) -> bool:
-    return _removes_data(edit) or edit.effect is not None or bool(edit.unchanged_source)
+    return _removes_data(edit) or edit.kind == "replaced" or edit.effect is not None or bool(edit.unchanged_source)
 
 
 def _removes_data(edit: ListedEdit) -> bool:

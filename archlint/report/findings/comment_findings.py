@@ -131,6 +131,7 @@ class Findings:
             lambda other: other.before == edit.before,
             lambda other: finding.component in other.owner.split(),
             lambda other: other.path == finding.path,
+            lambda other: other.kind != "replaced",  # the result of a merge is also listed as added
         )
         # One line may hold several edits.
         for fits in tests:
@@ -172,6 +173,6 @@ class Findings:
 
 def _as_cause(edit: ListedEdit) -> str:
     """Return an edit as a statement, such as "service fraud is new"."""
-    if edit.field or edit.kind == "renamed":
+    if edit.field or edit.kind in ("renamed", "replaced"):
         return sentence_of(edit)
     return f"{name_of(edit)} is {'new' if edit.kind == 'added' else 'removed'}"

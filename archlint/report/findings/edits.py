@@ -15,8 +15,8 @@ if TYPE_CHECKING:
 
 _MOST_ON_SCREEN = 10
 _EFFECTS = get_args(EffectKind)
-_KINDS = ("added", "gone", "renamed", "changed")
-_VERBS = {"added": "added", "gone": "removed", "renamed": "renamed"}
+_KINDS = ("replaced", "added", "gone", "renamed", "changed")
+_VERBS = {"added": "added", "gone": "removed", "renamed": "renamed", "replaced": "replaced"}
 _PLURALS = {
     "publish": "publishes",
     "dependency": "dependencies",
@@ -106,6 +106,8 @@ def sentence_of(edit: ListedEdit) -> str:
         return edit.text + source
     if edit.kind == "renamed":
         return f"{edit.noun} {edit.before} is now {edit.after}"
+    if edit.kind == "replaced":
+        return f"'{edit.after}' replaces {edit.noun} '{edit.before}'"
     facts = (edit.after or edit.before or "{}").removeprefix("{").removesuffix("}")
     return f"{name_of(edit)}, with `{facts}`" if facts else name_of(edit)
 
@@ -116,12 +118,15 @@ def name_of(whole: ListedEdit) -> str:
 
 
 def named_edit_lines(report: Report, since: Since) -> Iterator[str]:
-    """Yield a line for each edit that weakens, eases or deletes something, unless a shown finding says it."""
+    """Yield a line for each edit that weakens, eases, deletes or replaces something, unless a finding says it."""
     shown = (*report.unsuppressed, *report.newly_accepted)
     said = {finding.path for finding in shown if finding.key == finding.path}
     explained = {edit for unjudged in since.no_longer_judged for edit in unjudged.edits}
     edits = [edit for edit in by_importance(since.named_edits) if edit.path not in said and edit not in explained]
-    for edit in edits[:_MOST_ON_SCREEN]:
+    # Replacements are never truncated, because they explain why findings were inherited.
+    replacements = [edit for edit in since.named_edits if edit.kind == "replaced"]
+    edits = [edit for edit in edits if edit.kind != "replaced"]
+    for edit in (*replacements, *edits[:_MOST_ON_SCREEN]):
         yield f"{label_of(edit)}: {edit.file}:{edit.line} {sentence_of(edit)}."
     if len(edits) > _MOST_ON_SCREEN:
         yield f"And more: {summary_line(edits[_MOST_ON_SCREEN:])} (--format markdown lists them)."

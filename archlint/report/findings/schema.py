@@ -295,12 +295,15 @@ _SINCE = _with_optional(_SINCE, files=_list("The deployment files that the chang
 
 _LISTED_EDIT = _closed_object(
     "An edit of resolved values: after defaults, short forms, units and settings",
-    kind={"description": "A move to another manifest is `renamed`", "enum": list(get_args(EditKind))},
+    kind={
+        "description": "A move to another manifest is `renamed`. With `replaced`, component `after` replaces `before`",
+        "enum": list(get_args(EditKind)),
+    },
     system=_text("Its name in the newer revision"),
     path=_text("Route of the field or thing; in the older revision for what is gone"),
     owner=_text("The component, call, topic or flow, as reports name it"),
     other_owners=_list("Those that get the same edit from one line of `defaults`", {"type": "string"}),
-    field=_text("The field below the owner; empty if the whole owner comes, goes or is renamed"),
+    field=_text("The field below the owner; empty if the whole owner is added, removed, renamed or replaced"),
     before=_optional_text("The old value or name; null where there was none"),
     after=_optional_text("The new value or name; null where there is none"),
     file=_text("The file"),

@@ -11,6 +11,7 @@ from archlint.engine.comparing.edits.fields import ChangedField
 from archlint.engine.comparing.edits.owners import owner_of
 from archlint.engine.comparing.loading.rewriting import Spot
 from archlint.engine.comparing.loading.values import element_at
+from archlint.engine.comparing.loading.versions import canonical_technology
 from archlint.engine.comparing.matching.parts import Part, references_in
 from archlint.engine.findings.fingerprint import COMPONENT, Route
 from archlint.manifest.text.tree import value_at
@@ -108,7 +109,7 @@ def _targets_at(spot: Spot) -> list[Part]:
 def _with_other_technology(change: ChangedField) -> Component | None:
     """Return the component that gives a field its effect, if it has another technology now that archlint knows.
 
-    Another version is no other technology.
+    An alias or another version is the same technology.
     """
     if change.old_spot is None or change.new_spot is None:
         return None
@@ -116,8 +117,7 @@ def _with_other_technology(change: ChangedField) -> Component | None:
     new = _component_behind(change.new_spot)
     if old is None or new is None or known_technology(new) is None:
         return None
-    technologies = {str(stated(component.spec, "technology")).partition("@")[0] for component in (old, new)}
-    return new if len(technologies) > 1 else None
+    return new if canonical_technology(old) != canonical_technology(new) else None
 
 
 def _component_behind(spot: Spot) -> Component | None:

@@ -15,7 +15,7 @@ from archlint.engine.comparing.edits.owners import Owner, ends_of, label_of, own
 from archlint.engine.comparing.edits.stated_edits import JudgedEdit, StatedEdits
 from archlint.engine.comparing.loading.rewriting import Spot
 from archlint.engine.comparing.loading.values import Field, as_text, field_at
-from archlint.engine.comparing.matching.parts import TOPICS
+from archlint.engine.comparing.matching.parts import TOPICS, Part
 from archlint.engine.findings.listed_edits import EditKind, ListedEdit
 from archlint.files.discovery import repository_root
 from archlint.manifest.models import EDGE_KEYS
@@ -43,18 +43,24 @@ class EditList:
         self._file = file
 
     def all(self) -> list[ListedEdit]:
-        """Return the edits of each system: what is renamed, then the others in the order of its manifest."""
+        """Return the edits of each system: renames and replacements first, then the others in manifest order."""
         listed: list[ListedEdit] = []
         for pair in self._edits.pairs:
             listed += self._of_system(pair)
-            listed += self._renames(pair)
+            listed += self._of_paired_parts(pair)
+            listed += self._of_moved_work(pair)
             listed += (edit for edit, _ in self.grouped(_with_inner_edits(self._edits.of(pair))))
         return listed
 
     def named(self) -> list[ListedEdit]:
         """Return the stated edits that no pass may leave unnamed."""
         edits = [edit for edit in _with_inner_edits(self._edits.stated) if edit.effect or self._unchanged_source(edit)]
-        return [edit for edit, _ in self.grouped(edits)]
+        named = [edit for edit, _ in self.grouped(edits)]
+        for pair in self._edits.edited_pairs:
+            if self._pairing.has_renames:
+                named += (edit for edit in self._of_paired_parts(pair) if edit.kind == "replaced" and edit.is_stated)
+            named += self._of_moved_work(pair)
+        return named
 
     def grouped(self, edits: Iterable[JudgedEdit]) -> list[tuple[ListedEdit, list[JudgedEdit]]]:
         """Return each edit as it is listed. Those that one line of `defaults` makes are listed as one."""
@@ -119,7 +125,7 @@ class EditList:
         file, line = (pair.new and pair.new.line_of(("system", "name"))) or (version.document.name, 1)
         yield ListedEdit(kind, pair.name, "system", "system", pair.name, "", before, after, file, line)
 
-    def _renames(self, pair: Pair) -> Iterator[ListedEdit]:
+    def _of_paired_parts(self, pair: Pair) -> Iterator[ListedEdit]:
         """Yield an edit for each part that gets another name, manifest or section. A topic follows its broker."""
         pairing = self._pairing
         for new, old in pairing.former.items():
@@ -137,8 +143,24 @@ class EditList:
             owner = owner_of(path)
             file, line = version.line_of(path) or (version.document.name, 1)
             route = format_route(path, version.merged)
-            listed = ListedEdit("renamed", pair.name, route, owner.noun, new.name, "", before, after, file, line)
-            yield replace(listed, has_moved=has_moved, is_stated=not version.is_drafted(path))
+            kind: EditKind = "replaced" if pairing.is_replacement(old, new) else "renamed"
+            listed = ListedEdit(kind, pair.name, route, owner.noun, new.name, "", before, after, file, line)
+            yield replace(listed, has_moved=has_moved and kind == "renamed", is_stated=not version.is_drafted(path))
+
+    def _of_moved_work(self, pair: Pair) -> Iterator[ListedEdit]:
+        """Yield an edit for each component whose work all moves to one it isn't paired with, as in a merge."""
+        moved_work = self._edits.moved_work
+        for old, new, field in moved_work.replacements() if moved_work else ():
+            version = field.version
+            if version is not pair.new:
+                continue
+            located = self._pairing.old_parts.get(old)
+            noun = owner_of(located[1]).noun if located else "component"
+            before = _name_in(pair.name, old)
+            after = _name_in(pair.name, new)
+            file, line = version.line_of(field.path) or (version.document.name, 1)
+            route = format_route(field.path, version.merged)
+            yield ListedEdit("replaced", pair.name, route, noun, after, "", before, after, file, line)
 
     def _unchanged_source(self, edit: JudgedEdit) -> str:
         """Return the file that the origin of a new safeguard names, if the change does not touch it; else ""."""
@@ -152,6 +174,10 @@ class EditList:
         manifest = Path(new.version.document.name)
         paths = [os.path.realpath(folder / names[0]) for folder in (manifest.parent, repository_root(manifest))]
         return "" if any(path in self._revision.changed for path in paths) else without_credentials(names[0])
+
+
+def _name_in(system: str, part: Part) -> str:
+    return part.name if part.system == system else f"{part.system}/{part.name}"
 
 
 def _with_inner_edits(edits: Iterable[JudgedEdit]) -> Iterator[JudgedEdit]:

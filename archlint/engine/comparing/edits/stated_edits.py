@@ -19,7 +19,7 @@ from archlint.records import dataclass
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.matching.pairing import Pairing
-    from archlint.engine.comparing.matching.takeovers import Takeover
+    from archlint.engine.comparing.matching.takeovers import Takeover, Takeovers
 
 _OF_THE_CALLER = frozenset({"in", "share", "per_request", "pool"})
 """These fields of a link depend on the other work of its holder, so they do not move with it."""
@@ -95,9 +95,13 @@ class StatedEdits:
         ]
 
     @cached_property
+    def edited_pairs(self) -> list[Pair]:
+        """Return the systems whose manifest edits this comparison checks."""
+        return [pair for pair in self.pairs if self._is_first and _has_edited_manifest(pair)]
+
+    @cached_property
     def stated(self) -> list[JudgedEdit]:
-        edited = (pair for pair in self.pairs if self._is_first and _has_edited_manifest(pair))
-        return [edit for pair in edited for edit in self.of(pair) if edit.is_stated]
+        return [edit for pair in self.edited_pairs for edit in self.of(pair) if edit.is_stated]
 
     @cached_property
     def deleted_or_eased(self) -> list[JudgedEdit]:
@@ -143,14 +147,19 @@ class StatedEdits:
         return rewrites
 
     @cached_property
+    def moved_work(self) -> Takeovers | None:
+        """Return where the change moves work, or None if it cannot move any."""
+        if not self.pairing.may_move_work:
+            return None
+        from archlint.engine.comparing.matching.takeovers import Takeovers
+
+        return Takeovers(self.pairing)
+
+    @cached_property
     def takeovers(self) -> list[Takeover]:
         """Return the components and links that do the work of other older ones, or may do it."""
         pairing = self.pairing
-        takeovers: list[Takeover] = []
-        if pairing.may_move_work:
-            from archlint.engine.comparing.matching.takeovers import Takeovers
-
-            takeovers += Takeovers(pairing).all()
+        takeovers = list(self.moved_work.all()) if self.moved_work else []
         services = (part for part, (_, path) in pairing.new_parts.items() if path[0] == "services")
         if any(pairing.is_stated(part) and part not in pairing.former for part in services):
             from archlint.engine.comparing.edits.peers import additions_unlike_peers

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator, Mapping
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
+from archlint.analysis.technology import running
 from archlint.engine.reporting.building import system_name_in
 from archlint.manifest.defaults import merge_defaults, supplied_by
 from archlint.manifest.routes import item_name
@@ -16,7 +17,7 @@ if TYPE_CHECKING:
     from archlint.manifest.origins import FigureOrigin
     from archlint.manifest.text.problems import Path
     from archlint.manifest.text.reader import Document
-    from archlint.system.elements import System
+    from archlint.system.elements import Component, System
 
 Data = dict[str, Any]
 Kind = tuple[str, str]
@@ -60,6 +61,13 @@ class Version:
                 kinds[name] = section, technology.partition("@")[0]
         return kinds
 
+    def resolved_kind(self, name: str) -> Kind:
+        """Return a component's kind with technology aliases resolved. A topic has its broker's kind."""
+        name = name.partition("/")[0]
+        section, technology = self.kinds.get(name, ("", ""))
+        component = self.system.components.get(name) if technology and self.system else None
+        return section, canonical_technology(component) if component else technology
+
     def is_drafted(self, path: Path) -> bool:
         """Return whether deployment files give the part at this path, and not a manifest alone."""
         return self.draft is not None and (not self.is_written or path in self.draft.layers.drafted)
@@ -84,6 +92,12 @@ class Version:
         from archlint.manifest.origins import origins_of
 
         return {path: origin for path, origin in origins_of(self.document).items() if not self.is_drafted(path)}
+
+
+def canonical_technology(component: Component) -> str:
+    """Return a key that all aliases and versions of the component's technology share, or "" if it has none."""
+    technology = running(component)
+    return "/".join(technology.lineage) if technology else ""
 
 
 def mappings_in(section: object) -> Iterator[tuple[str, Data]]:

@@ -4,23 +4,28 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
-from functools import cache
-from typing import TYPE_CHECKING
+from functools import cache, cached_property
 
 from archlint.engine.comparing.loading.values import Field, field_at
-from archlint.engine.comparing.matching.parts import NAMESPACES, TOPICS, Part, references_in, target_of
+from archlint.engine.comparing.matching.optional import Callers
+from archlint.engine.comparing.matching.parts import (
+    CALLING_KEYS,
+    NAMESPACES,
+    TOPICS,
+    Located,
+    Part,
+    references_in,
+    target_of,
+)
 from archlint.engine.comparing.matching.renames import pair_by_words
 from archlint.engine.findings.fingerprint import COMPONENT
 from archlint.manifest.text.tree import value_at
 
-if TYPE_CHECKING:
-    from archlint.engine.comparing.loading.versions import Version
-    from archlint.manifest.text.problems import Path
-
-Located = Mapping[Part, tuple["Version", "Path"]]
 _Key = Callable[["_Revision", Part], Hashable]
+_Fact = tuple[Hashable, Hashable]
 _UNPAIRED = "?"
-_CALLING_KEYS = frozenset({"to", "any_of", "from", "on", "entry", "through"})
+_MIN_UNCHANGED_SHARE = 2 / 3
+"""The share of fields that must stay equal for a component that becomes optional to count as renamed."""
 
 
 class _Revision:
@@ -46,13 +51,31 @@ class _Revision:
         version, path = self.parts[part]
         if part.broker:
             return TOPICS
-        return version.kinds.get(part.name, path[0]) if part.namespace != path[0] else path[0]
+        return version.resolved_kind(part.name) if part.namespace != path[0] else path[0]
 
-    def facts(self, part: Part) -> frozenset[Hashable]:
+    def facts(self, part: Part) -> frozenset[_Fact]:
         """Return each field of a part with its value. A topic also has its broker."""
         fields = self._field(part).inner
-        facts = {(key, self._described(key, field)) for key, field in fields.items() if key != TOPICS}
-        return frozenset({*facts, ("broker", self._label(part.broker))} if part.broker else facts)
+        facts = {key: self._described(key, field) for key, field in fields.items() if key != TOPICS}
+        if part.broker:
+            facts["broker"] = self._label(part.broker)
+        elif "technology" in facts:
+            _, technology = self.parts[part][0].resolved_kind(part.name)
+            facts["technology"] = technology or facts["technology"]
+        return frozenset(facts.items())
+
+    @cached_property
+    def incoming(self) -> Callers:
+        return Callers(self.parts)
+
+    def call_facts(self, part: Part) -> frozenset[_Fact]:
+        """Return the fields of the links to a part, by caller, except for the target and `required`."""
+        return frozenset(
+            ((self.names(caller), key), self._described(key, field))
+            for caller, link in self.incoming.links_to(part)
+            for key, field in link.inner.items()
+            if key != "required" and key not in CALLING_KEYS
+        )
 
     def users(self, part: Part) -> frozenset[Hashable]:
         """Return the parts that refer to this one, each with the key of its reference."""
@@ -69,7 +92,7 @@ class _Revision:
         topics = (topic for key, topic in self._users.get(part, ()) if key == TOPICS)
         uses = (use for used in (part, *topics) for use in self._users.get(used, ()))
         paired = {(key, self.names(user)) for key, user in uses if key != TOPICS and user not in self.unpaired}
-        return {("to" if key == "any_of" else key, user) for key, user in paired if key in _CALLING_KEYS} or paired
+        return {("to" if key == "any_of" else key, user) for key, user in paired if key in CALLING_KEYS} or paired
 
     def entry(self, part: Part) -> Hashable:
         """Return the entry of a flow, and None for any other part."""
@@ -110,20 +133,31 @@ class Likeness:
         self._new = _Revision(sides[1], unpaired[1], lambda part: part)
         self._pairs = pairs
 
-    def pair(self) -> None:
-        """Pair by the surest sign that gives a pair, then start again: each pair tells more about its neighbours."""
+    def pair(self) -> set[Part]:
+        """Add the pairs, and return the old parts that are paired with a successor rather than renamed."""
+        paired: dict[Part, Part] = {}
+        # Restart from the strongest evidence each time, because a new pair helps to identify its neighbours.
         while self._old.unpaired and self._new.unpaired and (found := next(filter(None, self._attempts()), None)):
             for old, new in found.items():
                 self._pairs[old] = new
                 del self._old.unpaired[old], self._new.unpaired[new]
+            paired.update(found)
+        return {old for old, new in paired.items() if not self._resemble(old, new)}
+
+    def _resemble(self, old: Part, new: Part) -> bool:
+        """Return whether two paired parts resemble each other in name or fields, rather than only sharing callers."""
+        if old.namespace != COMPONENT or pair_by_words({old.name: None}, {new.name: None}):
+            return True
+        before = self._old.facts(old)
+        after = self._new.facts(new)
+        return before == after or (bool(before & after) and self._are_similar(old, new))
 
     def _attempts(self) -> Iterator[Mapping[Part, Part]]:
         yield self._topics_of_paired_brokers()
         yield self._unique(lambda side, part: None if part.broker else part.name)  # it moves to another manifest
-        yield self._unique(lambda side, part: (side.facts(part), side.users(part)))
+        yield self._lookalikes(lambda side, part: (side.facts(part), side.users(part)))
         yield self._unique(lambda side, part: side.entry(part))
-        with_same_users = self._unique(lambda side, part: side.users(part) or None)
-        yield {old: new for old, new in with_same_users.items() if self._are_similar(old, new)}
+        yield self._lookalikes(lambda side, part: side.users(part) or None)
         yield self._by_words()
         without_users = self._unique(lambda side, part: None if side.users(part) else "unused")
         yield {old: new for old, new in without_users.items() if self._use_the_same(old, new)}
@@ -137,6 +171,42 @@ class Likeness:
         """Return the pairs of one kind whose key no other part has. A key of None pairs nothing."""
         old, new = (_by_key(side, key) for side in (self._old, self._new))
         return {parts[0]: new[name][0] for name, parts in old.items() if len(parts) == len(new.get(name, ())) == 1}
+
+    def _lookalikes(self, key: _Key) -> dict[Part, Part]:
+        """Return the similar pairs with a unique key."""
+        return {
+            old: new
+            for old, new in self._unique(key).items()
+            if self._are_similar(old, new) and self._may_pair(old, new)
+        }
+
+    def _may_pair(self, old: Part, new: Part) -> bool:
+        """Return False if a required part would pair with an optional one that is not clearly the same part."""
+        return not self._becomes_optional(old, new) or self._is_clear_rename(old, new)
+
+    def _becomes_optional(self, old: Part, new: Part) -> bool:
+        """Return whether the callers that required the old part only use the new one optionally."""
+        if self._old.incoming.is_optional(old, self._old.unpaired):
+            return False
+        incoming = self._new.incoming
+        if incoming.is_optional(new, self._new.unpaired):
+            return True
+        required_by = set(map(self._old.names, self._old.incoming.requiring(old)))
+        optional_for = {caller for caller, _ in incoming.links_to(new)} - incoming.requiring(new)
+        return bool(required_by) and required_by <= optional_for
+
+    def _is_clear_rename(self, old: Part, new: Part) -> bool:
+        """Return whether two parts have identical fields, or mostly equal ones when the calls to them are included."""
+        if self._old.kind(old) != self._new.kind(new) or not self._resemble(old, new):
+            return False
+        before = self._old.facts(old)
+        after = self._new.facts(new)
+        if before and before == after:
+            return True
+        before |= self._old.call_facts(old)
+        after |= self._new.call_facts(new)
+        keys = {key for key, _ in before | after}
+        return len(before & after) >= _MIN_UNCHANGED_SHARE * len(keys)
 
     def _are_similar(self, old: Part, new: Part) -> bool:
         """Return whether at least half of the facts of the part that states fewer are equal in both."""
@@ -163,6 +233,7 @@ class Likeness:
             if old.namespace == COMPONENT and (callers := self._old.callers(old))
             for new in added
             if self._old.section(old) == self._new.section(new) and callers <= added[new]
+            if self._may_pair(old, new)
         ]
         # Queues of one worker have the same callers. They mostly keep their names on a new broker.
         namesakes = [(old, new) for old, new in candidates if old.route[-1] == new.route[-1]]

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.loading.versions import targets_of_link
+from archlint.engine.comparing.matching.optional import is_optional
 from archlint.engine.comparing.matching.parts import Part, target_of
 from archlint.engine.findings.fingerprint import COMPONENT, Route
 from archlint.manifest.models import EDGE_KEYS
@@ -34,6 +35,16 @@ class Link:
     def target(self) -> Part:
         """Return the target, or the first of its alternatives."""
         return self.targets[0]
+
+    @property
+    def is_write(self) -> bool:
+        return self.field.data.get("access") in ("write", "read-write")
+
+    def may_succeed(self, old: Link) -> bool:
+        """Return False if this link is optional and the old one was required, unless both have the same ends."""
+        if (self.holder, self.targets) == (old.holder, old.targets):
+            return True
+        return is_optional(old.field) or not is_optional(self.field)
 
     def has_access_of(self, other: Link) -> bool:
         """Return whether both links may do the same: it is not stated that one reads and the other writes."""

@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.matching.items import equal_values
 from archlint.engine.comparing.matching.links import Link, Links
+from archlint.engine.comparing.matching.optional import Callers
 from archlint.engine.comparing.matching.parts import Part, target_of
 from archlint.engine.findings.fingerprint import COMPONENT
 
@@ -32,6 +34,7 @@ class Moves:
         """The newer link that each lost link is now."""
         self.takers: dict[Part, list[Part]] = {}
         """The components that get work of each older component."""
+        self._rejected: dict[tuple[Link, Link], None] = {}
         self._follow_entries()
         # The surest sign first. Each step has only the links that those before it have left.
         self._follow_links(self._has_other_holder)
@@ -41,6 +44,44 @@ class Moves:
         self._follow_links(self._goes_to_provider)
         self._follow_new_stores()
         self._follow_dropped_stores()
+
+    def optional_substitutes(self) -> Iterator[tuple[Link, Link]]:
+        """Yield each required link without a successor, with an optional link that may handle the same data."""
+        moved = set(self.moved_links.values())
+        for old, new in self._rejected:
+            if old in self.moved_links or new in moved:
+                continue
+            are_to_stores = self._is_to_store(old) and self._is_to_store(new)
+            if old.targets == new.targets or are_to_stores or (old.is_write and new.is_write):
+                yield old, new
+
+    def _admit(self, old: Link, candidates: Iterable[Link]) -> list[Link]:
+        """Return the candidates that may succeed a link, and record those rejected for being optional."""
+        admitted = []
+        for new in candidates:
+            if new.may_succeed(old) and not self._holder_becomes_optional(old, new):
+                admitted.append(new)
+            else:
+                self._rejected[old, new] = None
+        return admitted
+
+    def _holder_becomes_optional(self, old: Link, new: Link) -> bool:
+        """Return whether pairing two links would make an added optional component succeed a removed required one."""
+        if not self.is_removed(old.holder):
+            return False
+        return new.holder in self._added_optional and self.old_parts[old.holder] not in self._removed_optional
+
+    @cached_property
+    def _added_optional(self) -> set[Part]:
+        added = set(filter(self.is_added, self._pairing.new_parts))
+        callers = Callers(self._pairing.new_parts)
+        return {part for part in added if callers.is_optional(part, added)}
+
+    @cached_property
+    def _removed_optional(self) -> set[Part]:
+        removed = {old for part, old in self.old_parts.items() if self.is_removed(part)}
+        callers = Callers(self._pairing.old_parts)
+        return {part for part in removed if callers.is_optional(part, removed)}
 
     def _follow_entries(self) -> None:
         """Follow each flow that now enters at another component."""
@@ -55,7 +96,7 @@ class Moves:
         """Pair the lost links with the gained links that may be the same, and note who takes over from whom."""
         gained = self._unexplained()
         candidates = {
-            old: [link for link in gained if link.key == old.key and may_be_same(old, link)]
+            old: self._admit(old, (link for link in gained if link.key == old.key and may_be_same(old, link)))
             for old in self.links.lost
             if old not in self.moved_links
         }
@@ -108,7 +149,7 @@ class Moves:
         """Follow the work of a split service to new targets, while the rest of the service keeps the old ones."""
         for link in self._unexplained():
             for old in self.links.old if self.is_added(link.target) else ():
-                if old.key == link.key and self._has_other_ends(old, link):
+                if old.key == link.key and self._has_other_ends(old, link) and self._admit(old, [link]):
                     self._add_takers(old, link)
 
     def _follow_dropped_stores(self) -> None:
@@ -117,7 +158,7 @@ class Moves:
         for old in filter(self._is_to_store, dropped):
             others = [link for link in self.links.new if link.holder == old.holder and self._is_to_store(link)]
             similar = [link for link in others if _kind_of_target(link) == _kind_of_target(old)]
-            for link in similar or (others if len(others) == 1 else ()):
+            for link in self._admit(old, similar or (others if len(others) == 1 else ())):
                 self._add_takers(old, link)
 
     def _is_to_store(self, link: Link) -> bool:
@@ -164,4 +205,4 @@ def _entry_of(flow: Field) -> Part | None:
 
 def _kind_of_target(link: Link) -> object:
     """Return the section and the technology of the link's target, in the link's own revision."""
-    return link.field.version.kinds.get(str(link.field.data.get("to")))
+    return link.field.version.resolved_kind(str(link.field.data.get("to")))

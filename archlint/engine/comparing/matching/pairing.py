@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from archlint.engine.comparing.loading.sides import Side
     from archlint.engine.comparing.loading.versions import Version
     from archlint.engine.comparing.matching.drafts import DraftPair
-    from archlint.engine.comparing.matching.likeness import Located
+    from archlint.engine.comparing.matching.parts import Located
 
 _SYSTEM_PREFIX = re.compile(r"(?<![A-Za-z0-9_.-])[A-Za-z0-9_.-]+/")
 
@@ -41,6 +41,7 @@ class Pairing:
         self.old_field = cache(lambda part: field_at(*self.old_parts[part]))
         self.new_field = cache(lambda part: field_at(*self.new_parts[part]))
         self._renamed: dict[Part, Part] = {}
+        self._succeeded: set[Part] = set()
         self._pair_parts()
 
     def new_name(self, system: str) -> str:
@@ -100,6 +101,17 @@ class Pairing:
         """Yield each part of an older system that gets another name, with what it becomes."""
         return ((old, new) for old, new in self._renamed.items() if old.system == old_system and old.name != new.name)
 
+    def is_replacement(self, old: Part, new: Part) -> bool:
+        """Return whether two paired parts are different components, rather than one component under two names."""
+        if old.namespace != COMPONENT:
+            return False
+        before = self.old_field(old)
+        after = self.new_field(new)
+        _, old_technology = before.version.resolved_kind(old.name)
+        _, new_technology = after.version.resolved_kind(new.name)
+        providers = {field.inner["provider"].value for field in (before, after) if "provider" in field.inner}
+        return old in self._succeeded or old_technology != new_technology or len(providers) > 1
+
     def _pair_parts(self) -> None:
         drafted = set()
         for old_name in self.old:
@@ -119,7 +131,8 @@ class Pairing:
         if removed and added:
             from archlint.engine.comparing.matching.likeness import Likeness
 
-            Likeness((self.old_parts, self.new_parts), (removed, added), self._renamed, self.new_part).pair()
+            likeness = Likeness((self.old_parts, self.new_parts), (removed, added), self._renamed, self.new_part)
+            self._succeeded = likeness.pair()
 
     def new_part(self, old: Part) -> Part:
         """Return what an older part is in the newer revision. A removed one keeps its name."""

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from archlint.manifest.text.problems import Path
 
 TOPICS = "topics"
+CALLING_KEYS = frozenset({"to", "any_of", "from", "on", "entry", "through"})
 NAMED_SECTIONS = tuple(name for name, section in SECTIONS.items() if section.shape == "named")
 _COMPONENT_KEYS = (
     "admin_access against any_of backed_by consumers controller dead_letter depends_on deploy entry "
@@ -49,6 +50,9 @@ class Part(NamedTuple):
         """Return the broker of a topic, and None for any other part."""
         broker, _, topic = self.name.partition("/")
         return Part(self.system, self.namespace, broker) if topic else None
+
+
+Located = Mapping[Part, tuple["Version", "Path"]]
 
 
 def parts_of(version: Version) -> dict[Part, Path]:

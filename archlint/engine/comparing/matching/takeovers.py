@@ -52,6 +52,20 @@ class Takeovers:
             for old_link in self._models_of(link):
                 is_same = self._moves.moved_links.get(old_link) == link
                 yield Takeover(link.system, link.route, old_link.field, link.field, is_same)
+        # These inherit nothing, but `required: false` must not hide a dropped safeguard from the reviewer.
+        for old_link, link in self._moves.optional_substitutes():
+            yield Takeover(link.system, link.route, old_link.field, link.field, is_successor=False)
+            if old_link.target != link.target and (fields := self._comparable_fields(old_link.target, link.target)):
+                yield Takeover(link.target.system, link.target.route, *fields, is_successor=False)
+
+    def replacements(self) -> Iterator[tuple[Part, Part, Field]]:
+        """Yield each replaced component, its replacement, and the field to report it at."""
+        links = {link.target: link for link in reversed(self._moves.links.new)}
+        for old, new in self._replaced.items():
+            if new in self._pairing.new_parts:
+                yield old, new, self._pairing.new_field(new)
+            elif new in links:  # it is declared in a manifest that the change doesn't touch
+                yield old, new, links[new].field
 
     def successor_of(self, system: str, route: Route) -> Place | None:
         """Return where the subject of a route is now, if its link has moved or its component is replaced."""
@@ -63,7 +77,8 @@ class Takeovers:
     def heirs_of(self, system: str, route: Route) -> list[Place]:
         """Return where else the subject of a route may be: in what has a part of its work, or leads to it now."""
         if old := self._moved_link_at(system, route):
-            return [_place_in(hop, old, route) for hop in self._moves.links.gained if self._leads_to(hop, old)]
+            hops = (hop for hop in self._moves.links.gained if self._leads_to(hop, old))
+            return [_place_in(hop, old, route) for hop in hops if hop.may_succeed(old)]
         part = part_at(system, route)
         return [_place_in(taker, part, route) for taker in self._moves.takers.get(part, ())] if part else []
 
@@ -88,19 +103,25 @@ class Takeovers:
         parts = (part for old, takers in self._moves.takers.items() for part in (old, *takers))
         return {word for part in parts for word in part.name.split("/")}
 
-    def _of_component(self, old: Part, taker: Part) -> Takeover | None:
-        """Return the takeover between two components of one section that manifests state, or else None."""
+    def _comparable_fields(self, old: Part, taker: Part) -> tuple[Field, Field] | None:
+        """Return the fields of two components if manifests declare both in the same section."""
         if old not in self._moves.old_parts or taker not in self._pairing.new_parts:
             return None
         before = self._pairing.old_field(self._moves.old_parts[old])
         after = self._pairing.new_field(taker)
         if before.path[0] != after.path[0] or any(field.version.is_drafted(field.path) for field in (before, after)):
             return None
+        return before, after
+
+    def _of_component(self, old: Part, taker: Part) -> Takeover | None:
+        fields = self._comparable_fields(old, taker)
+        if fields is None:
+            return None
         # What only gains a link of a component that stays, is what it was.
         if not self._moves.is_added(taker) and old not in self._replaced and not self._is_used_first(taker):
             return None
         is_successor = old in self._replaced and self._moves.is_removed(old) and self._moves.is_added(taker)
-        return Takeover(taker.system, taker.route, before, after, is_successor)
+        return Takeover(taker.system, taker.route, *fields, is_successor)
 
     def _models_of(self, link: Link) -> list[Link]:
         """Return the older links whose work this link does, or may do."""
