@@ -532,7 +532,7 @@ def test_the_json_has_each_edit_with_its_values_and_its_line(gate):
     change(
         ("replicas: 4", "replicas: 6"), ("    connections: 200\n", ""), ("peak: 100/s", "peak: 100/s, tier: critical")
     )
-    gate()
+    gate(questions=True)
     schema = Path(__file__).parents[4] / "schemas" / "report.schema.json"
     jsonschema.validate(gate.report, json.loads(schema.read_text("utf-8")))
     keys = ("kind", "path", "before", "after", "line", "effect")

@@ -1,0 +1,194 @@
+"""An existing finding covers only the flows and writes that it already harmed."""
+
+import re
+from pathlib import Path
+
+import pytest
+
+from tests.counting import counted_calls
+from tests.engine.comparing import test_gate
+from tests.engine.comparing.spread import cases
+from tests.engine.comparing.spread.cases import BLOCKED, HARMLESS, LISTED, manifest
+from tests.engine.comparing.test_gate import codes, commit, edit, write
+
+gate, repository = test_gate.gate, test_gate.repository
+
+FILE = "archlint.yaml"
+GATE = ("check", "--new-since", "HEAD", "--fail-on", "warning", "--allow-new-ignores")
+ONE_OF_EACH_RISK = list(BLOCKED)[:4]
+
+
+def apply(case):
+    commit({FILE: manifest(case.existing)})
+    write({FILE: manifest(case.existing, case.change)})
+
+
+def findings_in(report, key, code):
+    return [
+        found for found in report["findings"] if found["code"] == code and found["fingerprint"] in report["since"][key]
+    ]
+
+
+def assert_names_the_harm_and_its_edit(finding, case):
+    assert not case.affected or f"'{case.affected}'" in finding["message"]
+    lines = Path(FILE).read_text("utf-8").splitlines()
+    edited = {lines[edit["line"] - 1].strip().partition(":")[0] for edit in finding["edits"]}
+    assert edited
+    assert edited <= {route.partition(".")[2] for route in case.change}
+
+
+@pytest.mark.parametrize("name", BLOCKED)
+def test_new_harm_blocks(gate, name):
+    case = BLOCKED[name]
+    apply(case)
+    assert case.code in codes(gate())
+    assert_names_the_harm_and_its_edit(findings_in(gate.report, "worse", case.code)[0], case)
+
+
+@pytest.mark.parametrize("name", LISTED)
+def test_other_findings_are_listed(gate, name):
+    case = LISTED[name]
+    apply(case)
+    assert gate() == []
+    (finding,) = findings_in(gate.report, "revealed", case.code)
+    assert_names_the_harm_and_its_edit(finding, case)
+
+
+@pytest.mark.parametrize("name", HARMLESS)
+def test_a_harmless_change_passes(gate, name):
+    case = HARMLESS[name]
+    apply(case)
+    assert gate() == []
+    assert any(found["code"] == case.code and found["severity"] != "info" for found in gate.report["findings"])
+    assert findings_in(gate.report, "revealed", case.code) == []
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("name", ONE_OF_EACH_RISK)
+def test_a_baseline_does_not_cover_new_harm_and_the_printed_ignore_does(gate, archlint, name):
+    case = BLOCKED[name]
+    write({FILE: manifest(case.existing)})
+    assert archlint("baseline", "write", "--reason", "known").code == 0
+    commit({"archlint.toml": 'baseline = ".archlint-baseline.json"\n'})
+    write({FILE: manifest(case.existing, cases.NEW_FLOW)})
+    assert gate() == []
+
+    write({FILE: manifest(case.existing, case.change)})
+    (finding,) = gate("--allow-new-ignores")
+    assert finding["code"] == case.code
+    line, comment = re.search(r"archlint.yaml:(\d+): `(# archlint: .*?) REASON`", finding["remedy"]).groups()
+    lines = Path(FILE).read_text("utf-8").splitlines(keepends=True)
+    lines.insert(int(line) - 1, f"  {comment} planned for March\n")
+    write({FILE: "".join(lines)})
+    assert gate("--allow-new-ignores") == []
+
+
+WAIVER = "waivers: [{check: LAW120, path: services.rota, owner: ops, until: 2027-03-01, reason: only staff use it%s}]\n"
+IGNORE = "  # archlint: ignore[LAW120] only staff use it\n"
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("acceptance", [IGNORE, f"\n{WAIVER % ''}", f"\n{WAIVER % ', at: 0.03'}"])
+def test_an_accepted_risk_that_grows_passes_and_is_reported(gate, archlint, acceptance):
+    case = BLOCKED["single replica"]
+    commit({FILE: manifest(case.existing).rstrip() + acceptance})
+    write({FILE: manifest(case.existing, case.change).rstrip() + acceptance})
+    assert gate() == []
+    (finding,) = findings_in(gate.report, "accepted_worse", "LAW120")
+    assert_names_the_harm_and_its_edit(finding, case)
+    for output in ("text", "concise", "markdown"):
+        shown = archlint(*GATE, "--format", output).out
+        assert "'book'" in shown
+        assert "web.calls.rota" in shown
+
+
+def test_an_older_ignore_does_not_cover_a_removed_fallback(gate):
+    with_fallback = cases.web_calls("rota", "access: read, fallback: degrade")
+    commit({FILE: manifest(cases.ONE_REPLICA, with_fallback).rstrip() + IGNORE})
+    edit(FILE, "fallback: degrade", "fallback: none")
+    assert codes(gate()) == ["CHG007"]
+
+
+def test_only_the_edit_that_spreads_the_harm_is_named(gate):
+    existing = cases.ONE_REPLICA | {"services.other": "replicas: 2"}
+    apply(cases.Case("LAW120", existing, cases.NEEDS_ROTA | {"services.other": "replicas: 5"}))
+    (finding,) = gate()
+    assert [edit["name"] for edit in finding["edits"]] == ["web.calls.rota"]
+
+
+def test_lowering_the_slo_does_not_hide_new_harm(gate):
+    apply(cases.Case("LAW120", cases.ONE_REPLICA, cases.NEEDS_ROTA | cases.book("slo: 99%")))
+    assert codes(gate()) == ["CHG091"]
+
+
+LIVE = """\
+archlint: 1
+from: auto
+system: {name: clinic}
+flows:
+  book: {entry: web, slo: 99.9%}
+  plan: {entry: rota, slo: 99.9%}
+"""
+WORKLOAD = """\
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{name: {name}}}
+spec:
+  replicas: {replicas}
+  selector: {{matchLabels: {{app: {name}}}}}
+  template:
+    metadata: {{labels: {{app: {name}}}}}
+    spec:
+      containers:
+        - name: main
+          image: clinic/{name}:1
+          env:
+            - {{name: LOG_LEVEL, value: info}}
+---
+apiVersion: v1
+kind: Service
+metadata: {{name: {name}}}
+spec: {{type: LoadBalancer, selector: {{app: {name}}}, ports: [{{port: 80}}]}}
+"""
+
+
+@pytest.mark.tier("ci")
+@pytest.mark.parametrize("is_cached", [False, True])
+def test_a_live_manifest_blocks_a_call_that_a_deployment_file_adds(gate, monkeypatch, tmp_path, is_cached):
+    if is_cached:
+        monkeypatch.delenv("ARCHLINT_NO_CACHE")
+        monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+    files = {f"{name}.yaml": WORKLOAD.format(name=name, replicas=count) for name, count in (("web", 3), ("rota", 1))}
+    commit({FILE: LIVE} | files)
+    edit("web.yaml", "replicas: 3", "replicas: 4")
+    assert gate(questions=True) == []
+
+    commit({})
+    edit("web.yaml", "info}\n", "info}\n            - {name: ROTA_URL, value: 'http://rota'}\n")
+    (finding,) = gate(questions=True)
+    assert (finding["code"], finding["file"]) == ("LAW120", "rota.yaml")
+    assert "'book'" in finding["message"]
+    assert [(edit["file"], edit["line"]) for edit in finding["edits"]] == [("web.yaml", 15)]
+
+
+def large_system(size):
+    """Return a system in which `size` flows share a tree of `size` services with one replica each."""
+    parts = dict(cases.ONE_REPLICA)
+    for number in range(size):
+        children = (f"s{child}" for child in (2 * number + 1, 2 * number + 2) if child < size)
+        parts |= cases.service(f"s{number}", *children, fields="replicas: 1")
+        parts[f"flows.f{number}"] = "entry: s0, slo: 99.9%"
+    return parts
+
+
+@pytest.mark.tier("ci")
+def test_work_grows_linearly_and_flows_that_are_analysed_together_are_still_named(gate):
+    work = []
+    for size in (250, 500):
+        apply(cases.Case("LAW120", large_system(size), cases.service(f"s{size - 1}", "rota", fields="replicas: 1")))
+        with counted_calls() as counted:
+            (finding,) = gate("--select", "LAW120")
+        assert finding["component"] == "rota"
+        assert f"'f3' and {size - 4} more" in finding["message"]
+        work.append(counted.calls)
+    assert work[1] < 2.3 * work[0]
