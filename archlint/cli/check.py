@@ -242,6 +242,7 @@ def command(
         configurations=settings.configurations,
         exclude=settings.exclude(),
         force_exclude=force_exclude,
+        overrides_exclude=bool(settings.given("exclude") or settings.given("isolated")),
         technologies=settings.technologies(),
         prices=settings.prices(),
         other_paths=settings.other_paths,
@@ -293,7 +294,7 @@ def command(
         _suggest_from_option(report, request)
     elif request.stand_in is not None and os.path.isfile(manifest := os.path.normpath(request.stand_in.name)):
         show_notes(
-            [f"{manifest} is not read with --from; `archlint check` reads it, and these files too if it has `from`"]
+            [f"{manifest} is not read with --from; `archlint check` reads it, and these files too with `from: auto`"]
         )
     code = exit_codes.exit_code(report, settings.fail_on)
     if code and settings.revision is not None and settings.revision.newer.is_hook:

@@ -53,7 +53,7 @@ def command(
     target = os.path.normpath(os.path.join(folder, MANIFEST))
     if os.path.lexists(target):
         how = f"`archlint import SOURCE PATH --into {shell_words(target)}` adds to it"
-        how = "to make it live, add `from: auto` and run `archlint check --fix`" if live else how
+        how = "to make it live, set `from: auto` and run `archlint check --fix`" if live else how
         raise UsageError(f"{target} exists; {how}")
     if empty and (sources or live):
         raise UsageError(f"--empty drafts from nothing; leave {'--live' if live else '--from'} out")

@@ -18,8 +18,9 @@ from archlint.files.tree import DISK, Tree
 from archlint.importers.drafting.data import Finished
 from archlint.importers.importing import Asked, Imported, import_sources, importer_of
 from archlint.importers.selection.record import Choice
-from archlint.manifest.layers import DEPLOYED, ELSEWHERE, FROM
+from archlint.manifest.layers import DEPLOYED, ELSEWHERE
 from archlint.manifest.loading import Loaded, load, load_document
+from archlint.manifest.manifest import reads_files
 from archlint.manifest.matching import components_of
 from archlint.records import dataclass, replace
 
@@ -126,9 +127,7 @@ def _stale_copies(manifest: Loaded, imported: Imported, names: Mapping[str, str]
 def _draft_for(manifest: Loaded, imported: Imported) -> Finished:
     """Return the draft to compare with; for a live manifest, it has the manifest's names."""
     return (
-        fit_draft_to_manifest(manifest.document, imported)
-        if FROM in (manifest.document.data or {})
-        else imported.finished
+        fit_draft_to_manifest(manifest.document, imported) if reads_files(manifest.document.data) else imported.finished
     )
 
 

@@ -22,8 +22,9 @@ from archlint.engine.session import run
 from archlint.engine.texts import read_sources
 from archlint.files.discovery import Source, read_source
 from archlint.files.errors import UsageError
-from archlint.manifest.layers import DEPLOYED, ELSEWHERE, FROM
+from archlint.manifest.layers import DEPLOYED, ELSEWHERE
 from archlint.manifest.loading import load
+from archlint.manifest.manifest import reads_files
 from archlint.manifest.names import normal
 from archlint.manifest.references import Kind, references
 from archlint.manifest.routes import ELEMENT_NAME
@@ -154,7 +155,7 @@ class Project:
 
     def _drafted_symbols(self, manifest: Document) -> Iterator[tuple[Symbol, TreePath]]:
         """Yield the components and topics of a live manifest's files, under the names that the manifest gives them."""
-        if FROM not in (manifest.data or {}):
+        if not reads_files(manifest.data):
             return
         renamed: dict[str, tuple[str, object]] = {}
         for symbol, path in definitions(manifest):

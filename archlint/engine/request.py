@@ -91,6 +91,8 @@ class Request:
     configurations: Configurations | None = None
     exclude: tuple[Rules, ...] = ()
     force_exclude: bool = False
+    overrides_exclude: bool = False
+    """Whether the command line keeps the configuration's `exclude` from applying."""
     technologies: tuple[Path, ...] = ()
     prices: tuple[Path, ...] = ()
     other_paths: tuple[str, ...] = ()

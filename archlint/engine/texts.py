@@ -27,6 +27,7 @@ from archlint.files.discovery import (
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.live_manifests import is_live
 from archlint.manifest.loading import Loaded, load_document, refused
+from archlint.manifest.manifest import reads_files
 from archlint.manifest.text.reader import Document, read
 from archlint.records import replace
 
@@ -41,7 +42,7 @@ def read_sources(request: Request, note: Note = ignore_note) -> list[Source]:
     """Return the name and content of each manifest of the request: from files, standard input or an editor."""
     sources = _requested_sources(request, note)
     if request.environment and sources and not any(map(is_live, sources)):
-        raise UsageError("--env goes with --from or a live manifest; no manifest of this run has `from`")
+        raise UsageError("--env goes with --from or a live manifest; no manifest of this run reads deployment files")
     return sources
 
 
@@ -112,12 +113,12 @@ def load_sources(sources: Iterable[Source], request: Request, drafts: Drafts) ->
 
 
 def join_with_files(manifest: Loaded, request: Request) -> tuple[Loaded, Joined | None]:
-    """Return a valid manifest joined with its deployment files, and the draft; the draft is None without `from`.
+    """Return a valid manifest joined with its deployment files, and the draft; a plain manifest has no draft.
 
     Raises UsageError if the files give no whole system.
     """
     drafts, document = Drafts(), manifest.document
-    if "from" not in (document.data or {}):
+    if not reads_files(document.data):
         return manifest, None
     joined = _load_source(Source(document.name, document.text.encode()), request, drafts)
     if joined.manifest is None:
@@ -132,7 +133,7 @@ def read_document(source: Source) -> Document:
     """Parse a manifest. The export of a live one stays a draft: what its files could not say is still not known."""
     document = replace(read(source.content, source.name), is_other=source.is_other)
     configured = document.extensions.get((DRAFTED,))
-    if not isinstance(configured, list) or "from" in (document.data or {}):
+    if not isinstance(configured, list) or reads_files(document.data):
         return document
     from archlint.manifest.layers import Layers
 
@@ -150,7 +151,7 @@ def _load_source(source: Source, request: Request, drafts: Drafts, overrides: Ov
     if source.is_other and overrides is None:
         return load_copy(source)
     document = read_document(source)
-    if document.data is None or "from" not in document.data:
+    if not reads_files(document.data):
         return load_document(document, overrides)
     # A live manifest must be valid alone before any file is read for it.
     if source is not request.stand_in and (alone := load_document(document)).manifest is None:

@@ -9,6 +9,7 @@ from archlint.manifest.corrections.corrector import Corrector
 from archlint.manifest.corrections.lines import with_fix_of_split, with_fixes
 from archlint.manifest.corrections.slots import MANIFEST
 from archlint.manifest.corrections.tree import CorrectedTree
+from archlint.manifest.manifest import reads_files
 from archlint.manifest.names import meant_topic, only_topic
 from archlint.manifest.text.problems import Correction, Path, Problem
 from archlint.manifest.text.reader import Document
@@ -88,7 +89,7 @@ def _prefix_topics_with_broker(tree: CorrectedTree, targets: list[Path]) -> None
             meant = meant_topic(topic, brokers, str(nearest_broker))
             tree.put(path, meant)
             # The files of a live manifest may have more brokers.
-            is_only_reading = "from" not in tree.data and meant == only_topic(name, brokers)
+            is_only_reading = not reads_files(tree.data) and meant == only_topic(name, brokers)
             if meant != name and not is_only_reading:
                 tree.doubts.add(path)
             if path[-1] == "dead_letter":  # the user may keep that name, and must then add the topic

@@ -6,6 +6,7 @@ import re
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
+from archlint.manifest.manifest import reads_files
 from archlint.manifest.text.problems import Path, Place, Problem, Related
 from archlint.manifest.text.reader import Document, read
 from archlint.manifest.text.short_forms import spelled_out
@@ -120,7 +121,7 @@ def _reader_problems(document: Document) -> list[Problem]:
 def as_corrected(document: Document) -> tuple[Loaded, CorrectedTree] | None:
     """Return an invalid manifest as it would be after its corrections; None if they do not make it valid."""
     document = _with_more_quotes(document)[-1]
-    if document.data is None or "from" in document.data or _is_unreadable(document):
+    if document.data is None or reads_files(document.data) or _is_unreadable(document):
         return None
     from archlint.manifest.diagnosis import diagnose
 

@@ -75,6 +75,16 @@ class Manifest:
     waivers: list[WaiverSpec] = field(default_factory=list)
 
 
+def reads_files(data: dict[str, Any] | None) -> bool:
+    """Return whether a parsed manifest is live: it has a `from` other than `none`."""
+    return data is not None and "from" in data and not is_detached(data)
+
+
+def is_detached(data: dict[str, Any] | None) -> bool:
+    """Return whether a parsed manifest has `from: none`, so it is deliberately not tied to deployment files."""
+    return data is not None and data.get("from") == "none"
+
+
 def manifest_of(sections: dict[str, Any]) -> Manifest:
     """Return the manifest of these validated sections, without `from`."""
     # `from` says which files are read, and nothing about the system.

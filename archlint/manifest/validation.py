@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from archlint.manifest.defaults import merge_defaults
 from archlint.manifest.fast_path import specs
 from archlint.manifest.fast_path.specs import Deviation
-from archlint.manifest.manifest import Manifest, manifest_of
+from archlint.manifest.manifest import Manifest, is_detached, manifest_of, reads_files
 from archlint.manifest.models import SECTIONS, Section
 from archlint.manifest.routes import ELEMENT_NAME
 from archlint.manifest.text.problems import Problem
@@ -33,14 +33,18 @@ def validate(document: Document, known: Known | None = None) -> tuple[Manifest |
 
 
 def _misplaced_live_fields(data: dict[str, Any]) -> Iterator[Problem]:
-    """Yield a problem for each `deployed` or `misread` under `defaults`, or in a manifest without `from`."""
+    """Yield a problem for each `deployed` or `misread` under `defaults`, or in a plain manifest."""
     # These fields describe one component in the deployment files.
-    for section in ("defaults",) if "from" in data else ("defaults", *COMPONENTS):
+    for section in ("defaults",) if reads_files(data) else ("defaults", *COMPONENTS):
         for name, fields in data[section].items() if isinstance(data.get(section), dict) else ():
             if isinstance(fields, dict) and ("deployed" in fields or "misread" in fields):
                 key = "deployed" if "deployed" in fields else "misread"
-                need = "has no default; state it for each component" if section == "defaults" else "needs `from`"
-                hint = None if section == "defaults" else "Add `from: auto` at the top of the manifest."
+                if section == "defaults":
+                    need, hint = "has no default; state it for each component", None
+                elif is_detached(data):
+                    need, hint = "can't be used with `from: none`", "Remove it, or set `from: auto`."
+                else:
+                    need, hint = "needs `from`", "Add `from: auto` at the top of the manifest."
                 yield Problem("MAN002", f"`{key}` {need}", (section, name, key), "key", hint=hint)
 
 

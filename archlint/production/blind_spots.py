@@ -22,14 +22,22 @@ class LostPart:
 
 
 @dataclass(frozen=True, slots=True)
+class OriginsLine:
+    """A complete `origins` field as one line of YAML, and the labels of the elements to set it on."""
+
+    text: str
+    owners: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
 class LessStated:
     """A manifest that states less than before.
 
     `hidden` are the findings that its older facts give, worst first. If the same change adds these risks, `edit` is the
-    deleted or eased value that hides them, in words. `is_of_figure` means that a new value could be measured.
+    deleted or eased value that hides them, in words. `origins` would declare the new values as measured.
     """
 
     at: Origin
     hidden: tuple[str, ...]
     edit: str = ""
-    is_of_figure: bool = False
+    origins: tuple[OriginsLine, ...] = ()

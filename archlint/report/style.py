@@ -26,7 +26,10 @@ _LINE_COMMAND = re.compile(r"(?<![^\r\n])([^\S\r\n]*+):(?=:)")
 _RARE = r"\x7f-\x9f\u2028\u2029\u202a-\u202e\u2066-\u2069"
 UNSAFE = re.compile(rf"[\x00-\x1f{_RARE}]|{COMMAND}")
 _UNSAFE_IN_JSON = re.compile(rf"[{_RARE}]|{COMMAND}")
-_WORD_OR_CODE = re.compile(r"(?>(?:`[^`]{0,200}+`|[^ ])+)")
+_COLLECTION_SETTING = re.compile(r"`[\w-]+(?: = \[|: \{)")
+_ITEM = re.compile(r"""(?=\S)(?:"(?:[^"\\]|\\.)*"|\\.|\S|(?<!,) )+""")
+"""Matches up to the next space that follows a comma outside quotes."""
+_WORD_OR_CODE = re.compile(r"(?>(?:`[^`]*+`|[^ ])+)")
 
 _REPLACEMENTS = str.maketrans(
     {
@@ -80,7 +83,13 @@ def wrapped(text: str, width: int, first: str = "", indent: str = "") -> list[st
 def _unbroken_parts(text: str, room: int) -> Iterator[str]:
     """Yield the words of a text. Text in backticks stays one part if it fits in `room`."""
     for part in _WORD_OR_CODE.findall(" ".join(text.split())):
-        yield from [part] if len(part) <= room else part.split()
+        if len(part) <= room:
+            yield part
+        elif _COLLECTION_SETTING.match(part):
+            # A line break anywhere but between items would make the pasted TOML or YAML invalid.
+            yield from _ITEM.findall(part)
+        else:
+            yield from part.split()
 
 
 def escape_html(text: str) -> str:

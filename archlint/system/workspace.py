@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from archlint.manifest.loading import Loaded, as_corrected
+from archlint.manifest.manifest import reads_files
 from archlint.manifest.text.problems import Problem, Related
 from archlint.records import dataclass, field, replace
 from archlint.system.build import build_system
@@ -56,7 +57,7 @@ def link(files: Sequence[Loaded], technologies: Catalogue | None = None) -> Work
             workspace.systems[name] = system
             continue
         directory.unread[name] = (
-            None if "from" in (document.data or {}) else frozenset(_possible_component_names(document.data))
+            None if reads_files(document.data) else frozenset(_possible_component_names(document.data))
         )
         if system is not None:
             clashing_systems.append(system)

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from archlint.plugin import ERROR, WARNING, Iterator, check, either
+from archlint.fix import Alternative, Fix
+from archlint.plugin import ERROR, WARNING, Iterator, check
 from archlint.production.blind_spots import LessStated, LostPart
 from archlint.production.findings import FileFinding
 
@@ -86,8 +87,8 @@ def manifest_hides_a_finding(manifest: LessStated) -> Iterator[FileFinding]:
 
     How to fix: state the fact again, with its value of today. Then fix the finding, or accept it with a reason.
 
-    When it is wrong: the old value was not true. Give the new figure a `measured` origin, or accept the finding in
-    this change.
+    When it is wrong: the old value was not true. Give the new value a `measured` origin that differs from its old
+    one, such as the dated line in the Fix. Or accept the finding in this change.
 
     Sources: archlint's own
 
@@ -132,11 +133,18 @@ def manifest_hides_a_finding(manifest: LessStated) -> Iterator[FileFinding]:
 def _self_excuse_finding(manifest: LessStated) -> FileFinding:
     count = len(manifest.hidden)
     risks = "a risk that this change adds" if count == 1 else f"{count} risks that this change adds, first"
-    repair = "Keep the old value, and fix that risk"
-    measurement = "If you have measured the new figure, state that under `origins`"
     return FileFinding(
         at=manifest.at,
         summary="the change adds a risk, and hides it",
         message=f"{manifest.edit}. That hides {risks}: {manifest.hidden[0]}",
-        remedy=either(repair, measurement) if manifest.is_of_figure else f"{repair}.",
+        remedy=_keep_or_measure(manifest),
     )
+
+
+def _keep_or_measure(manifest: LessStated) -> Fix | str:
+    if not manifest.origins:
+        return "Keep the old value, and fix that risk."
+    lines = " and ".join(f"`{line.text}` on {' and '.join(line.owners)}" for line in manifest.origins)
+    # Both alternatives share one sentence, because the text report drops a long second one.
+    keep = Alternative("Keep the old value and fix that risk")
+    return Fix((keep, Alternative(f"if you measured the new value, set {lines}.")))

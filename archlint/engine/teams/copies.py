@@ -14,8 +14,8 @@ from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
 from archlint.files.shell import shell_words
 from archlint.knowledge.catalogue import Catalogue
-from archlint.manifest.layers import FROM
 from archlint.manifest.loading import Loaded
+from archlint.manifest.manifest import reads_files
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import Document
 from archlint.phrases import listed
@@ -31,7 +31,7 @@ def plain_copy(manifest: Described, request: Request, of_plugins: Container[str]
     """Return the manifest as a plain one. A live one is exported: `request` reads its deployment files."""
     if unread := why_invalid(manifest):
         return unread
-    if FROM not in (manifest.loaded.document.data or {}):
+    if not reads_files(manifest.loaded.document.data):
         return Source(manifest.file, manifest.source.content, is_other=True)
     from archlint.engine.linting import load_catalogue
     from archlint.engine.teams.exporting import export_text

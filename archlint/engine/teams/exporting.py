@@ -22,6 +22,7 @@ from archlint.engine.findings.sites import Site
 from archlint.engine.teams.accepted_risks import as_stated
 from archlint.engine.teams.exported_settings import settings_that_are_read
 from archlint.knowledge.catalogue import Catalogue
+from archlint.manifest.layers import FROM
 from archlint.manifest.origins import COMMON, ORIGINS, holders, origins_of, place_of_origin
 from archlint.manifest.text.credentials import HIDDEN, holds_credentials, names_a_secret, without_credentials
 from archlint.manifest.text.problems import Path
@@ -58,6 +59,7 @@ def export_text(
     `of_plugins` are the keys of the settings that plug-ins read.
     """
     data = _public(_with_settings_that_are_read(_with_origins(document), catalogue, of_plugins), ())
+    data.pop(FROM, None)  # `from: none` only concerns the team's own gate
     data["system"] = {"name": data["system"]["name"], **data["system"]}  # readers find it without parsing
     data["waivers"] = list(_waivers_for(data.get("waivers", ()), site))
     data[ACCEPTED] = [_public(as_stated(risk), (ACCEPTED, 0)) for risk in sorted(accepted, key=attrgetter("identity"))]

@@ -1476,7 +1476,7 @@ MODELS: dict[str, tuple[Any, Any, Any]] = {
 
 TYPES: dict[str, tuple[Any, ...]] = {
     'LanguageVersion': ('word', (1,), ((1.0, 1),)),
-    'From': ('by kind', (('@mapping', ('model', 'FromSpec')), ('@word', ('word', ('auto', 'compose', 'score', 'backstage', 'kubernetes', 'helm', 'kustomize', 'istio', 'envoy', 'terraform', 'cloudformation', 'serverless', 'kamal', 'cloud-foundry', 'fly', 'procfile', 'structurizr', 'calm', 'threagile', 'asyncapi', 'openapi', 'openslo', 'sloth', 'pyrra', 'jaeger', 'service-graph'), ()))), False),
+    'From': ('by kind', (('@mapping', ('model', 'FromSpec')), ('@word', ('word', ('auto', 'compose', 'score', 'backstage', 'kubernetes', 'helm', 'kustomize', 'istio', 'envoy', 'terraform', 'cloudformation', 'serverless', 'kamal', 'cloud-foundry', 'fly', 'procfile', 'structurizr', 'calm', 'threagile', 'asyncapi', 'openapi', 'openslo', 'sloth', 'pyrra', 'jaeger', 'service-graph', 'none'), ()))), False),
     'AsOf': ('date',),
 }
 

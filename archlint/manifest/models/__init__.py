@@ -28,7 +28,9 @@ class Section(NamedTuple):
 SECTIONS: Mapping[str, Section] = MappingProxyType(
     {
         "archlint": Section("system", "LanguageVersion", "one", "Version of the manifest's language.", True),
-        "from": Section("live", "From", "one", "The deployment files that the manifest adds to."),
+        "from": Section(
+            "live", "From", "one", "The deployment files that the manifest adds to; `none` to check only the manifest."
+        ),
         "as_of": Section("system", "AsOf", "one", "Date on which the figures were true."),
         "system": Section("system", "SystemSpec", "one", "What the manifest describes.", True),
         "teams": Section("teams", "TeamSpec", "named", "Teams that own components."),

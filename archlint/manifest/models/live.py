@@ -48,6 +48,6 @@ class FromSpec(Spec):
 SourceName = Literal[
     "auto", "compose", "score", "backstage", "kubernetes", "helm", "kustomize", "istio", "envoy", "terraform",
     "cloudformation", "serverless", "kamal", "cloud-foundry", "fly", "procfile", "structurizr", "calm", "threagile",
-    "asyncapi", "openapi", "openslo", "sloth", "pyrra", "jaeger", "service-graph",
+    "asyncapi", "openapi", "openslo", "sloth", "pyrra", "jaeger", "service-graph", "none",
 ]  # fmt: skip
 From = Annotated[SourceName | FromSpec, ByKind()]

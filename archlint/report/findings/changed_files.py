@@ -13,7 +13,9 @@ _FILES_NAMED = 5
 
 def not_judged_line(verdict: FileVerdict, files: str = "") -> str:
     """Return why a file was not judged, with advice. `files` replaces the name of the file."""
-    return f"Not judged: {files or verdict.file} ({verdict.reason}; {verdict.advice})."
+    # A backtick in a file name would pair up with one in the advice, and garble the line to paste.
+    names = (files or verdict.file).replace("`", r"\x60")
+    return f"Not judged: {names} ({verdict.reason}; {verdict.advice})."
 
 
 def not_judged_lines(report: Report, most: int | None = None, most_files: int = _FILES_NAMED) -> Iterator[str]:

@@ -42,6 +42,7 @@ _EASED_SUMMARIES = {
     "harm": ("risk", "declared harmless"),
     "technology": ("technology", "made unknown"),
     "origin": ("figure", "doubted"),
+    "coverage": ("manifest", "detached"),
 }
 
 
@@ -101,6 +102,8 @@ def label_of(edit: ListedEdit) -> str:
 
 def sentence_of(edit: ListedEdit) -> str:
     """Return an edit in words, without its label and its place."""
+    if edit.effect_name == "coverage":
+        return f"{edit.text}, so its deployment files are not checked"
     if edit.field:
         source = f", but its origin {edit.unchanged_source} did not change" if edit.unchanged_source else ""
         return edit.text + source

@@ -89,7 +89,7 @@ def is_shown(row):
 
 def test_from_takes_the_sources_of_the_command_line():
     assert set(shapes.fields(FromSpec)) == {*SOURCES, "auto", "env", "values", "var_files", "charts"}
-    assert set(SourceName.__args__) == {*SOURCES, "auto"}
+    assert set(SourceName.__args__) == {*SOURCES, "auto", "none"}
 
 
 def test_a_law_holds_over_both_sides_and_stands_in_the_file(check):

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.accounting.unread_files import unread_files
 from archlint.engine.comparing.loading.older_errors import repaired_manifests
+from archlint.engine.comparing.loading.sides import system_of
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.engine.findings.scope import includes_folder
 from archlint.engine.request import Request
@@ -35,12 +36,31 @@ def add_uncompared(report: Report, revision: Revision, request: Request) -> Repo
 def add_unread_files(report: Report, compared: Compared, manifests: Sequence[Source], request: Request) -> Report:
     """Return the report with "not judged" for each changed file of production that has no verdict yet."""
     assert report.since is not None
-    assert request.revision is not None
-    searched = (*compared.before.inventory.searched, *compared.after.inventory.searched)
-    verdicts = (*unread_files(request.revision, manifests, request, searched), *_without_older_system(compared))
     known = {verdict.file for verdict in report.since.files}
+    verdicts = (*_unread_verdicts(compared, manifests, request, known), *_without_older_system(compared))
     added = tuple(verdict for verdict in verdicts if verdict.file not in known)
     return replace(report, since=replace(report.since, files=(*report.since.files, *added))) if added else report
+
+
+def _unread_verdicts(
+    compared: Compared, manifests: Sequence[Source], request: Request, known: Container[str]
+) -> Iterator[FileVerdict]:
+    """Yield a verdict for each unread file that is not `known` to have one."""
+    assert request.revision is not None
+    searched = (*compared.before.inventory.searched, *compared.after.inventory.searched)
+    files = unread_files(request.revision, manifests, request, searched, _formerly_live(compared))
+    if unread := {path: owners for path, owners in files if shown_path(path) not in known}:
+        from archlint.engine.comparing.accounting.unread_advice import unread_verdicts
+
+        yield from unread_verdicts(unread, compared.after, request)
+
+
+def _formerly_live(compared: Compared) -> set[str]:
+    """Return the current file names of the manifests that were live in the base commit."""
+    drafts = compared.before.drafts
+    systems = set(map(system_of, drafts.values()))
+    sites = compared.after.report.scope.sites
+    return {*drafts, *(site.manifest for system, site in sites.items() if system in systems)}
 
 
 def _without_older_system(compared: Compared) -> Iterator[FileVerdict]:

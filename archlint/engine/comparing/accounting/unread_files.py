@@ -7,15 +7,14 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
+from functools import cache
 from typing import TYPE_CHECKING
 
-from archlint.engine.findings.results import FileVerdict
 from archlint.engine.findings.scope import includes_folder
-from archlint.files.discovery import is_discovered, is_manifest, shown_path
+from archlint.files.discovery import is_discovered, is_manifest
 from archlint.files.gitignore import TrackedExclusion
-from archlint.files.live_manifests import is_live
-from archlint.files.paths import relative_path
+from archlint.files.live_manifests import has_from_none
 
 if TYPE_CHECKING:
     from archlint.engine.request import Request
@@ -33,12 +32,22 @@ _CHART_VERSION = "version:"
 
 
 def unread_files(
-    revision: Revision, manifests: Sequence[Source], request: Request, searched: Sequence[str] = ()
-) -> Iterator[FileVerdict]:
-    """Yield "not judged" for each changed file of production that lies outside of the `searched` folders.
+    revision: Revision,
+    manifests: Sequence[Source],
+    request: Request,
+    searched: Sequence[str] = (),
+    formerly_live: Container[str] = (),
+) -> Iterator[tuple[str, list[Source]]]:
+    """Yield each changed production file outside the `searched` folders, with the manifests that should cover it.
 
-    The caller leaves out those that a named source has read. `manifests` are those of the run.
+    The caller leaves out those that a named source has read. `manifests` are those of the run. `from: none` doesn't
+    count yet in the `formerly_live` ones, because that edit is treated like removing `from`.
     """
+
+    @cache
+    def opts_out(manifest: Source) -> bool:
+        return manifest.name not in formerly_live and has_from_none(manifest)
+
     exclusion = TrackedExclusion(request.exclude)
     folders = [place if os.path.isdir(place) else os.path.dirname(place) or os.curdir for place in request.places]
     for path in revision.changed if revision.commit else ():
@@ -49,15 +58,28 @@ def unread_files(
         if is_manifest(os.path.basename(path)):
             is_above_run = any(includes_folder([folder], place) for place in folders)
             if request.stand_in and (is_in_run or is_above_run) and _is_edited_manifest(path, revision):
-                advice = f"run without --from, with `from: auto` in the manifest; {_how_to_exclude(path, request)}"
-                yield FileVerdict(shown_path(path), "not-judged", "--from reads no manifest", advice)
+                yield path, []
         elif is_in_run and not includes_folder(searched, folder) and _changes_production(path, revision, request):
-            reason, how_to_read = _why_unread(path, manifests, request)
-            # A whole folder, so that its files share one line. But not one that has a manifest.
-            has_manifest = any(includes_folder([folder], os.path.dirname(source.name)) for source in manifests)
-            left_out = path if has_manifest else os.path.join(folder, "")
-            advice = f"{how_to_read}; {_how_to_exclude(left_out, request)}"
-            yield FileVerdict(shown_path(path), "not-judged", reason, advice)
+            owners = _owners(folder, manifests)
+            remaining = [owner for owner in owners if not opts_out(owner)]
+            if remaining or not owners:
+                yield path, remaining
+
+
+def _owners(folder: str, manifests: Sequence[Source]) -> list[Source]:
+    """Return the manifests that a folder's deployment files may belong to, nearest first.
+
+    These are the closest ones at or above the folder, and any that share more of its path, as `pay/docs` does with
+    `pay/k8s`.
+    """
+    homes = {source: os.path.realpath(os.path.dirname(source.name)) for source in manifests if not source.is_other}
+    shared = {source: len(os.path.commonpath([home, folder])) for source, home in homes.items()}
+    above = [source for source, home in homes.items() if shared[source] == len(home)]
+    depth_above = max((shared[source] for source in above), default=0)
+    most_shared = max(shared.values(), default=0)
+    owners = [source for source in homes if shared[source] == most_shared > depth_above]
+    owners.sort(key=lambda source: len(homes[source]))
+    return owners + [source for source in above if shared[source] == depth_above]
 
 
 def _is_edited_manifest(path: str, revision: Revision) -> bool:
@@ -104,32 +126,3 @@ def _is_of_production(path: str, revision: Revision, request: Request) -> bool:
     roles = configured_choice(request.configurations.of_run()).roles if request.configurations else ()
     unused = UnusedFiles(revision, Contents(), Contents(), roles, is_chosen=False)
     return not holds_secrets(path) and unused.by_name(path) is None
-
-
-def _why_unread(path: str, manifests: Sequence[Source], request: Request) -> tuple[str, str]:
-    """Return why the run has not read a deployment file, and the line that has it read."""
-    if request.stand_in is not None:
-        return "--from does not name it", "to have it read, use `--from auto`"
-    folder = os.path.dirname(path)
-    own = [source for source in manifests if not source.is_other]
-    if not own:
-        return "no manifest names it", "to have it read, add `--from auto`"
-    nearest = max(own, key=lambda source: _closeness(os.path.realpath(os.path.dirname(source.name)), folder))
-    home = os.path.realpath(os.path.dirname(nearest.name))
-    shared = os.path.commonpath([home, folder])
-    line = "from: auto" if shared == home else f"from: {{auto: {relative_path(shared, home)}}}"
-    reason = "`from` does not name it" if is_live(nearest) else "a manifest without `from` reads no deployment file"
-    return reason, f"to have it read, write `{line}` in {nearest.name}"
-
-
-def _closeness(home: str, folder: str) -> tuple[int, int]:
-    """Return a sort key that is highest for the folder of a manifest that is nearest to the other folder."""
-    return len(os.path.commonpath([home, folder])), -len(home)
-
-
-def _how_to_exclude(path: str, request: Request) -> str:
-    """Return the line of the configuration with which no later run names this file, or this folder."""
-    files = request.configurations.of_run().files if request.configurations else ()
-    configuration = next((file.path for file in files if not file.plugin), "archlint.toml")
-    pattern = relative_path(path, os.path.realpath(os.path.dirname(configuration))) + "/" * path.endswith(os.sep)
-    return f'to hear no more of it, write `exclude = ["{pattern}"]` in {shown_path(os.path.abspath(configuration))}'

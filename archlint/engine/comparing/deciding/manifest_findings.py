@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.deciding.hidden_findings import findings_on, line_origin
-from archlint.engine.comparing.edits.effects import MEASURABLE
+from archlint.engine.comparing.edits.fields import rollback_of
 from archlint.engine.comparing.edits.lines import common_prefix_length
 from archlint.engine.comparing.loading.values import as_text
 from archlint.engine.comparing.matching.findings import Matching
@@ -15,7 +15,7 @@ from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import Edit
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import WARNING
-from archlint.production.blind_spots import LessStated
+from archlint.production.blind_spots import LessStated, OriginsLine
 from archlint.production.changes import Revisions
 from archlint.production.edited_fields import EditedField
 from archlint.production.model import Production
@@ -90,16 +90,39 @@ class ManifestFindings:
     def _on_hidden_risks(self, reported: Container[str]) -> Iterator[ReportedFinding]:
         """Yield a finding for each edit that hides a risk which the same change adds."""
         comparison = self._comparison
-        hidden: dict[ListedEdit, tuple[JudgedEdit, list[str]]] = {}
+        messages: dict[ListedEdit, list[str]] = {}
+        hiding: dict[ListedEdit, list[JudgedEdit]] = {}
         with_old_values = comparison.sides.after_with_old_values
         for finding in self._new_only_in(with_old_values) if with_old_values else ():
-            listed, edits = comparison.edit_list.grouped(comparison.edits_that_remove_finding(finding))[0]
-            hidden.setdefault(listed, (edits[0], []))[1].append(finding.message)
-        for listed, (edit, messages) in hidden.items():
+            edits = comparison.edits_that_remove_finding(finding)
+            listed, _ = comparison.edit_list.grouped(edits)[0]
+            messages.setdefault(listed, []).append(finding.message)
+            hiding.setdefault(listed, []).extend(edits)
+        for listed, origins in self._origin_lines(hiding) if hiding else ():
             if listed.file not in reported:
                 at = line_origin(comparison, listed.file, listed.line)
-                is_of_figure = listed.effect_name in MEASURABLE
-                yield from self._run_checks_on(listed, edit, LessStated(at, tuple(messages), listed.text, is_of_figure))
+                subject = LessStated(at, tuple(messages[listed]), listed.text, origins)
+                yield from self._run_checks_on(listed, hiding[listed][0], subject)
+
+    def _origin_lines(
+        self, hiding: Mapping[ListedEdit, Sequence[JudgedEdit]]
+    ) -> Iterator[tuple[ListedEdit, tuple[OriginsLine, ...]]]:
+        """Yield each reported edit with the `origins` lines that unblock it, if it can be a measurement."""
+        from archlint.engine.comparing.edits.origin_lines import OriginLines, measurable_values
+
+        blamed = {edit.change: edit for edits in hiding.values() for edit in edits}
+        measurable = filter(measurable_values, self._edits.deleted_or_eased)
+        others = [edit for edit in measurable if edit.change not in blamed]
+        # Values can hide a risk together although none does alone. They would block the next run.
+        if not self._hide_a_risk(others):
+            others = []
+        lines = OriginLines([*blamed.values(), *others], self._comparison.request.today)
+        for listed, edits in hiding.items():
+            yield listed, lines.for_edits([*edits, *others], listed.file) if measurable_values(edits[0]) else ()
+
+    def _hide_a_risk(self, edits: Sequence[JudgedEdit]) -> bool:
+        reverted = self._comparison.sides.after_with([rollback_of(edit.change, edit.pair) for edit in edits])
+        return reverted is not None and bool(self._new_only_in(reverted))
 
     def _new_only_in(self, trial: Side) -> list[ReportedFinding]:
         """Return the new warnings and errors of a trial that the change itself neither shows nor has accepted."""

@@ -19,11 +19,18 @@ from archlint.system.elements import Component, stated
 
 
 def is_measurement(change: ChangedField) -> bool:
-    """Return whether the new value is a figure with a new `measured` origin. A promise cannot be measured."""
+    """Return whether the new value is a figure with a new `measured` origin."""
     old, new = change.old, change.new
-    if new is None or new.origin is None or not new.origin.is_measured or type(new.value) not in (int, float):
+    if new is None or new.origin is None or not new.origin.is_measured:
         return False
     if old is not None and old.origin is not None and old.origin.text == new.origin.text:
+        return False
+    return is_measurable(change)
+
+
+def is_measurable(change: ChangedField) -> bool:
+    """Return whether the new value is a number that can be measured. An SLO can't."""
+    if change.new is None or type(change.new.value) not in (int, float):
         return False
     effect = effect_of(change) if change.has_other_value else None
     return effect is None or effect.kind != "eased" or effect.name in MEASURABLE

@@ -18,6 +18,8 @@ from archlint.engine.comparing.loading.values import Field, as_text, field_at
 from archlint.engine.comparing.matching.parts import TOPICS, Part
 from archlint.engine.findings.listed_edits import EditKind, ListedEdit
 from archlint.files.discovery import repository_root
+from archlint.manifest.layers import FROM
+from archlint.manifest.manifest import is_detached, reads_files
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.routes import format_route
 from archlint.manifest.text.credentials import HIDDEN, names_a_secret, without_credentials
@@ -50,7 +52,7 @@ class EditList:
             listed += self._of_paired_parts(pair)
             listed += self._of_moved_work(pair)
             listed += (edit for edit, _ in self.grouped(_with_inner_edits(self._edits.of(pair))))
-        return listed
+        return listed + self._from_edits()
 
     def named(self) -> list[ListedEdit]:
         """Return the stated edits that no pass may leave unnamed."""
@@ -60,7 +62,10 @@ class EditList:
             if self._pairing.has_renames:
                 named += (edit for edit in self._of_paired_parts(pair) if edit.kind == "replaced" and edit.is_stated)
             named += self._of_moved_work(pair)
-        return named
+        return named + [edit for edit in self._from_edits() if edit.effect]
+
+    def _from_edits(self) -> list[ListedEdit]:
+        return [edit for pair in self._edits.edited_pairs if (edit := _from_edit(pair))]
 
     def grouped(self, edits: Iterable[JudgedEdit]) -> list[tuple[ListedEdit, list[JudgedEdit]]]:
         """Return each edit as it is listed. Those that one line of `defaults` makes are listed as one."""
@@ -178,6 +183,21 @@ class EditList:
 
 def _name_in(system: str, part: Part) -> str:
     return part.name if part.system == system else f"{part.system}/{part.name}"
+
+
+def _from_edit(pair: Pair) -> ListedEdit | None:
+    """Return the edit that removes `from`, or changes it to or from `none`, if there is one."""
+    assert pair.new is not None
+    manifest = pair.new.manifest
+    old = (pair.old.manifest.data if pair.old else None) or {}
+    new = manifest.data or {}
+    if old.get(FROM) == new.get(FROM) or (reads_files(new) and not is_detached(old)):
+        return None
+    before, after = (without_credentials(as_text(data[FROM])) if FROM in data else None for data in (old, new))
+    line = manifest.spans.place_of((FROM,), "key").line
+    kind = _kind(before, after, "changed")
+    edit = ListedEdit(kind, pair.name, FROM, "system", "the system", FROM, before, after, manifest.name, line)
+    return edit if is_detached(old) else replace(edit, effect="eased", effect_name="coverage")
 
 
 def _with_inner_edits(edits: Iterable[JudgedEdit]) -> Iterator[JudgedEdit]:

@@ -96,7 +96,7 @@ class StatedEdits:
 
     @cached_property
     def edited_pairs(self) -> list[Pair]:
-        """Return the systems whose manifest edits this comparison checks."""
+        """Return the systems whose manifest the change adds or edits."""
         return [pair for pair in self.pairs if self._is_first and _has_edited_manifest(pair)]
 
     @cached_property

@@ -18,6 +18,7 @@ from archlint.files.discovery import Source
 from archlint.files.live_manifests import is_live
 from archlint.files.paths import with_slashes
 from archlint.manifest.layers import DEPLOYED, FROM, MISREAD
+from archlint.manifest.manifest import reads_files
 from archlint.manifest.models import EDGE_KEYS
 from archlint.manifest.routes import item_name
 from archlint.system.build import COMPONENT_SECTIONS
@@ -41,11 +42,11 @@ class ManifestChanges:
         after = _data_by_file(new) if has_live else {}
         pairs = [(former_file(name, before, after), name) for name in after]
         paired = {old for old, _ in pairs}
-        self._dropped = {name: data for name, data in before.items() if name not in paired and FROM in data}
+        self._dropped = {name: data for name, data in before.items() if name not in paired and reads_files(data)}
         self._pairs = [
             (old, before.get(old, {}), new, after[new])
             for old, new in pairs
-            if before.get(old) != after[new] and (FROM in after[new] or FROM in before.get(old, {}))
+            if before.get(old) != after[new] and (reads_files(after[new]) or reads_files(before.get(old)))
         ]
 
     def old_with_new_facts(self, tree: Tree, absent: Container[str] = ()) -> list[Source] | None:
@@ -55,13 +56,15 @@ class ManifestChanges:
         """
         changed: dict[str, Data] = {}
         for old_name, old, name, new in self._pairs:
-            if FROM not in new:
+            if not reads_files(new):
                 continue
             facts = _without_components(new, absent)
             other_systems = next(Described(source).referred for source in self._new if source.name == name)
             with_facts = _merge_missing(old, _without_links(facts, other_systems), None) if old else facts
             with_facts[FROM] = (
-                _choose_from_field(new, old, old_name, tree) if FROM in old else _reachable_from_field(new, name, tree)
+                _choose_from_field(new, old, old_name, tree)
+                if reads_files(old)
+                else _reachable_from_field(new, name, tree)
             )
             if with_facts != old:
                 changed[old_name or name] = with_facts
@@ -71,7 +74,7 @@ class ManifestChanges:
         """Return the new manifests with the demands that the change removes put back, or None if it removes none."""
         changed = {name: data for name, data in self._dropped.items() if not tree.has(name)}
         for _, old, name, new in self._pairs:
-            if FROM in old:
+            if reads_files(old):
                 restored = _merge_missing(_restore_silencing_keys(new, old), old, _DEMANDS)
                 restored[FROM] = _choose_from_field(old, new, name, tree)
                 if restored != new:
@@ -181,7 +184,7 @@ def _restore_silencing_keys(new: Data, old: Data) -> Data:
 def _choose_from_field(preferred: Data, data: Data, name: str, tree: Tree) -> Any:
     """Return the `from` of the `preferred` manifest if the tree has all its paths, else that of `data`."""
     reachable = _reachable_from_field(preferred, name, tree)
-    return reachable if reachable == preferred[FROM] or FROM not in data else data[FROM]
+    return reachable if reachable == preferred[FROM] or not reads_files(data) else data[FROM]
 
 
 def _reachable_from_field(data: Data, name: str, tree: Tree) -> Any:

@@ -41,6 +41,11 @@ class Version:
         """Return the parsed content of the document, or {} if it has none."""
         return self.document.data or {}
 
+    @property
+    def manifest(self) -> Document:
+        """Return the manifest as written, without what its deployment files add."""
+        return self.draft.manifest if self.draft else self.document
+
     @cached_property
     def merged(self) -> Data:
         """Return the content with its `defaults` filled in."""

@@ -1,8 +1,11 @@
 """Each set-up of the guide, crossed with each kind of changed file: a harmful edit is never "Passed"."""
 
+import json
 import os
 import re
+import shlex
 import subprocess
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -180,7 +183,10 @@ def test_the_printed_line_has_the_file_read(gate, manifest):
 
 @pytest.mark.parametrize(
     ("set_up", "change"),
-    [("a manifest", HARMFUL[0]), ("--from beside a manifest", ("archlint.yaml", "retries: none", "retries: 3"))],
+    [
+        ("both, with one named source", HARMFUL[0]),
+        ("--from beside a manifest", ("archlint.yaml", "retries: none", "retries: 3")),
+    ],
 )
 def test_the_other_printed_line_ends_it_for_good(gate, set_up, change):
     manifests, options = SET_UPS[set_up]
@@ -199,7 +205,7 @@ def test_an_unread_file_fails_only_on_request_and_is_in_the_comment(gate):
     assert gate()[1].endswith("Incomplete.")
     assert gate("--fail-on-not-judged")[0] == 1
     comment = gate("--format=markdown")[1].replace("\\", "")
-    assert all(text in comment for text in ("terraform/main.tf", "from: auto", "exclude ="))
+    assert all(text in comment for text in ("terraform/main.tf", "from: auto", "from: none"))
 
 
 @pytest.mark.parametrize(
@@ -246,3 +252,168 @@ def test_a_run_for_one_folder_names_no_file_of_another(gate):
     assert gate("pay")[1].endswith("Passed.")
     edit("pay/web.yaml", "replicas: 3", "replicas: 1")
     assert is_stopped_or_named(gate("pay/archlint.yaml"), "pay/web.yaml")
+
+
+NONE = PLAIN + "from: none\n"
+HELM_ONLY = MANIFEST + "from: {helm: chart}\n"
+STRICT = "--fail-on-not-judged"
+
+
+def passes(result):
+    return result[0] == 0 and result[1].endswith("Passed.")
+
+
+def test_pasting_from_none_passes_this_change_and_later_ones(gate):
+    commit(FILES | {"archlint.yaml": PLAIN})
+    for change in HARMFUL:
+        edit(*change)
+    screen = gate()[1]
+    lines = re.findall(r"write `(.*?)`", screen)
+    assert lines == ["from: auto", "from: none"]
+    Path("archlint.yaml").write_text(f"{PLAIN}{lines[1]}\n")
+    assert passes(gate(STRICT))
+    for output in (gate()[1], gate("--format=markdown")[1]):
+        assert "`from` of the system is now none" in output
+        assert "write `from" not in output
+    assert [item["path"] for item in json.loads(gate("--format=json")[1])["since"]["edits"]] == ["from"]
+    commit(FILES)
+    edit(*HARMFUL[3])
+    assert passes(gate(STRICT))
+    assert gate(STRICT, "--format=json")[0] == 0
+    assert gate("--from=auto")[0] == 1
+
+
+def test_from_none_still_blocks_a_risk_in_the_manifest(gate):
+    commit({"archlint.yaml": PLAIN})
+    Path("archlint.yaml").write_text(NONE.replace("retries: none", "retries: 3"))
+    assert gate()[0] == 1
+
+
+@pytest.mark.parametrize("source", ["auto", "{helm: chart}"])
+@pytest.mark.parametrize("change", [HARMFUL[1], HARMFUL[3]])
+def test_switching_to_none_is_like_removing_from(gate, source, change):
+    commit(FILES | {"archlint.yaml": f"{MANIFEST}from: {source}\n"})
+    edit(*change)
+    results = []
+    for text in (PLAIN, NONE):
+        Path("archlint.yaml").write_text(text)
+        code, screen = gate()
+        assert "`from` of the system" in screen
+        results.append((code, screen.split()[-1], re.findall(r"CHG\d+|Not judged: \S+", screen)))
+    assert results[0] == results[1]
+    assert "Passed" not in screen
+    assert "write `from: none`" not in screen
+
+
+@pytest.mark.parametrize(("text", "verdict"), [(PLAIN, "Incomplete."), (MANIFEST + "from: auto\n", "Failed")])
+def test_leaving_none_applies_at_once(gate, text, verdict):
+    commit({"archlint.yaml": NONE, "terraform/main.tf": DATABASE})
+    Path("archlint.yaml").write_text(text)
+    assert passes(gate())
+    edit(*HARMFUL[3])
+    assert verdict in gate()[1]
+
+
+@pytest.mark.parametrize(
+    ("detached", "plain", "folder", "is_skipped"),
+    [
+        ("a/", "b/", "a/k8s", True),
+        ("a/", "b/", "b/k8s", False),
+        ("a/", "b/docs/", "k8s", False),
+        ("a.", "b.", "k8s", False),
+        ("a/", "", "a/k8s", True),
+        ("apps/a/", "", "apps/b", False),
+        ("", "b/", "k8s", True),
+        ("", "b/docs/", "b/k8s", False),
+    ],
+)
+def test_from_none_skips_no_file_of_another_manifest(gate, detached, plain, folder, is_skipped):
+    other = PLAIN.replace("shop", "other")
+    commit({f"{detached}archlint.yaml": NONE, f"{plain}archlint.yaml": other, f"{folder}/web.yaml": WEB})
+    edit(f"{folder}/web.yaml", "replicas: 3", "replicas: 1")
+    result = gate(STRICT)
+    assert passes(result) == is_skipped
+    assert is_skipped or f"`from: none` in {plain}archlint.yaml)" in result[1]
+
+
+def test_a_live_manifest_still_reads_the_folder_of_one_with_none(gate):
+    live = MANIFEST.replace("shop", "other") + "from: auto\n"
+    commit(FILES | {"archlint.yaml": live, "terraform/archlint.yaml": NONE})
+    edit(*HARMFUL[3])
+    assert gate()[0] == 1
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "check",
+        "check --fix",
+        "check --env prod",
+        "export",
+        "slo",
+        "impact bank",
+        "drift archlint.yaml --against auto .",
+        "import auto . --into archlint.yaml",
+    ],
+)
+def test_other_commands_treat_none_like_no_from(capsys, command):
+    commit(FILES)
+    results = []
+    for line in ("# plain", "from: none"):
+        Path("archlint.yaml").write_text(PLAIN.replace("\n", f"\n{line}\n", 1))
+        results.append((main(command.split()), capsys.readouterr().out))
+    assert results[0] == results[1]
+
+
+def printed_exclude(capsys, *options):
+    """Return the report's only `exclude` line, with its line breaks, and the file to put it in."""
+    main([*GATE, *options])
+    (found,) = re.findall(r"`(exclude\s[^`]*)`\s+in\s+`?([\w./]+)", capsys.readouterr().out)
+    return found
+
+
+@pytest.mark.parametrize("options", [(), ("--format=markdown",)])
+@pytest.mark.parametrize(("file", "table"), [("archlint.toml", ""), ("pyproject.toml", "[tool.archlint]\n")])
+def test_one_exclude_line_keeps_the_list_and_covers_all_files(gate, capsys, file, table, options):
+    folders = ["old", "k8s", "[eu]", "a, b  c", 'q"*', "!x/y", "#x/y", "b`t", "b\\s", "zürich", "long name " * 12 + "x"]
+    files = {f"{folder}/web.yaml": WEB for folder in folders}
+    commit(FILES | files | {"archlint.yaml": HELM_ONLY, file: f'{table}exclude = ["old/"]\n', "pay/k8s/web.yaml": WEB})
+    for name in files:
+        edit(name, "replicas: 3", "replicas: 4")
+    line, target = printed_exclude(capsys, *options)
+    assert target == file
+    Path(file).write_text(table + line)
+    assert "exclude =" not in gate()[1]
+    commit({})
+    for name in files:
+        edit(name, "replicas: 4", "replicas: 1")
+    assert passes(gate(STRICT))
+    edit("pay/k8s/web.yaml", "replicas: 3", "replicas: 1")
+    assert gate(STRICT)[0] == 1
+
+
+def test_the_exclude_line_leaves_in_what_is_read(capsys):
+    manifest = MANIFEST + "from: {terraform: [infra/db, terraform]}\n"
+    database = DATABASE.replace("orders", "users")
+    commit(FILES | {"archlint.yaml": manifest, "infra/db/main.tf": database, "infra/web.yaml": WEB})
+    edit("infra/web.yaml", "replicas: 3", "replicas: 1")
+    edit("terraform/main.tf", "= 7", "= 8")
+    assert printed_exclude(capsys)[0] == 'exclude = ["infra/web.yaml"]'
+
+
+@pytest.mark.parametrize(
+    ("base", "file", "kept"), [("base.toml", "base.toml", "old/"), ("ci/base.toml", "archlint.toml", "ci/**/old/")]
+)
+def test_the_exclude_line_keeps_an_inherited_list(capsys, base, file, kept):
+    commit(FILES | {"archlint.yaml": HELM_ONLY, "archlint.toml": f'extend = "{base}"', base: 'exclude = ["old/"]'})
+    edit(*HARMFUL[0])
+    line, target = printed_exclude(capsys)
+    assert (tomllib.loads(line)["exclude"], target) == ([kept, "./k8s/"], file)
+
+
+@pytest.mark.parametrize("option", ["--exclude=old/", "--isolated", "--config=ci/lint.toml"])
+def test_an_option_is_offered_where_the_configuration_would_have_no_effect(gate, option):
+    commit(FILES | {"archlint.yaml": HELM_ONLY, "ci/lint.toml": ""})
+    edit(*HARMFUL[0])
+    added = re.search(r"add `(--exclude .*?)`", gate(option)[1])[1]
+    assert passes(gate(option, *shlex.split(added)))

@@ -1,0 +1,121 @@
+"""Builds the one `exclude` line that skips a change's unread files and keeps the existing patterns."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from archlint.engine.configuration.search import NO_CONFIGURATION, Configuration, Stated
+from archlint.engine.findings.scope import includes_folder
+from archlint.files.discovery import is_manifest, shown_path
+from archlint.files.gitignore import TrackedExclusion
+from archlint.files.paths import relative_path
+from archlint.files.shell import shell_words
+
+if TYPE_CHECKING:
+    from archlint.engine.request import Request
+
+_ALTERED_BY_REPORTS = re.compile(r"`|(?<= ) |[^\S ]|(?<=#)#|[\x7f-\x9f]")
+"""Characters that a report would collapse, escape or take for the end of a code span."""
+
+
+def exclude_advice(paths: Sequence[str], inputs: Iterable[str], request: Request) -> dict[str, str]:
+    """Return how to skip each file without excluding any of the run's `inputs`. All paths are absolute."""
+    configuration = _current_configuration(request)
+    exclusion = TrackedExclusion(configuration.exclusion())
+    missing = [path for path in paths if not exclusion.leaves_out_path_or_parent(path)]
+    # The base commit's configuration decides, so a pattern that this change adds has no effect yet.
+    advice = dict.fromkeys(paths, "the new `exclude` skips it once this change is merged")
+    in_use = {os.getcwd(), *(str(folder) for path in inputs for folder in Path(path).parents)}
+    targets = sorted({_file_or_folder(path, in_use) for path in missing})
+    instruction = None if request.overrides_exclude else _configuration_edit(targets, configuration)
+    instruction = instruction or _options(targets, configuration)
+    return advice | dict.fromkeys(missing, f"to skip it permanently, {instruction}")
+
+
+def _current_configuration(request: Request) -> Configuration:
+    """Return the working tree's configuration, which is the one that the user will edit."""
+    if request.configurations is None or request.revision is None or request.overrides_exclude:
+        return NO_CONFIGURATION
+    return request.configurations.at(request.revision.newer.with_untracked).of_run()
+
+
+def _file_or_folder(path: str, in_use: set[str]) -> str:
+    """Return the file's folder with a trailing separator, or just the file if the run needs that folder."""
+    folder = os.path.dirname(path)
+    if folder in in_use or is_manifest(os.path.basename(path)):
+        return path
+    return os.path.join(folder, "")
+
+
+def _configuration_edit(targets: Sequence[str], configuration: Configuration) -> str | None:
+    """Return the instruction to exclude the targets, or None if the configuration's patterns can't reach them."""
+    existing = next((stated for stated in configuration.lists("exclude") if not stated.file.plugin), None)
+    file = configuration.files[-1] if configuration.files else None
+    if existing and _contains_all(existing.file.folder, targets):
+        file = existing.file  # a list in an extending file would replace this one
+    folder = file.folder if file else os.getcwd()
+    if not _contains_all(folder, targets):
+        return None
+    added = [_pattern(target, folder) for target in targets]
+    # The last match wins, so a pattern that a later `!` cancels moves to the end.
+    kept = [pattern for pattern in _rebased(existing, folder) if pattern not in added] if existing else []
+    line = f"exclude = [{', '.join(map(_toml_string, (*kept, *added)))}]"
+    if file is None:
+        return f"write `{line}` in archlint.toml"
+    instruction = f"write `{line}` in {shown_path(file.path)}"
+    if "exclude" in file.data:
+        return f"{instruction} instead of the current list"
+    if file.table:
+        return f"{instruction} under `[{'.'.join(file.table)}]`"
+    return f"{instruction} at the top"
+
+
+def _options(targets: Sequence[str], configuration: Configuration) -> str:
+    """Return the instruction to exclude the targets on the command line, which replaces the configured patterns."""
+    folder = os.getcwd()
+    if not _contains_all(folder, targets):
+        return "run archlint from the repository root and `exclude` it there"
+    patterns = [pattern for stated in configuration.lists("exclude") for pattern in _rebased(stated, folder)]
+    patterns += (_pattern(target, folder) for target in targets)
+    options = " ".join(f"--exclude {shell_words(pattern)}" for pattern in patterns)
+    return f"add `{options}` to the command"
+
+
+def _contains_all(folder: str, targets: Iterable[str]) -> bool:
+    return all(includes_folder([folder], os.path.dirname(target)) for target in targets)
+
+
+def _rebased(exclude: Stated, folder: str) -> list[str]:
+    """Return the patterns of a configuration in or below a folder, rewritten to start at that folder."""
+    if exclude.file.folder == folder:
+        return exclude.texts
+    if not includes_folder([folder], exclude.file.folder):
+        return []
+    prefix = _pattern(os.path.join(exclude.file.folder, ""), folder)
+    patterns = []
+    for pattern in exclude.texts:
+        negation = "!" if pattern.startswith("!") else ""
+        glob = pattern.removeprefix("!")
+        glob = glob.removeprefix("./").removeprefix("/") if "/" in glob.rstrip("/") else f"**/{glob}"
+        patterns.append(negation + prefix.removeprefix("./") + glob)
+    return patterns
+
+
+def _pattern(target: str, folder: str) -> str:
+    """Return the pattern, relative to `folder`, that matches only this file or folder."""
+    relative = relative_path(target, os.path.realpath(folder))
+    # In `exclude` a backslash may separate folders, so it can neither escape a wildcard nor match itself.
+    pattern = re.sub(r"[*?\[]", r"[\g<0>]", relative).replace("\\", "?")
+    # A bare name would match at any depth. A leading `!` negates, and `#` starts a comment.
+    if "/" not in pattern or pattern.startswith(("!", "#")):
+        pattern = f"./{pattern}"
+    return f"{pattern}/" if target.endswith(os.sep) else pattern
+
+
+def _toml_string(text: str) -> str:
+    return _ALTERED_BY_REPORTS.sub(lambda match: f"\\u{ord(match[0]):04x}", json.dumps(text, ensure_ascii=False))
