@@ -151,7 +151,7 @@ def _has_bulkhead_limit(call: Call) -> bool:
     applies=_has_bulkhead_limit,
     harm=3,
     when=4,
-    traits=(Trait.GROWS_WITH_LOAD,),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.OVERLOAD),
 )
 def bulkhead_below_normal_load(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """A bulkhead refuses calls although nothing is slow.

@@ -213,7 +213,7 @@ def _has_rate_limit(component: Component) -> bool:
     mentions=("rate_limit",),
     harm=3,
     when=4,
-    traits=(Trait.GROWS_WITH_LOAD,),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.OVERLOAD),
     rises=(Rise(4, INFO, WARNING), Rise(5, INFO, WARNING)),
 )
 def rate_limit_below_peak(component: Component, analyses: Analyses) -> Iterator[Finding]:

@@ -44,7 +44,7 @@ MEGABYTE = 1e6
     needs=("memory.working_set", "memory.per_request"),
     harm=3,
     when=2,
-    traits=(Trait.GROWS_WITH_LOAD,),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.OVERLOAD),
 )
 def memory_below_in_flight_work(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Requests in flight need more memory than the instance has.

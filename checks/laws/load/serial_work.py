@@ -57,7 +57,7 @@ def _is_partly_serial(service: Service) -> bool:
     mentions=("serial_fraction",),
     harm=3,
     when=4,
-    traits=(Trait.GROWS_WITH_LOAD,),
+    traits=(Trait.GROWS_WITH_LOAD, Trait.OVERLOAD),
 )
 def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Serial work limits a service, however many replicas it has.

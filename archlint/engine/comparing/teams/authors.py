@@ -22,6 +22,7 @@ from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Place
 from archlint.plugin import WARNING
 from archlint.records import replace
+from archlint.system.elements import Component
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.new_findings import Comparison
@@ -138,7 +139,16 @@ class Authors:
             return self._in_edited_system(self._with_added_load(finding))
         if finding.address is not None:  # its check reads only the files of its own system
             return finding
-        return None if is_their_own_matter(finding) else self._in_bystander(self._with_added_load(finding))
+        if is_their_own_matter(finding) and not self._puts_own_data_at_risk(finding):
+            return None
+        return self._in_bystander(self._with_added_load(finding))
+
+    def _puts_own_data_at_risk(self, finding: ReportedFinding) -> bool:
+        """Return whether the finding spreads to a flow, and an edited system writes directly to its datastore."""
+        store = subject_of(finding, self._joined.after.workspace)
+        if not isinstance(store, Component) or not self._comparison.matching.adds_harm(finding):
+            return False
+        return any(call.writes and call.system.name in self._authors for call in store.incoming_calls)
 
     def _is_joined(self, system: str) -> bool:
         """Return whether the system is valid, and references join it with one that the change edits."""

@@ -102,10 +102,10 @@ def test_an_accepted_risk_that_grows_passes_and_is_reported(gate, archlint, acce
         assert "web.calls.rota" in shown
 
 
-def test_an_older_ignore_does_not_cover_a_removed_fallback(gate):
-    with_fallback = cases.web_calls("rota", "access: read, fallback: degrade")
-    commit({FILE: manifest(cases.ONE_REPLICA, with_fallback).rstrip() + IGNORE})
-    edit(FILE, "fallback: degrade", "fallback: none")
+def test_an_older_ignore_does_not_cover_a_safeguard_that_the_same_line_weakens(gate):
+    protected = {"services.web": "replicas: 3, health_check: {kind: readiness}"}
+    commit({FILE: manifest(cases.ONE_REPLICA, protected).rstrip() + IGNORE})
+    edit(FILE, "health_check: {kind: readiness}", f"health_check: none, calls: [{cases.call('rota')}]")
     assert codes(gate()) == ["CHG007"]
 
 
