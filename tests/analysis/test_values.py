@@ -101,6 +101,7 @@ def test_the_first_known_wins_and_the_preferred_one_names_what_is_missing() -> N
     assert first_known(no_latency, no_load) == no_latency
 
 
+@pytest.mark.tier("ci")
 @given(st.lists(DERIVED))
 def test_sums_agree_on_what_is_missing(items: list[Derived[float]]) -> None:
     known, missing = lower_bound_sum(items)

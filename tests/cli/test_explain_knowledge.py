@@ -111,6 +111,7 @@ def test_the_catalog_of_laws_lists_fifteen_with_their_checks(archlint: Run) -> N
         assert check["laws"] == [law_id for law_id in LAWS if check["id"] in laws[law_id]]
 
 
+@pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("kind", ["capabilities", "primitives", "patterns", "system-patterns"])
 def test_each_building_block_has_a_page(archlint: Run, kind: str) -> None:
     items = json.loads(archlint("catalog", kind, "--format", "json").out)["items"]
@@ -162,17 +163,18 @@ def test_a_limit_tells_the_figure_of_the_source_and_that_of_the_framework(archli
     assert [entry["provenance"] for entry in document["item"]["entries"]] == ["source", "source", "framework"]
 
 
-def test_each_limit_and_technology_can_be_explained(archlint, tmp_path, monkeypatch):
+@pytest.mark.tier("ci", one_in=8)
+@pytest.mark.parametrize("slug", sorted(Catalogue().slugs()))
+def test_each_limit_and_technology_can_be_explained(archlint, tmp_path, monkeypatch, slug):
     """Each technology in every format, its limits in one each: no format knows more of one limit than of another."""
     monkeypatch.chdir(tmp_path)  # where no configuration has to be read each time
     catalogue = Catalogue()
     formats = ("text", "markdown", "json")
-    for slug in catalogue.slugs():
-        limits = dict.fromkeys(limit.name for limit in catalogue.limits(slug))
-        asked = [(slug, format) for format in formats] + list(zip(limits, cycle(formats), strict=False))
-        for topic, format in asked:
-            result = archlint("explain", topic, "--format", format)
-            assert (result.code, result.err) == (0, ""), topic
+    limits = dict.fromkeys(limit.name for limit in catalogue.limits(slug))
+    asked = [(slug, format) for format in formats] + list(zip(limits, cycle(formats), strict=False))
+    for topic, format in asked:
+        result = archlint("explain", topic, "--format", format)
+        assert (result.code, result.err) == (0, ""), topic
 
 
 def test_the_technology_of_an_organisation_is_explained(archlint: Run, own_technology: Path) -> None:

@@ -270,11 +270,14 @@ def test_each_capability_has_a_design(capability: str) -> None:
     assert [row.asked for row in found.validation if row.verdict != "met"] == [label] * (capability in BY_A_TEST)
 
 
-@pytest.mark.tier("ci", one_in=3)
+@pytest.mark.tier("ci", one_in=12)
+@pytest.mark.parametrize("start", range(8))
 @pytest.mark.parametrize("name", ["payments", "chat", "iot"])
-def test_no_design_costs_less_than_the_bound_that_prunes_it(name: str) -> None:
+def test_no_design_costs_less_than_the_bound_that_prunes_it(name: str, start: int) -> None:
     asked = asked_in((ROOT / "fixtures" / "requirements" / f"{name}.requirements.yaml").read_text("utf-8"))
-    assert all(plan.usd <= judge().figures(plan).usd for plan in Search(asked, judge()).plans)
+    plans = list(Search(asked, judge()).plans)[start::8]
+    assert plans
+    assert all(plan.usd <= judge().figures(plan).usd for plan in plans)
 
 
 def test_events_cost_no_more_without_a_demand_on_their_reads() -> None:

@@ -51,6 +51,7 @@ def test_the_engine_names_no_check(strings, names_a_check):
     assert named == [ADVICE]
 
 
+@pytest.mark.tier("ci")
 def test_only_the_errors_of_the_engine_have_their_codes_in_it(strings):
     codes = [text for file, text in strings if file == ERRORS and CODE.fullmatch(text)]
     assert sorted(codes) == sorted(MANIFEST_ERRORS)

@@ -106,6 +106,7 @@ def test_the_command_shows_what_the_expected_file_needs(copy):
     assert expected["message"] in finding["message"]
 
 
+@pytest.mark.tier("all")
 def test_the_quick_command_tests_the_file_its_limit_and_both_examples(copy):
     output = run(copy, *arguments_after("python"), "-rp", "-p", "no:cacheprovider")
     assert set(re.findall(r"(?m)^PASSED \S+::(\w+)", output)) >= {
@@ -117,6 +118,7 @@ def test_the_quick_command_tests_the_file_its_limit_and_both_examples(copy):
     }
 
 
+@pytest.mark.tier("all")
 def test_the_tests_of_technologies_pass_with_it(copy):
     tests = ("tests/knowledge/test_technologies.py", "tests/knowledge/test_technology_fixtures.py")
     passed = run(copy, "-m", "pytest", "-q", "-p", "no:cacheprovider", *tests, "-k", "tidepool or name or fixtures_are")

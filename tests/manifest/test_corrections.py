@@ -82,14 +82,17 @@ def assert_lines_are_valid(text):
         assert [problem.message for problem in load(after.encode(), "a.yaml").problems] == [], (text, after)
 
 
-@pytest.mark.tier("ci")
-def test_the_line_for_every_field_is_valid():
+@pytest.mark.tier("ci", one_in=6)
+@pytest.mark.parametrize("remainder", range(6))
+def test_the_line_for_every_field_is_valid(remainder):
     tried = set()
     for slot, path in slots():
         identity = (slot.route[-1:], slot.description, path and slot.plan)  # inherited fields are tried once
         if not path or identity in tried or path[-1] in ("deployed", "misread") or "misread" in path:
             continue
         tried.add(identity)
+        if len(tried) % 6 != remainder:
+            continue
         assert slot.accepts(example(slot))
         for value in WRONG_VALUES if "between" not in path[:-1] else ():
             assert_lines_are_valid(manifest_with(path, value))
@@ -107,10 +110,11 @@ def values_for(row):
     return [value for value in (*named, *VALUES) if not row.when or re.fullmatch(row.when, str(value).lower())]
 
 
-@pytest.mark.tier("ci")
-def test_the_line_of_every_row_is_valid():
+@pytest.mark.tier("ci", one_in=6)
+@pytest.mark.parametrize("start", range(6))
+def test_the_line_of_every_row_is_valid(start):
     holders = [(slot, path) for slot, path in slots() if slot.fields and path[:2] not in OF_DEFAULTS]
-    for row in trade_word_rows():
+    for row in list(trade_word_rows())[start::6]:
         cases = []
         for slot, path in (holder for holder in holders if holder[0].kind in row.kinds):
             entries = (Entry(slot, row.words[0], value, "redis") for value in values_for(row))
@@ -198,6 +202,7 @@ def test_each_line_in_a_list_of_fields_is_valid_there():
         assert [line for line in lines_of(hint) if not is_valid_at(path, line)] == []
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("typed_on", "meant_for"),
     [("topics", "consumes"), ("topics", "publishes"), ("consumes", "topics"), ("externals", "calls")],

@@ -188,6 +188,7 @@ def test_the_storefront_is_valid_in_every_section() -> None:
     assert {"archlint", "system", "services", "datastores", "operations", "verification"} <= set(data)
 
 
+@pytest.mark.tier("ci")
 def test_the_rest_of_the_language_is_valid() -> None:
     data = sections(MORE_OF_THE_LANGUAGE)
     for key, value in data.items():

@@ -92,6 +92,7 @@ def test_every_reference_leads_to_a_definition_and_every_definition_is_used(draf
     assert used == {f"#/{table}/{name}" for name in schema[table]}
 
 
+@pytest.mark.tier("ci")
 def test_no_two_definitions_are_the_same() -> None:
     texts = [json.dumps(one, sort_keys=True) for one in generated()["$defs"].values()]
     assert len(texts) == len(set(texts))
@@ -119,6 +120,7 @@ def test_nothing_may_be_null_and_no_class_is_a_title() -> None:
     assert text.count('"title"') == 1
 
 
+@pytest.mark.tier("ci")
 def test_draft_07_has_no_word_of_later_drafts_and_nothing_beside_a_reference() -> None:
     for under in subschemas(generated("7")):
         assert not under.keys() & {"$defs", "prefixItems", "dependentRequired", "unevaluatedProperties"}
@@ -129,6 +131,7 @@ def test_the_schema_stays_small() -> None:
     assert len(as_text(generated())) < 210_000
 
 
+@pytest.mark.tier("ci")
 def test_extensions_are_allowed_everywhere() -> None:
     data = manifest(services={"checkout": {"x-note": [1], "load": {"x-source": "billing"}}, "x-all": 3})
     data["x-top"] = {"anything": None}

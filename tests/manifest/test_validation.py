@@ -5,6 +5,7 @@ import re
 import subprocess
 import sys
 from collections.abc import Iterator
+from functools import cache
 from typing import Any, get_origin
 
 import pytest
@@ -308,10 +309,24 @@ def refused(path: Path) -> Iterator[Problem]:
         yield from validate(read(json.dumps(data).encode(), "archlint.yaml"))[1]
 
 
-@pytest.mark.tier("ci")
-def test_no_message_has_the_words_of_a_library() -> None:
-    said = {problem.message for path in all_routes() for problem in refused(path)}
-    assert len(said) > 1000
+SLICES = 8
+
+
+@cache
+def messages_of_slice(start: int) -> set[str]:
+    return {problem.message for path in all_routes()[start::SLICES] for problem in refused(path)}
+
+
+@pytest.mark.tier("all")
+def test_the_bad_values_produce_over_a_thousand_messages() -> None:
+    assert len(set().union(*map(messages_of_slice, range(SLICES)))) > 1000
+
+
+@pytest.mark.tier("ci", one_in=SLICES)
+@pytest.mark.parametrize("start", range(SLICES))
+def test_no_message_has_the_words_of_a_library(start: int) -> None:
+    said = messages_of_slice(start)
+    assert said
     assert [one for one in sorted(said) if JARGON.search(one)] == []
     assert [one for one in sorted(said) if "cannot be nothing" in one or one.endswith(".")] == []
 

@@ -9,7 +9,7 @@ from operator import attrgetter
 
 import pytest
 
-from archlint.plugin import Call, Workload
+from archlint.plugin import Call, Evidence
 from archlint.system.elements import Send
 from tests.analysis.load.test_load import system_of
 from tests.plugins.public_members import (
@@ -59,7 +59,7 @@ def test_every_public_member_is_recorded():
     [
         (Call, "is_hard", {"Call.is_hard"}),
         (Send, "in_flows", {"Call.in_flows", "Publish.in_flows"}),
-        (Workload, "containers", {"Workload.containers"}),
+        (Evidence, "text", {"Evidence.text"}),
     ],
 )
 def test_a_removed_member_is_detected(monkeypatch, owner, member, broken):

@@ -262,7 +262,9 @@ _SINCE = _closed_object(
 )
 _SINCE = _with_optional(
     _SINCE,
-    accepted_worse=_list("Fingerprints of findings that an older ignore or waiver accepts, and that are worse", {"type": "string"}),
+    accepted_worse=_list(
+        "Fingerprints of findings that an older ignore or waiver accepts, and that are worse", {"type": "string"}
+    ),
     deleted_values=_list("Values that the change deletes, where no check has judged that", _EDIT),
 )
 _WAIVER: dict[str, Schema] = {

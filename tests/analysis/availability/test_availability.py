@@ -268,6 +268,7 @@ def test_contributions_say_what_perfection_would_gain() -> None:
 names = st.sampled_from(["web", "mid", "low"])
 
 
+@pytest.mark.tier("ci")
 @settings(max_examples=25, deadline=None)
 @given(
     replicas=st.integers(1, 4),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -41,6 +42,7 @@ def closes(why: bool) -> bool:
     return why
 
 
+@pytest.mark.tier("ci")
 @given(needs_of_a_system)
 def test_what_is_never_met_is_what_a_trial_finds(needs: list[Plain]) -> None:
     up = started(needs)
@@ -61,6 +63,7 @@ def test_each_circle_is_one_of_unmet_needs_and_closed_by_such_a_need(needs: list
         assert set(circle.others).isdisjoint(circle.members)
 
 
+@pytest.mark.tier("ci")
 @given(needs_of_a_system)
 def test_where_something_never_starts_there_is_a_circle(needs: list[Plain]) -> None:
     closing = [Need(need.source, need.alternatives, True) for need in needs]
@@ -68,6 +71,7 @@ def test_where_something_never_starts_there_is_a_circle(needs: list[Plain]) -> N
     assert bool(circles(closing, closes, RANK)) == bool(stuck)
 
 
+@pytest.mark.tier("ci")
 @given(needs_of_a_system, st.randoms())
 def test_the_order_of_the_needs_changes_no_circle(needs: list[Plain], random: object) -> None:
     shuffled = list(needs)

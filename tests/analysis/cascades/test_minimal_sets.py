@@ -126,6 +126,7 @@ def test_the_loss_of_what_is_ignored_changes_nothing() -> None:
     assert [flow.state for flow in found.flows] == ["untouched"]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: file.name.partition(".")[0])
 def test_single_losses_are_those_that_the_checks_know(file: Path) -> None:
     """LAW120 to LAW124 report from `single_failures`."""

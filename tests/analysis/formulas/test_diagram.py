@@ -54,6 +54,7 @@ def evaluated(function: StructureFunction[int], works: Sequence[float]) -> Inter
     return function.probability([works[node] for node in function.variables])
 
 
+@pytest.mark.tier("ci", one_in=5)
 @pytest.mark.parametrize("seed", range(500))
 def test_availability_equals_enumeration(seed: int) -> None:
     rng = random.Random(seed)

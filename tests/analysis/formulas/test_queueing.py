@@ -184,6 +184,7 @@ def test_more_load_never_shortens_the_wait(servers: int, one: float, other: floa
     assert low.wait_quantile(0.99) <= high.wait_quantile(0.99) + 1e-9
 
 
+@pytest.mark.tier("ci")
 @given(SERVERS, st.integers(1, 50), UTILISATIONS, SHARES)
 def test_more_servers_never_lengthen_the_wait(servers: int, more: int, utilisation: float, q: float) -> None:
     few, many = (MMc(utilisation * servers, 1.0, count) for count in (servers, servers + more))
@@ -239,6 +240,7 @@ def test_every_valid_queue_has_an_answer(rate: float, service: float, servers: i
     assert all(0 <= share <= 1 for share in (*tails, queue.wait_probability, queue.empty_probability))
 
 
+@pytest.mark.tier("ci")
 @given(SERVERS, UTILISATIONS, SHARES, st.floats(1e-6, 1e6))
 def test_a_change_of_unit_changes_times_alone(servers: int, utilisation: float, q: float, factor: float) -> None:
     """Seconds or hours: rates fall as times rise, shares and counts stay."""

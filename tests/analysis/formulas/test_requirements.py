@@ -87,6 +87,7 @@ def test_groups_that_can_never_be_met_are_refused(group: tuple[tuple[str, ...], 
         Group(*group)
 
 
+@pytest.mark.tier("ci")
 @given(SYSTEMS, st.sets(NODES, max_size=3))
 def test_failures_follow_from_the_definition(system: dict[int, list[Group[int]]], lost: set[int]) -> None:
     structure = Requirements(system)

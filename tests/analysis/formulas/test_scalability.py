@@ -111,6 +111,7 @@ def test_the_fewest_instances_are_finite(law: Usl, wanted: float) -> None:
     assert found is None or 1 <= found <= MOST
 
 
+@pytest.mark.tier("ci")
 @settings(max_examples=40, deadline=None)
 @given(st.floats(0, 0.5), st.floats(0, 0.01), st.floats(0.1, 1e6))
 def test_a_fit_returns_the_law_that_made_the_points(alpha: float, beta: float, rate: float) -> None:

@@ -212,6 +212,7 @@ brokers: {bus: {technology: kafka@4.0, nodes: 3, topics: {t: {partitions: 10}, d
     assert value(text, "bus/t", "message_size") == ("message_size",)
 
 
+@pytest.mark.tier("ci")
 @settings(deadline=None)
 @given(st.lists(st.tuples(st.integers(1, 5000), st.integers(1, 5)), min_size=1, max_size=6), st.integers(1, 60))
 def test_partition_replicas_are_shared_out_over_the_brokers(topics: list[tuple[int, int]], nodes: int) -> None:

@@ -108,6 +108,7 @@ def requests_at_the_end(layers: list[dict[str, Any]]) -> int:
     return count
 
 
+@pytest.mark.tier("ci")
 @given(LAYERS)
 def test_the_product_is_what_nested_calls_make(layers: list[dict[str, Any]]) -> None:
     """A layer above sees its callee's time limit, too, pass: it retries timeouts as well as reported failures."""
@@ -133,6 +134,7 @@ EDGES = st.dictionaries(
 )
 
 
+@pytest.mark.tier("ci")
 @given(EDGES)
 def test_of_several_ways_the_worst_counts(edges: dict[tuple[int, int], int]) -> None:
     services: dict[str, Any] = {f"s{i}": {"calls": []} for i in range(7)}

@@ -169,6 +169,7 @@ def cyclic(draw: st.DrawFn) -> tuple[int, list[Edge], dict[int, int]]:
     return size, ring + chords, {draw(nodes): draw(st.integers(1, 1000))}
 
 
+@pytest.mark.tier("ci")
 @given(cyclic())
 @settings(max_examples=80, deadline=None)
 def test_a_cycle_settles_where_the_linear_system_has_a_solution(graph: tuple[int, list[Edge], dict[int, int]]) -> None:

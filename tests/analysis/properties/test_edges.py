@@ -175,6 +175,7 @@ def test_any_number_of_copies_of_any_availability(copies: int, availability: flo
     assert work.calls < 3_000_000  # whatever the number of copies
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("copies", [1001, 1400])
 @pytest.mark.parametrize("availability", [0.01, 0.5, 0.9, 0.999])
 def test_many_copies_agree_with_exact_fractions(copies: int, availability: float) -> None:

@@ -30,6 +30,7 @@ READERS = {
 """The only modules that read the fields behind `in`. All others ask `requests.units`. This list may only shrink."""
 
 
+@pytest.mark.tier("ci")
 def test_only_the_listed_modules_read_the_fields_behind_in():
     found = set()
     for file in (*(ROOT / "archlint").rglob("*.py"), *(ROOT / "checks").rglob("*.py")):

@@ -68,6 +68,7 @@ def test_a_component_that_states_nothing_is_followed_to_its_own_calls() -> None:
     assert bounds([{"to": "middle", "timeout": "9s"}], middle=middle, a=A, b=B) == (0.3, 0.6)
 
 
+@pytest.mark.tier("ci")
 def test_a_long_way_to_what_states_something_is_followed_to_its_end() -> None:
     steps = {f"step-{i}": {"calls": [{"to": f"step-{i + 1}", "timeout": "9s"}]} for i in range(900)}
     assert bounds([{"to": "step-0", "timeout": "9s"}], **steps, **{"step-900": A}) == (0.1, 0.1)

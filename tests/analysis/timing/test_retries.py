@@ -152,6 +152,7 @@ EDGES = st.lists(
 )
 
 
+@pytest.mark.tier("ci")
 @given(EDGES)
 def test_a_caller_deadline_is_the_widest_path_of_time_limits(edges: list[tuple[str, str, int, bool]]) -> None:
     services: dict[str, Any] = {name: {"calls": []} for name in NAMES}

@@ -111,6 +111,7 @@ def published(broker, sender, idempotency=", idempotency: {key: order_id}", dedu
     return f"{text}brokers: {{bus: {{technology: {broker}, topics: {{paid: {{}}}}}}}}\ndatastores: {{db: {{}}}}\n"
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("sender", ["request", "restart"])
 @pytest.mark.parametrize(
     ("broker", "drops"),

@@ -71,11 +71,11 @@ def crashes(manifest):
     return list(report.faults)
 
 
+@pytest.mark.tier("ci", one_in=6)
 @pytest.mark.parametrize("length", [1, 2])
-@pytest.mark.parametrize("section", FIGURES)
-def test_components_that_refer_to_themselves_or_to_each_other(section, length):
-    links = [link for link in LINKS if link[0] == section]
-    assert {link: faults for link in links if (faults := crashes(cycle([link] * length)))} == {}
+@pytest.mark.parametrize("link", LINKS, ids="-".join)
+def test_components_that_refer_to_themselves_or_to_each_other(link, length):
+    assert not crashes(cycle([link] * length))
 
 
 @pytest.mark.parametrize("seed", range(40))

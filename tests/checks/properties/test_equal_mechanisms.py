@@ -21,6 +21,7 @@ def served(technology, more):
     return f"services: {{web: {web}}}\nexternals: {{x: {{}}}}\nflows: {{buy: {{entry: web, slo: 99.9%}}}}\n"
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("technology", "settings", "ends_requests"),
     [

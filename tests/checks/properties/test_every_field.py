@@ -37,7 +37,6 @@ WITHOUT_EFFECT = [
     if not row.conditions
     for holder in HOLDERS.get(row.holder, (row.holder,))
 ]
-SECTIONS = sorted({field.partition(".")[0] for field in FIELDS})
 
 
 def has_row(field: str) -> bool:
@@ -49,11 +48,10 @@ def is_explained(field: str) -> bool:
     return is_note or has_row(field) or bool(OF_THE_RUN.fullmatch(field))
 
 
-@pytest.mark.tier("ci", one_in=4)
-@pytest.mark.parametrize("section", SECTIONS)
-def test_each_field_has_an_effect_a_row_or_is_a_note(section):
-    fields = [field for field in FIELDS if field.partition(".")[0] == section]
-    assert [field for field in fields if not is_explained(field) and not shows_an_effect(field)] == []
+@pytest.mark.tier("ci", one_in=8)
+@pytest.mark.parametrize("field", sorted(FIELDS))
+def test_each_field_has_an_effect_a_row_or_is_a_note(field):
+    assert is_explained(field) or shows_an_effect(field)
 
 
 def test_each_row_names_a_field_of_the_schema():

@@ -184,6 +184,7 @@ brokers: {q: {technology: redis, nodes: 2, failover: {automatic: true}, topics: 
 """
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("system", "worker", "topic", "expected"),
     [

@@ -91,6 +91,7 @@ ADDITIONS = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("addition", ADDITIONS)
 def test_saying_more_adds_no_warning(addition):
     assert risks(report(*ADDITIONS[addition])) == []

@@ -202,6 +202,7 @@ GRADED = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("code", "body", "expected"), GRADED.values(), ids=GRADED)
 def test_stated_facts_grade_a_finding(code, body, expected):
     assert severities(code, body) == expected

@@ -264,6 +264,7 @@ def test_formats_list_or_leave_out_what_is_waived(tmp_path: Path) -> None:
     assert "2 suppressed" in output("text")
 
 
+@pytest.mark.tier("ci")
 @given(st.permutations(["checkout", "search", "basket"]), st.integers(0, 3))
 def test_a_waiver_does_not_care_where_things_stand(order: list[str], gap: int) -> None:
     blocks = {

@@ -153,6 +153,7 @@ def test_the_key_of_a_topic_is_repeated_in_its_partition_key():
     assert not mistakes(answered)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("text", "field", "sentence", "example"),
     [

@@ -229,6 +229,7 @@ OWN_QUESTIONS = [
 ]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("text", "path"), OWN_QUESTIONS, ids=[path for _, path in OWN_QUESTIONS])
 def test_what_this_system_raises_is_asked_before_what_fits_any(text, path):
     asked = [question.path for question in questions(text)]
@@ -274,6 +275,7 @@ def test_nothing_is_asked_that_stated_figures_answer_or_rule_out(field, without,
     assert not any(question.path.endswith(field) for question in questions(stated))
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("text", "field"),
     [
@@ -554,6 +556,7 @@ def tried(monkeypatch):
     return topics
 
 
+@pytest.mark.tier("ci")
 def test_no_answer_is_tried_where_errors_fill_the_screen(tried):
     found = report((SYSTEMS / "payments-risky.archlint.yaml").read_text("utf-8"))
     assert "Worth stating next" not in render(found, "text", RenderOptions())

@@ -252,6 +252,7 @@ def in_one_region(api: str, rto: str) -> str:
     return f"services: {services}\ndatastores: {{db: {store}}}\nflows: {{own: {{entry: page, slo: 99%}}}}"
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("slo", "own", "api", "rto", "topology"),
     [

@@ -88,6 +88,7 @@ def test_a_short_form_is_a_valid_value() -> None:
     assert report_with(remedy="Promise " + edit("slo", "99%") + ".")[1] == ()
 
 
+@pytest.mark.tier("ci")
 def test_the_trial_of_a_lower_objective_needs_no_pydantic(tmp_path) -> None:
     manifest = tmp_path / "archlint.yaml"
     manifest.write_text(

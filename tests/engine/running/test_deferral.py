@@ -65,9 +65,10 @@ def said_by_skipped_checks(manifest):
     return {*found, *asking, *outcomes.faults}
 
 
-@pytest.mark.tier("ci")
-def test_a_skipped_check_has_nothing_to_say_of_any_fixture():
-    manifests = [case.manifest for case in cases(ROOT / "fixtures" / "checks") if not case.has_files]
+@pytest.mark.tier("ci", one_in=4)
+@pytest.mark.parametrize("start", range(4))
+def test_a_skipped_check_has_nothing_to_say_of_any_fixture(start):
+    manifests = [case.manifest for case in cases(ROOT / "fixtures" / "checks") if not case.has_files][start::4]
     said = {manifest.relative_to(ROOT).as_posix(): said_by_skipped_checks(manifest) for manifest in manifests}
     assert {name: codes for name, codes in said.items() if codes} == {}
 
@@ -106,6 +107,7 @@ def test_each_mention_is_a_word_that_a_manifest_can_have():
     assert {word for word in words - known if not catalogue.recognises(word)} == set()
 
 
+@pytest.mark.tier("ci")
 def test_a_small_manifest_imports_few_checks(tmp_path):
     (tmp_path / "archlint.yaml").write_text("archlint: 1\nsystem: {name: shop}\nservices: {web: {replicas: 2}}\n")
     script = (

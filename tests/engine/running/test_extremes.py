@@ -175,7 +175,8 @@ def field_of(path):
     return tuple(step if isinstance(step, str) else None for step in steps)
 
 
-def test_each_field_that_refuses_an_extreme_value_says_so():
+@pytest.mark.parametrize("one_in", [8, pytest.param(1, marks=pytest.mark.tier("all"))])
+def test_each_field_that_refuses_an_extreme_value_says_so(one_in):
     """What the schema says of a value does not depend on the element, so each field gets each kind of value once."""
     tried, refused = set(), 0
     for file in [*fixtures("*/*.yaml"), *SYSTEMS]:
@@ -183,12 +184,12 @@ def test_each_field_that_refuses_an_extreme_value_says_so():
         for path, value in changes_of(document):
             if (field_of(path), value) not in tried:
                 tried.add((field_of(path), value))
-                if not is_valid(other := changed(document, path, value)):
+                if len(tried) % one_in == 0 and not is_valid(other := changed(document, path, value)):
                     report = report_of(other)
                     assert report.faults == (), (file, path, value)
                     assert any(finding.code.startswith("MAN00") for finding in report.findings), (file, path, value)
                     refused += 1
-    assert refused > 1000
+    assert refused > 1000 / one_in
 
 
 def test_nothing_can_be_computed_with_what_is_absent():

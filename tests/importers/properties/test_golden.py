@@ -30,6 +30,7 @@ def ident(path: Path) -> str:
     return f"{path.parent.name}/{path.name}"
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("path", CASES, ids=ident)
 def test_a_file_is_drafted_as_it_stands_beside_it(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(path.parent)
@@ -53,6 +54,7 @@ def test_a_draft_is_valid_and_fails_no_build(path: Path) -> None:
     assert report.faults == ()
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("path", CASES, ids=ident)
 def test_auto_recognises_a_file_as_its_own_source_alone(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(path.parent)

@@ -138,6 +138,7 @@ CHARTS = {
 }  # fmt: skip
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("files", "name"), CHARTS.values(), ids=CHARTS)
 def test_values(idle, files, name):
     names, found = idle(files)

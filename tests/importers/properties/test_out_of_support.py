@@ -125,6 +125,7 @@ AL2 = 'data "aws_ssm_parameter" "ami" { name = "/aws/service/ecs/optimized-ami/a
 AKS = 'kubernetes_version = "1.30"'
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("text", "expected"),
     [

@@ -45,6 +45,7 @@ ARCHIVED = item(CNPG, "instances: 3, backup: {retentionPolicy: 7d, barmanObjectS
 ZALANDO = item("postgresql.acid.zalan.do", "numberOfInstances: 1")
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("text", "count"),
     [
@@ -289,6 +290,7 @@ def by_template(gateways):
     return template(**resources)
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("network", [by_tables, by_module, by_template])
 def test_one_nat_gateway_is_on_the_path_to_the_outside(warned, network):
     flow = "flows: {buy: {entry: api, slo: 99.9%}}\n"
@@ -321,6 +323,7 @@ APPS = block("azurerm_container_app_environment", "a", "zone_redundancy_enabled 
 )
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("text", "off", "on"),
     [

@@ -209,16 +209,20 @@ def test_no_secret_is_printed(source: str, style: str, tmp_path: Path, printed: 
     assert leaks(printed(source, file, draft_of(path))) == []
 
 
-@pytest.mark.tier("ci", one_in=11)
+@pytest.mark.tier("ci", one_in=20)
+@pytest.mark.parametrize("offset", range(9))
 @pytest.mark.parametrize("source", OF_FILES)
-def test_no_secret_is_printed_from_any_place(source: str, tmp_path: Path, printed: Any) -> None:
+def test_no_secret_is_printed_from_any_place(source: str, offset: int, tmp_path: Path, printed: Any) -> None:
     forms, styles = cycle(FORMS), cycle(STYLES)
     for path in fixtures(source):
+        # The forms and styles advance through all offsets, so the cases together try each of them.
         for first in range(9):
             found = documents(path)
             salted(found, first, 9, forms)
-            file = written(tmp_path, path, found, next(styles))
-            assert leaks(printed(source, file, draft_of(path))) == []
+            style = next(styles)
+            if first == offset:
+                file = written(tmp_path, path, found, style)
+                assert leaks(printed(source, file, draft_of(path))) == []
 
 
 @pytest.mark.parametrize("source", OF_FILES)

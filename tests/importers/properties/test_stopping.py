@@ -131,6 +131,7 @@ SIGNALS = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("name", SIGNALS)
 def test_the_stop_signal(warned, name):
     files, place = SIGNALS[name]

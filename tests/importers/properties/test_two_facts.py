@@ -390,6 +390,7 @@ TERRAFORM = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("case", TERRAFORM)
 def test_terraform(judged, case):
     text, expected = TERRAFORM[case]

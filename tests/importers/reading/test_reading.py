@@ -160,6 +160,7 @@ _JSON = st.recursive(
 )
 
 
+@pytest.mark.tier("ci")
 @given(st.dictionaries(st.text(), _JSON, min_size=1, max_size=4))
 def test_json_is_read_as_the_standard_library_reads_it(value: dict[str, object]) -> None:
     text = json.dumps(value, indent=1)

@@ -93,6 +93,7 @@ def test_a_chart_that_is_installed_elsewhere_is_not_read_with_its_defaults(check
     assert [entry.path for entry in report.inventory.of("unused")] == ["charts/spare"]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("first", "second", "expected"),
     [
@@ -164,6 +165,7 @@ def test_a_chart_with_values_only_for_other_environments(checked, names, is_warn
     assert verdicts(checked(CHARTS | files)) == {"shop": True, "spare": is_warned}
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("readme", "is_warned"),
     [

@@ -83,6 +83,7 @@ def drafted(check, files, roles, *options, source=("auto", ".")):
     return {name: spec for section in ("services", "brokers") for name, spec in manifest.get(section, {}).items()}
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     "tree",
     [
@@ -133,6 +134,7 @@ def test_what_a_rule_sets_aside_is_read_if_the_configuration_says_so(check, file
     assert rules_of(check(files, {path: "deploys"}))[path] == "configured"
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("files", "path"),
     [

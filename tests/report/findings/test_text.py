@@ -2,7 +2,6 @@
 
 import datetime
 import re
-from functools import cache
 from pathlib import Path
 
 import pytest
@@ -36,7 +35,6 @@ def codes(lines):
     return [code for *_, code in HEADLINE.findall("\n".join(lines))]
 
 
-@cache
 def judged(file):
     return run(Request(today=datetime.date(2026, 11, 15), paths=(str(file),)))
 
@@ -82,8 +80,9 @@ def test_long_names_and_texts_stay_whole(make_finding, make_report):
 
 @pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: f"{file.parent.name}-{file.name.partition('.')[0]}")
-def test_it_has_55_lines_at_most_and_starts_with_the_worst(file):
-    report = judged(file)
+def test_it_has_55_lines_at_most_and_starts_with_the_worst(file, monkeypatch):
+    monkeypatch.chdir(file.parent)  # a long path would wrap the one-line findings
+    report = judged(file.name)
     lines = text(report)
     assert len(lines) <= 55
     if risks := [finding for finding in report.unsuppressed if finding.harm or finding.severity > INFO]:

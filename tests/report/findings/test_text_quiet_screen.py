@@ -81,6 +81,7 @@ def test_a_question_comes_first_only_where_the_system_raises_it(path):
     assert not any(question.path.endswith(path) for question in shown(other))
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("text", "has_example"),
     [

@@ -187,6 +187,7 @@ def crowded_report():
     return lint(text + "brokers: {jobs: {technology: sqs, topics: {work: {}}}}\n", today=TODAY, name="archlint.yaml")
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("fail_on", ["error", "warning", "info"])
 @pytest.mark.parametrize("name", [*NAMES, "crowded"])
 def test_what_fails_the_run_is_not_left_out_for_a_question_or_information(name, fail_on):

@@ -34,6 +34,7 @@ def test_no_failover_warns_as_a_manual_one_does(front, slo):
     assert not warns(site(front + ", failover: {automatic: true, time: 5s}", slo=slo))
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("front", "through", "call", "needs_failover"),
     [

@@ -40,6 +40,7 @@ def test_consumers_wait_and_do_not_overload() -> None:
     assert found("LAW130", text) == []
 
 
+@pytest.mark.tier("ci")
 @given(st.integers(1, 400), st.integers(0, 200), st.integers(1, 12))
 @settings(max_examples=25, deadline=None)
 def test_more_load_never_clears_utilisation(peak: int, more: int, replicas: int) -> None:

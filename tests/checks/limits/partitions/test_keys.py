@@ -431,6 +431,7 @@ QUESTIONS = {
 }
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("body", "field", "answer"), QUESTIONS.values(), ids=QUESTIONS)
 def test_what_decides_is_asked_and_the_question_keeps_its_word(body, field, answer):
     assert not risks(body)

@@ -171,7 +171,9 @@ HARMLESS = {
     "fallback at a limit": Case("LAW130", OVERLOAD, web_calls("rota", "access: read, fallback: degrade")),
     "queued work can wait": Case("LAW120", ONE_REPLICA | QUEUED, WORKER_NEEDS_ROTA),
     "guessed call": Case(
-        "LAW120", ONE_REPLICA, service("web", call("rota"), fields="replicas: 3, origins: {'calls[rota].to': estimated}")
+        "LAW120",
+        ONE_REPLICA,
+        service("web", call("rota"), fields="replicas: 3, origins: {'calls[rota].to': estimated}"),
     ),
     "partial fix": Case(
         "LAW121", ONE_ZONE | {"services.web": "replicas: 1"}, {"services.web": "replicas: 2, zones: [a]"}

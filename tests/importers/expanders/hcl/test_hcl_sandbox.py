@@ -29,6 +29,7 @@ def repository(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return folder
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     "expression",
     [
@@ -73,6 +74,7 @@ def test_no_variable_is_seen_and_nothing_is_run(repository, printed, monkeypatch
     assert not (repository / "ran").exists()
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     "name", ["var.hidden", 'upper("a${var.hidden}")', f'sensitive("{SECRET}")', "module.own.hidden"]
 )

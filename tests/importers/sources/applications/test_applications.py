@@ -1079,6 +1079,7 @@ def test_a_retried_write_is_shown_where_the_retry_stands(searched):
     assert found(report, "PRM070") == [("proxy.conf", 3, "WARNING")]
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("source", "variables", "name"),
     [
@@ -1345,6 +1346,7 @@ def test_an_ingress_that_repeats_writes(searched):
     assert len(found(checked(searched, pod({}, more=ingress("web", "nginx", repeats))), "LAW160")) == 1
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(("folder", "said"), [("src/booking", "processes: 4"), ("src/typo", "is no folder")])
 def test_the_configuration_names_the_folder(folder, said, searched):
     files = {f"src/booking/{name}": text for name, text in python("uvicorn app --workers 4", "uvicorn").items()}

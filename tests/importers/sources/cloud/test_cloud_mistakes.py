@@ -182,6 +182,7 @@ SCALES = "alarm_actions = [aws_autoscaling_policy.up.arn]\nthreshold ="
 OTHERS = "".join(alarm(ERRORS, BALANCER, name=f"other{at}") for at in range(3))
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("text", "expected"),
     [
@@ -266,6 +267,7 @@ def queue_module(more):
     return f'module "mails" {{\nsource = "terraform-aws-modules/sqs/aws"\n{more}\n}}\n', "module.mails.queue_arn"
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize(
     ("subscriber", "policy_of", "expected"),
     [

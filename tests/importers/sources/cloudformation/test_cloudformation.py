@@ -42,6 +42,7 @@ def test_components_and_edges_are_as_counted_by_hand(name: str, components: tupl
     assert counts(import_sources([Asked("cloudformation", (str(FIXTURES / name),))])) == (components, edges)
 
 
+@pytest.mark.tier("ci")
 def test_values_that_are_not_to_be_shown_are_nowhere(printed: Any) -> None:
     for name, secret in (("orders.yaml", "not-to-be-shown"), ("web.json", "hunter2")):
         assert secret in (FIXTURES / name).read_text()
@@ -221,6 +222,7 @@ def functions_with_queues(count: int) -> dict[str, Any]:
     return resources
 
 
+@pytest.mark.tier("ci")
 def test_templates_grow_no_faster_than_what_they_hold(tmp_path: Path) -> None:
     def work(count: int) -> int:
         with counted_calls() as counted:

@@ -435,6 +435,7 @@ services:
     ]
 
 
+@pytest.mark.tier("ci")
 def test_a_long_chain_of_extends_is_refused(tmp_path: Path) -> None:
     chain = "\n".join(f"  s{at}: {{image: x, extends: s{at + 1}}}" for at in range(103)) + "\n  s103: {image: x}"
     written(tmp_path, compose_yaml=f"services:\n{chain}")

@@ -139,6 +139,7 @@ def test_numbers_of_components_and_edges(path: str, counted: dict[str, int], num
     assert len(edges(found)) == number_of_edges
 
 
+@pytest.mark.tier("ci")
 def test_no_secret_is_printed(printed: Any) -> None:
     assert any("hunter2" in path.read_text() for path in (FIXTURES / "shop").iterdir())
     assert "hunter2" not in str(printed("kubernetes", FIXTURES / "shop"))

@@ -97,6 +97,7 @@ AVAILABLE = {"availability": "99%"}
 GOOD = {"ratioMetric": {"good": metric('requests_total{code="200"}')}}
 
 
+@pytest.mark.tier("ci")
 @pytest.mark.parametrize("source", ["sloth", "openslo", "pyrra"])
 @pytest.mark.parametrize(
     ("name", "query", "expected"),
