@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.admission import PLACEHOLDER
@@ -116,7 +116,37 @@ def follow_older_acceptances(comparison: Comparison) -> None:
     matching = comparison.matching_as_written
     if comparison.after.report.newly_accepted:
         comparison.set_findings(_as_accepted_before(finding, matching) for finding in comparison.after.report.findings)
+    _keep_displaced_acceptances(comparison)
     comparison.after.report = _with_unused_as_info(comparison.after.report, comparison.before.report, matching)
+
+
+def _keep_displaced_acceptances(comparison: Comparison) -> None:
+    """Keep a zone or host accepted if its finding moves to another component, away from its ignore or waiver."""
+    findings = comparison.after.report.findings
+    matching = comparison.matching_as_written
+    unused = {(finding.system, accepted_name(finding)) for finding in _newly_unused(findings, matching)}
+
+    def with_old_acceptance(finding: ReportedFinding) -> ReportedFinding:
+        old = _accepted_at_other_component(finding, matching)
+        if old is None or finding.suppressed or is_worse_for_gate(finding, old):
+            return finding
+        is_still_written = any((finding.system, name) in unused for name in old.names)
+        return replace(finding, suppressed=old.suppressed) if is_still_written else finding
+
+    if unused:
+        comparison.set_findings(map(with_old_acceptance, findings))
+
+
+def _accepted_at_other_component(finding: ReportedFinding, matching: Matching) -> ReportedFinding | None:
+    """Return the accepted older finding on the same failure domain, if it was reported at another component."""
+    old = matching.old.get(finding.fingerprint) if Trait.FAILURE_DOMAIN in finding.traits else None
+    return old if old is not None and old.suppressed is not None and old.component != finding.component else None
+
+
+def _newly_unused(findings: Iterable[ReportedFinding], matching: Matching) -> list[ReportedFinding]:
+    """Return the findings on ignores and waivers that the change leaves unused."""
+    unused = (finding for finding in findings if Trait.UNUSED_ACCEPTANCE in finding.traits)
+    return [finding for finding in unused if finding.fingerprint not in matching.old]
 
 
 def _as_accepted_before(finding: ReportedFinding, matching: Matching) -> ReportedFinding:
@@ -132,14 +162,11 @@ def _as_accepted_before(finding: ReportedFinding, matching: Matching) -> Reporte
 
 def _with_unused_as_info(report: Report, older: Report, matching: Matching) -> Report:
     """Return the report with each newly unused ignore or waiver as information, if the change ends its finding."""
-    unused = [
-        finding
-        for finding in report.findings
-        if Trait.UNUSED_ACCEPTANCE in finding.traits and finding.fingerprint not in matching.old
-    ]
+    unused = _newly_unused(report.findings, matching)
     if not unused:
         return report
-    names = {name for old in _no_longer_accepted(older, matching) for name in (*old.names, old.key)}
+    displaced = filter(None, (_accepted_at_other_component(finding, matching) for finding in report.findings))
+    names = {name for old in (*_no_longer_accepted(older, matching), *displaced) for name in (*old.names, old.key)}
     lowered = {id(finding) for finding in unused if accepted_name(finding) in names}
     findings = (replace(finding, severity=INFO) if id(finding) in lowered else finding for finding in report.findings)
     return replace(report, findings=tuple(findings))

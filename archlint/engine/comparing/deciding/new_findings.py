@@ -20,6 +20,7 @@ from archlint.plugin import ERROR, WARNING
 from archlint.records import replace
 
 if TYPE_CHECKING:
+    from archlint.engine.comparing.spread.newly_affected import Affected
     from archlint.engine.configuration.settings import SettingsOf
     from archlint.engine.request import Request
     from archlint.files.revision import Difference
@@ -146,7 +147,11 @@ class Comparison(JudgedChange):
         """Return whether an existing finding harms a flow, write or successor that it spared before."""
         if finding.fingerprint in self.in_other_parents:
             return False
-        return bool(self.matching.newly_affected(finding)) or self.matching.reveals_harm(finding)
+        return bool(self._newly_affected(finding)) or self.matching.reveals_harm(finding)
+
+    def _newly_affected(self, finding: ReportedFinding) -> Sequence[Affected]:
+        # What a live manifest only declares doesn't block, but the reviewer is still told.
+        return self.matching.newly_affected(finding) or self.matching_as_written.newly_affected(finding)
 
     def _with_new_harm(self, finding: ReportedFinding) -> ReportedFinding:
         """Return an existing finding with its new harm and the edits behind that, even if it is suppressed."""
@@ -154,7 +159,7 @@ class Comparison(JudgedChange):
             return finding
         from archlint.engine.comparing.spread.remarks import remarks_on
 
-        remarks = remarks_on(self.matching.newly_affected(finding))
+        remarks = remarks_on(self._newly_affected(finding))
         edits = self.with_edits(replace(finding, suppressed=None)).edits
         return replace(finding, remarks=(*remarks, *finding.remarks), edits=edits)
 

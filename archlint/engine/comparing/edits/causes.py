@@ -202,6 +202,8 @@ class Edits:
         nearby += [edit for edit in self._routes_by_edit if (edit.file, edit.line) in places and edit not in nearby]
         if finding.address is not None:  # its check reads objects, not fields
             return list(self._edits_on_lines(places)) or nearby
+        if spreading := self.reverting.routes_of_spread(finding):
+            nearby = [edit for edit, routes in self._routes_by_edit.items() if spreading.intersection(routes)] or nearby
         causes = (
             nearby
             if len(nearby) == len(self._routes_by_edit) == 1

@@ -81,9 +81,11 @@ def check_sides(old_side: SideInput, new_side: SideInput, check_side: SideChecke
         pairing = Pairing(before, after)
     edits = StatedEdits(pairing, is_first=all(pair.is_first for pair in request.productions))
 
-    # Only now is it known which components the change adds, and which figures it measures.
-    if added := with_facts.orphans - before.orphans - after.orphans:
-        with_facts = check_edited(manifests.old_with_new_facts(old_request.tree, added), old_request) or before
+    # Only now is it known which components and links the change adds, and which figures it measures.
+    added = with_facts.orphans - before.orphans - after.orphans
+    links = after.drafted_links - with_facts.drafted_links if with_facts is not before else set()
+    if added or links:
+        with_facts = check_edited(manifests.old_with_new_facts(old_request.tree, added, links), old_request) or before
     with_facts = check_edited(rewritten_sources(with_facts.sources, edits.measurements()), old_request) or with_facts
     with_facts.written = old
     entries = _guessed_entries(with_facts, after)

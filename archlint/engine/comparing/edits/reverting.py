@@ -9,6 +9,9 @@ from typing import TYPE_CHECKING
 from archlint.engine.comparing.edits.fields import ChangedField, rollback_of
 from archlint.engine.comparing.loading.rewriting import rewritten
 from archlint.engine.comparing.matching.risks import Risk, risk_of
+from archlint.engine.findings.between_systems import ways_towards
+from archlint.engine.findings.fingerprint import Route, route_steps
+from archlint.engine.findings.places import route_of
 from archlint.engine.linting import load_catalogue
 from archlint.engine.reporting.building import Checked, build_report
 from archlint.engine.running.trial_budget import FOR_JOINT_ROLLBACKS, FOR_ROLLBACKS, TrialBudget
@@ -16,6 +19,7 @@ from archlint.engine.running.worse import is_worse
 from archlint.engine.trials import Linked, Trials, link_files, run_named_checks
 from archlint.manifest.loading import Loaded, load_document
 from archlint.records import replace
+from archlint.system.elements import Item
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.matching.findings import Matching
@@ -27,6 +31,7 @@ _MIN_TRIAL_COST = 30
 """A trial runs only one check, so it costs less than others."""
 _is_worse = partial(is_worse, tolerance=1)
 """No tolerance: each of several small edits is a cause."""
+_ROUTING_FIELDS = ("to", "any_of", "required", "async", "in", "fallback")
 
 LinkWithOthers = Callable[[Loaded], Linked]
 """Links a changed manifest with the other systems of the run."""
@@ -67,6 +72,16 @@ class RevertTrials:
         unchanged = self._linked(()) or reverted
         affected_in = partial(self._matching.newly_affected_in, finding=finding)
         return affected_in(reverted.analyses) < affected_in(unchanged.analyses)
+
+    def routes_of_spread(self, finding: ReportedFinding) -> set[Route]:
+        """Return the routes of the links, and of their fields, through which an existing finding may have spread."""
+        system = self._pair.new.system if self._pair.new and self._matching.newly_affected(finding) else None
+        component = system.components.get(finding.component) if system else None
+        if component is None:
+            return set()
+        links = {*ways_towards(component), *(edge.item for edge in component.outgoing)}
+        routes = [route_steps(route_of(link)) for link in links if isinstance(link, Item) and link.system is system]
+        return {*routes, *((*route, field) for route in routes for field in _ROUTING_FIELDS)}
 
     def has_with_old_value(self, field: ChangedField, finding: ReportedFinding) -> bool:
         """Return whether the system has the finding, at least as bad, with the old value of this field."""

@@ -7,7 +7,9 @@ removes.
 from __future__ import annotations
 
 import os
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Callable, Collection, Container, Mapping, Sequence
+from functools import partial
+from operator import eq
 from typing import TYPE_CHECKING, Any
 
 from archlint.engine.comparing.loading.rewriting import data_of, with_data
@@ -30,6 +32,9 @@ _DEMANDS = frozenset({"load", "peak", "average", "capacity", "connections", "slo
 """The fields on what a system must serve and promise, and the figures that this is compared with."""
 _NON_FACT_KEYS = frozenset({"waivers", MISREAD, DEPLOYED, FROM})
 
+DraftedLink = tuple[str, str, str]
+"""The system, the source and the target of a call, publish or the like that deployment files show."""
+
 
 class ManifestChanges:
     """The changed manifests of which the old or the new version is live."""
@@ -49,18 +54,25 @@ class ManifestChanges:
             if before.get(old) != after[new] and (reads_files(after[new]) or reads_files(before.get(old)))
         ]
 
-    def old_with_new_facts(self, tree: Tree, absent: Container[str] = ()) -> list[Source] | None:
+    def old_with_new_facts(
+        self, tree: Tree, absent: Container[str] = (), new_links: Collection[DraftedLink] = ()
+    ) -> list[Source] | None:
         """Return the old manifests with the facts that the change adds, or None if it adds none.
 
-        `absent` are components that the old files do not deploy.
+        `absent` are components that the old files do not deploy, and `new_links` are links that they do not have.
         """
         changed: dict[str, Data] = {}
         for old_name, old, name, new in self._pairs:
             if not reads_files(new):
                 continue
-            facts = _without_components(new, absent)
+            facts = _without_new_links(_without_components(new, absent), new_links)
+            # No file shows the links to other systems, so the manifest is the only place where they can change.
             other_systems = next(Described(source).referred for source in self._new if source.name == name)
-            with_facts = _merge_missing(old, _without_links(facts, other_systems), None) if old else facts
+            with_facts = (
+                _merge_missing(old, _without_links(facts, partial(_is_in_systems, other_systems)), None)
+                if old
+                else facts
+            )
             with_facts[FROM] = (
                 _choose_from_field(new, old, old_name, tree)
                 if reads_files(old)
@@ -109,7 +121,8 @@ def _merge_missing(data: Any, other: Any, only: Container[str] | None, path: tup
     if isinstance(data, list) and isinstance(other, list) and all(map(item_name, (*data, *other))):
         names = list(map(item_name, data))
         others = {item_name(item): item for item in other}
-        extra_items = [] if only else [item for name, item in others.items() if name not in names]
+        known = {*names, *_redirected_links(data, other)} if path and path[-1] in EDGE_KEYS else set(names)
+        extra_items = [] if only else [item for name, item in others.items() if name not in known]
         return [*(_merge_missing(item, others.get(item_name(item)), only, path) for item in data), *extra_items]
     if not isinstance(data, dict) or not isinstance(other, dict):
         return data
@@ -129,6 +142,12 @@ def _merge_missing(data: Any, other: Any, only: Container[str] | None, path: tup
     return joined
 
 
+def _redirected_links(old: Sequence[Any], new: Sequence[Any]) -> list[str | None]:
+    """Return the targets of the links that take the place of a removed one. Like a changed value, they are edits."""
+    kept = set(map(item_name, new))
+    return [item_name(link) for before, link in zip(old, new, strict=False) if item_name(before) not in kept]
+
+
 def renamed_flows(old: Data, new: Data) -> dict[str, str]:
     """Return the new name of each removed flow for which a flow with the same entry was added."""
     entries = {str(flow.get("entry")): name for name, flow in mappings_in(new) if name not in old}
@@ -143,24 +162,31 @@ def _without_components(data: Data, components: Container[str]) -> Data:
     return remaining
 
 
-def _without_links(value: Any, systems: Container[str]) -> Any:
-    """Return the tree without its calls, publishes and the like to these other systems.
+def _without_new_links(data: Data, links: Collection[DraftedLink]) -> Data:
+    """Return the manifest without these links. Declaring a call that the files gain doesn't make that call old."""
+    remaining = dict(data)
+    for system, source, target in links:
+        for section in data.keys() & COMPONENT_SECTIONS if system == system_name_in(data) else ():
+            if fields := dict(mappings_in(remaining[section])).get(source):
+                remaining[section] = remaining[section] | {source: _without_links(fields, partial(eq, target))}
+    return remaining
 
-    No file shows these, so the manifest is the only place where they can change.
-    """
+
+def _without_links(value: Any, is_dropped: Callable[[str], bool]) -> Any:
+    """Return the tree without its calls, publishes and the like to the targets that `is_dropped` accepts."""
     if not isinstance(value, dict):
         return value
     remaining = {}
     for key, inner in value.items():
         if key not in EDGE_KEYS or not isinstance(inner, list):
-            remaining[key] = _without_links(inner, systems)
-        elif items := [item for item in inner if not _leads_to(item, systems)]:
+            remaining[key] = _without_links(inner, is_dropped)
+        elif items := [item for item in inner if not any(map(is_dropped, targets_of_link(item)))]:
             remaining[key] = items
     return remaining
 
 
-def _leads_to(edge: object, systems: Container[str]) -> bool:
-    return any("/" in target and target.partition("/")[0] in systems for target in targets_of_link(edge))
+def _is_in_systems(systems: Container[str], target: str) -> bool:
+    return "/" in target and target.partition("/")[0] in systems
 
 
 def _restore_silencing_keys(new: Data, old: Data) -> Data:

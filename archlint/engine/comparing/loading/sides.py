@@ -6,7 +6,7 @@ from collections.abc import Container, Mapping, Sequence
 from functools import cache, cached_property
 from typing import TYPE_CHECKING
 
-from archlint.engine.comparing.loading.manifest_facts import former_file
+from archlint.engine.comparing.loading.manifest_facts import DraftedLink, former_file
 from archlint.engine.comparing.loading.versions import Version
 from archlint.engine.linting import load_catalogue
 from archlint.engine.reporting.building import system_name_in
@@ -130,6 +130,17 @@ class Side:
             if layers := draft.document.layers:
                 names.update(str(orphan.path[1]) for orphan in layers.orphans)
         return names
+
+    @property
+    def drafted_links(self) -> set[DraftedLink]:
+        """Return the calls, publishes and consumers that the deployment files show."""
+        return {
+            (system.name, link.owner.name, link.name)
+            for system in self.analyses.systems.values()
+            if (layers := system.document.layers)
+            for link in (*system.sends, *system.consumes)
+            if link.path in layers.drafted
+        }
 
     def draft_of(self, system: str) -> Joined | None:
         """Return the draft of the system with this name, or None."""

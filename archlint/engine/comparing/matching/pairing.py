@@ -110,7 +110,8 @@ class Pairing:
         _, old_technology = before.version.resolved_kind(old.name)
         _, new_technology = after.version.resolved_kind(new.name)
         providers = {field.inner["provider"].value for field in (before, after) if "provider" in field.inner}
-        return old in self._succeeded or old_technology != new_technology or len(providers) > 1
+        harms = {field.data.get("duplicates") for field in (before, after)}
+        return old in self._succeeded or old_technology != new_technology or len(providers) > 1 or len(harms) > 1
 
     def _pair_parts(self) -> None:
         drafted = set()

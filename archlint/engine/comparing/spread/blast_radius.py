@@ -106,15 +106,14 @@ class BlastRadius:
         ]
 
     def _of_data_loss(self, subject: Element) -> list[Impact]:
-        """Return the flows that write the data at risk, then those whose `access` is not set."""
+        """Return the flows that write the data at risk. A former reader, or one without `access`, doesn't block."""
         # A flow that already read the data was exposed to its loss, but a new reader puts no more data at risk.
         using = self._reach.using(subject)
         if not isinstance(subject, Datastore | Cache):
             return [Impact(self._working_with(subject), using, blocks=True)]
-        return [
-            Impact(self._reach.accessing(subject, "write"), using, blocks=True),
-            Impact(self._reach.accessing(subject, None), using, blocks=False),
-        ]
+        writing = self._reach.accessing(subject, "write")
+        may_write = writing | self._reach.accessing(subject, None)
+        return [Impact(writing, using, blocks=True), Impact(may_write, may_write, blocks=False)]
 
     def _working_with(self, subject: Element) -> int:
         return self._reach.making(subject) if isinstance(subject, Send) else self._reach.sending_work_to(subject)

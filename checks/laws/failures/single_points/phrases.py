@@ -7,9 +7,10 @@ from collections.abc import Sequence
 from archlint import phrases
 from archlint.analysis.availability.cuts import Hit, SinglePoint
 from archlint.analysis.availability.domains import Domain
+from archlint.analysis.memo import once
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.checks.summaries import fitting
-from archlint.plugin import Component, Datastore, Evidence, Related, Trait, show
+from archlint.plugin import Component, Datastore, Evidence, Flow, Related, System, Trait, show
 from archlint.records import replace
 
 NAMED = 4
@@ -94,9 +95,14 @@ def _as_flows(names: str, point: SinglePoint) -> str:
 
 def traits_of_reach(point: SinglePoint) -> tuple[Trait, ...]:
     """Return `STOPS_ALL` if the loss stops each flow with an objective. Without any, a whole domain is assumed to."""
-    promised = {flow for flow in point.place.system.flows.values() if SloScope.objective(flow) is not None}
+    promised = _flows_with_objective(point.place.system)
     stops_all = promised <= {hit.flow for hit in point.hits} if promised else isinstance(point.element, Domain)
     return (Trait.STOPS_ALL,) if stops_all else ()
+
+
+@once
+def _flows_with_objective(system: System) -> frozenset[Flow]:
+    return frozenset(flow for flow in system.flows.values() if SloScope.objective(flow) is not None)
 
 
 def words_of_spending(point: SinglePoint) -> str:

@@ -152,6 +152,7 @@ BLOCKED = {
 LISTED = {
     "unbounded queue": Case("LAW132", {"services.rota": "replicas: 3, queue: unbounded"}, NEEDS_ROTA, "book"),
     "access is not set": Case("OPS010", NO_BACKUP, web_calls("db", "required: true"), "book"),
+    "reader starts writing": Case("OPS010", NO_BACKUP | web_calls("db"), web_calls("db", WRITE), "book"),
     "duplicate of unknown harm": Case("PRM070", RETRIED_CRM, service("web", "{to: rota, timeout: 9s}"), "book"),
 }
 

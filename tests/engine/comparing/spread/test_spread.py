@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from archlint.engine.comparing.edits import reverting
 from tests.counting import counted_calls
 from tests.engine.comparing import test_gate
 from tests.engine.comparing.spread import cases
@@ -109,7 +110,21 @@ def test_an_older_ignore_does_not_cover_a_safeguard_that_the_same_line_weakens(g
     assert codes(gate()) == ["CHG007"]
 
 
-def test_only_the_edit_that_spreads_the_harm_is_named(gate):
+def test_an_ignore_still_covers_a_zone_whose_finding_moves_to_another_component(gate):
+    case = BLOCKED["service moves into the zone"]
+    ignore = IGNORE.replace("LAW120", "LAW121")
+    commit({FILE: manifest(case.existing).rstrip() + ignore})
+    write({FILE: manifest(case.existing, case.change).rstrip() + ignore})
+    assert gate() == []
+    assert [finding["component"] for finding in findings_in(gate.report, "accepted_worse", "LAW121")] == ["web"]
+
+    edit(FILE, ignore, "\n")
+    assert codes(gate()) == ["LAW121"]
+
+
+@pytest.mark.parametrize("trial_budget", [reverting.FOR_ROLLBACKS, 0])
+def test_only_the_edit_that_spreads_the_harm_is_named(gate, monkeypatch, trial_budget):
+    monkeypatch.setattr(reverting, "FOR_ROLLBACKS", trial_budget)  # a large system has no room for trials
     existing = cases.ONE_REPLICA | {"services.other": "replicas: 2"}
     apply(cases.Case("LAW120", existing, cases.NEEDS_ROTA | {"services.other": "replicas: 5"}))
     (finding,) = gate()
@@ -150,6 +165,13 @@ kind: Service
 metadata: {{name: {name}}}
 spec: {{type: LoadBalancer, selector: {{app: {name}}}, ports: [{{port: 80}}]}}
 """
+LIVE_FILES = {
+    FILE: LIVE,
+    "web.yaml": WORKLOAD.format(name="web", replicas=3),
+    "rota.yaml": WORKLOAD.format(name="rota", replicas=1),
+}
+ROTA_URL = "info}\n            - {name: ROTA_URL, value: 'http://rota'}\n"
+DECLARED_CALL = "services:\n  web:\n    calls: [{to: rota, access: read, timeout: 1s}]\n"
 
 
 @pytest.mark.tier("ci")
@@ -158,17 +180,38 @@ def test_a_live_manifest_blocks_a_call_that_a_deployment_file_adds(gate, monkeyp
     if is_cached:
         monkeypatch.delenv("ARCHLINT_NO_CACHE")
         monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
-    files = {f"{name}.yaml": WORKLOAD.format(name=name, replicas=count) for name, count in (("web", 3), ("rota", 1))}
-    commit({FILE: LIVE} | files)
+    commit(LIVE_FILES)
     edit("web.yaml", "replicas: 3", "replicas: 4")
     assert gate(questions=True) == []
 
     commit({})
-    edit("web.yaml", "info}\n", "info}\n            - {name: ROTA_URL, value: 'http://rota'}\n")
+    edit("web.yaml", "info}\n", ROTA_URL)
     (finding,) = gate(questions=True)
     assert (finding["code"], finding["file"]) == ("LAW120", "rota.yaml")
     assert "'book'" in finding["message"]
     assert [(edit["file"], edit["line"]) for edit in finding["edits"]] == [("web.yaml", 15)]
+
+
+@pytest.mark.tier("ci")
+def test_a_declared_call_is_listed_and_blocks_only_if_the_files_gain_it_too(gate, archlint):
+    write(LIVE_FILES)
+    archlint("baseline", "write")
+    commit({"archlint.toml": 'baseline = ".archlint-baseline.json"\n'})
+    write({FILE: LIVE + DECLARED_CALL})
+    assert gate() == []
+    (finding,) = findings_in(gate.report, "revealed", "LAW120")
+    assert "'book'" in finding["message"]
+
+    edit("web.yaml", "info}\n", ROTA_URL)
+    assert codes(gate()) == ["LAW120"]
+
+
+@pytest.mark.tier("ci")
+def test_a_redirected_call_of_a_live_manifest_blocks(gate):
+    safe = {"slots.yaml": WORKLOAD.format(name="slots", replicas=3)}
+    commit(LIVE_FILES | safe | {FILE: LIVE + DECLARED_CALL.replace("rota", "slots")})
+    edit(FILE, "to: slots", "to: rota")
+    assert codes(gate()) == ["LAW120"]
 
 
 def large_system(size):
@@ -191,4 +234,4 @@ def test_work_grows_linearly_and_flows_that_are_analysed_together_are_still_name
         assert finding["component"] == "rota"
         assert f"'f3' and {size - 4} more" in finding["message"]
         work.append(counted.calls)
-    assert work[1] < 2.3 * work[0]
+    assert work[1] < 2.1 * work[0]
