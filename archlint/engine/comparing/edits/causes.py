@@ -32,6 +32,8 @@ if TYPE_CHECKING:
 _MAX_SHOWN = 3
 _MAX_TRIED = 50
 _MAX_CANDIDATES = 500
+_TARGET_KEYS = ("to", "on")
+"""These keys say nothing alone, so an edit is named after the whole link."""
 
 
 class Edits:
@@ -125,7 +127,7 @@ class Edits:
         # A heading is the whole of what is replaced, unless a single value stood below it.
         values = [value for value in removed if value.key != HEADING]
         replaced = values if len(values) == 1 else [value for value in removed if value.key == HEADING][:1]
-        if not replaced or (edit.file, replaced[0]) not in self._changed_values:
+        if not replaced or replaced[0].key in _TARGET_KEYS or (edit.file, replaced[0]) not in self._changed_values:
             return edit
         return replace(self._describe_change(edit.file, replaced[0]), line=edit.line)
 
@@ -351,7 +353,8 @@ class Edits:
         if len(keys) == 1 and (figure := safe_to_show(keys[0], before[keys[0]])):
             return Edit(*new, keys[0], figure)
         written = list(self._edits_on_lines([new])) if not value and len(route) > 2 else []
-        if len(written) == 1 and written[0].before != "different":  # that may be a variable
+        # A "different" value may be a variable.
+        if len(written) == 1 and written[0].before != "different" and written[0].name not in _TARGET_KEYS:
             return written[0]
         name = ".".join(filter(None, route[1:] or route))
         return Edit(*new, name, "different" if value and names_a_secret(route[-1]) else value)
