@@ -221,7 +221,7 @@ def _check_whole_or_in_parts(
 
     A large workspace is checked system by system, cached and on several cores, and is never linked as a whole.
     """
-    # A workspace with a live manifest is always checked whole: the text of that manifest does not decide its results.
+    # With a live manifest or `--set`, the text of the manifests doesn't decide the results, so nothing is split.
     is_large = len(sources) > 1 and sum(len(source.content) for source in sources) >= LARGE
     if is_large and not request.lists_accepted and not request.is_what_if and not any(map(is_live, sources)):
         from archlint.engine.caching.run import check_in_parts

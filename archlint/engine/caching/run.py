@@ -41,10 +41,8 @@ def check_in_parts(
     sources: Sequence[Source], request: Request, settings_of: SettingsOf, registry: Registry, admits: Admits
 ) -> Report:
     """Return the same report as `check_sources`, but faster, by using the cache and several processes."""
-    # Check the workspace whole under assumptions, and with plug-ins: their checks may read any system, any file or a
-    # server.
-    can_split = not registry.has_plugins and not request.is_what_if
-    if can_split and len({source.name for source in sources}) == len(sources):
+    # With plugins, check the whole workspace, because their checks may read any system, any file or a server.
+    if not registry.has_plugins and len({source.name for source in sources}) == len(sources):
         run = _Run(sources, request, settings_of, registry, admits)
         if run.store is not None or run.processes(range(len(sources))) > 1:
             return run.report()

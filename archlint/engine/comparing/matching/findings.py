@@ -156,7 +156,8 @@ class Matching:
     def reveals_harm(self, finding: ReportedFinding) -> bool:
         """Return whether the finding is on a successor whose harm is known, while it was only assumed before."""
         older = self._matches_of(finding) if has_known_harm(finding) else ()
-        return bool(older) and all(Trait.ASSUMED_HARM in old.traits and old.path != finding.path for old in older)
+        is_successor = all(old.subject != finding.subject for old in older)
+        return bool(older) and is_successor and all(Trait.ASSUMED_HARM in old.traits for old in older)
 
     def newly_affected(self, finding: ReportedFinding) -> tuple[Affected, ...]:
         """Return the existing flows and the harmful writes that a matched finding affects only in the newer side."""

@@ -53,7 +53,7 @@ class Outage:
         if isinstance(self._component, External) and not self.points:
             return budget is not None and not exceeds(BEYOND_ONE_PROVIDER, budget.availability)
         alone = self._alone.get(flow) or self._alone.get(budget)
-        return alone is None or any(is_major(replace(point, hits=(hit,))) for point, hit in alone)
+        return alone is None or any(_is_too_costly(replace(point, hits=(hit,))) for point, hit in alone)
 
     def breaks_later_work_of(self, flow: Flow) -> bool:
         """Return whether work that the flow has queued is lost, or misses the flow's completion target."""
@@ -78,6 +78,11 @@ class Outage:
                 for key in (hit.flow, hit.budget):
                     hits.setdefault(key, []).append((point, hit))
         return hits
+
+
+def _is_too_costly(point: SinglePoint) -> bool:
+    # Depending on one region, provider or image is normal, unless a fallback was meant to survive its loss.
+    return is_major(point) or (point.cause != "replicas" and not point.is_minor)
 
 
 def _points(component: Component, analyses: Analyses) -> list[SinglePoint]:

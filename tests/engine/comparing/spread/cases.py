@@ -125,12 +125,25 @@ BLOCKED = {
         "LAW120", ONE_REPLICA | QUEUED | book("slo: {availability: 99.9%, completion: 1m}"), WORKER_NEEDS_ROTA, "book"
     ),
     "service moves into the zone": Case("LAW121", ONE_ZONE, {"services.web": "replicas: 3, zones: [a]"}, "book"),
+    "alternatives share a provider": Case(
+        "LAW124",
+        dict.fromkeys(("externals.maps", "externals.atlas"), "domains: {provider: acme}")
+        | service("rota", "{any_of: [maps, atlas], timeout: 200ms}"),
+        NEEDS_ROTA,
+        "book",
+    ),
     "quorum in two zones": Case("LAW152", WEAK_QUORUM, web_calls("db", WRITE), "book"),
     "serial bottleneck": Case("LAW040", SERIAL, NEEDS_ROTA, "book"),
     "queued write without a backup": Case(
         "OPS010", NO_BACKUP | QUEUED, worker(SAVE, consume="dedupe: natural"), "book"
     ),
     "successor holds critical data": Case("OPS010", NO_BACKUP, renamed_store("tier: critical")),
+    "a broken guarantee replaces the duplicate": Case(
+        "CAP010",
+        REDELIVERY | {"flows.plan": f"{SYSTEM['flows.plan']}, requires: [exactly-once-effect]"},
+        PAYING,
+        "cards",
+    ),
     "optional payment": Case(
         "PRM072", REDELIVERY, STRIPE | worker(SAVE, call("cards", f"{WRITE}, required: false")), "cards"
     ),
