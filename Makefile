@@ -39,8 +39,8 @@ test-quick: $(VENV)/.dev ## the same without ruff
 test-long: $(VENV)/.dev ## what CI adds, but for real programs; SEED=7 draws other samples of the sweeps
 	$(PYTEST) --tier ci $(NOT_REAL)
 
-test-ci: $(VENV)/.dev ## the quick and the long tests in one run
-	$(PYTEST) --tier test --tier ci $(NOT_REAL)
+test-ci: ## the quick and the long tests in one run
+	$(MAKE) test-quick TIERS="test ci"
 
 test-real: $(VENV)/.browser ## CI's tests with a database, promtool, Chromium or yaml-language-server; each says if it is skipped
 	$(PYTEST) --tier test --tier ci -rsfE $(REAL)

@@ -7,7 +7,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache, reduce
 from operator import or_
 
-from archlint.analysis.requests.paths import only_provider, passed_by, share_of
+from archlint.analysis.requests.graph import needed_providers
+from archlint.analysis.requests.paths import passed_by
 from archlint.analysis.requests.started_work import must_be_done
 from archlint.analysis.requests.units import Step, Unit, Units, starts_of
 from archlint.system.elements import Broker, Cache, Call, Component, Consume, Element, Flow, Send, stated
@@ -16,7 +17,7 @@ _Follows = Callable[[Step], bool]
 
 
 class FlowReach:
-    """Answers for all flows at once. Each kind of question takes one walk, however many flows and elements exist."""
+    """Looks up the flows that reach an element. Each kind of lookup walks the graph once for all flows."""
 
     def __init__(self, units: Units, flows: Sequence[Flow]) -> None:
         self._units = units
@@ -84,9 +85,12 @@ class FlowReach:
 
 
 def _needs_of(component: Component) -> set[tuple[Element | None, Component]]:
-    """Return each provider that the component's requests can't do without, after the item that needs it."""
-    providers = ((edge.item, only_provider(edge)) for edge in component.outgoing if share_of(edge, None))
-    return {(item, provider) for item, provider in providers if provider is not None}
+    """Return an (item, provider) pair for each dependency that the component's requests can't do without."""
+    return {
+        (edge.item, provider)
+        for edge in component.outgoing
+        for provider in needed_providers(edge, with_timers=False, with_alternatives=False)
+    }
 
 
 def _places_of(step: Step) -> Iterator[Element | Unit]:

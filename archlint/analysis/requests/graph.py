@@ -86,7 +86,7 @@ class Dependants:
 
 def _edges_to_dependants(needed: Component) -> Edges[Component]:
     """Yield a free edge to each component whose requests fail directly with `needed`."""
-    return ((1.0, edge.source) for edge in _edges_leading_to(needed) if needed in _needed_providers(edge, False, False))
+    return ((1.0, edge.source) for edge in _edges_leading_to(needed) if needed in needed_providers(edge, False, False))
 
 
 def _edges_to_providers(component: Component) -> Edges[Component]:
@@ -105,7 +105,7 @@ class RequestGraph:
         self._asked: dict[Component, list[tuple[float, Component]]] = {}
         self._to_brokers: dict[Publish, Call | None] = {}
         self._positions = cache(_index_edges_by_flow)
-        self._needed = cache(_needed_providers)
+        self._needed = cache(needed_providers)
 
     @cached_property
     def same(self) -> SameFlows:
@@ -280,7 +280,7 @@ def _arrival_points(entry: Entry) -> tuple[Component, ...]:
     return tuple(filter(None, (entry.entry, *passed_by(entry)))) if isinstance(entry, Flow) else (entry,)
 
 
-def _needed_providers(edge: Dependency, with_timers: bool, with_alternatives: bool) -> tuple[Component, ...]:
+def needed_providers(edge: Dependency, with_timers: bool, with_alternatives: bool) -> tuple[Component, ...]:
     """Return the provider that requests cannot do without on this edge or, `with_alternatives`, all of them."""
     if with_alternatives:
         needed = alternatives(edge, with_timers=with_timers)

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.fix import join_alternatives
 from archlint.manifest.text.problems import Place
 from archlint.report.findings.excerpt import Sources, excerpt, extend_to_value
-from archlint.report.findings.folding import place_of
+from archlint.report.findings.folding import changed_values, place_of
 from archlint.report.findings.notes import grounds
 from archlint.report.style import paint, visible, wrapped
 
@@ -27,7 +27,7 @@ def block(finding: ReportedFinding, sources: Sources, options: RenderOptions) ->
     lines = [_header(finding, options), *_paragraph(_with_full_stop(finding.message), options)]
     lines += _marked_line(finding, sources, options)
     if finding.edits:
-        lines += _paragraph(f"Changed: {'; '.join(edit.text for edit in finding.edits)}.", options)
+        lines += _paragraph(changed_values(finding), options)
     if finding.remedy:
         lines += _paragraph(f"Fix: {short_fix(finding)}", options, "help")
     if finding.remarks:

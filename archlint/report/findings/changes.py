@@ -9,7 +9,7 @@ from archlint.engine.findings.priority import by_urgency
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.plugin import Severity
 from archlint.records import replace
-from archlint.report.findings.folding import place_of
+from archlint.report.findings.folding import changed_values, place_of
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import DatedWaiver, Report, ReportedFinding, Since, Suppressed
@@ -127,7 +127,7 @@ def change_lines(report: Report, since: Since, most_revealed: int | None = None)
 
 def with_changed_values(text: str, finding: ReportedFinding) -> str:
     """Return the text, followed by the edits that caused the finding if any are known."""
-    return f"{text} Changed: {'; '.join(edit.text for edit in finding.edits)}." if finding.edits else text
+    return f"{text} {changed_values(finding)}" if finding.edits else text
 
 
 def unjudged_lines(since: Since) -> Iterator[str]:

@@ -117,3 +117,8 @@ def _fold_key(finding: ReportedFinding) -> Cause:
     """Return the key that groups findings: code, cause, severity and Fix."""
     # Severities stay apart, so that a fold never hides an error behind a warning.
     return (finding.code, finding.cause, finding.severity, general_fix(finding))
+
+
+def changed_values(finding: ReportedFinding) -> str:
+    """Return the sentence that lists the edits behind a finding."""
+    return f"Changed: {'; '.join(edit.text for edit in finding.edits)}."

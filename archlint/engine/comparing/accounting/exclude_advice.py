@@ -6,6 +6,7 @@ import json
 import os
 import re
 from collections.abc import Iterable, Sequence
+from glob import escape as escape_wildcards
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -110,7 +111,7 @@ def _pattern(target: str, folder: str) -> str:
     """Return the pattern, relative to `folder`, that matches only this file or folder."""
     relative = relative_path(target, os.path.realpath(folder))
     # In `exclude` a backslash may separate folders, so it can neither escape a wildcard nor match itself.
-    pattern = re.sub(r"[*?\[]", r"[\g<0>]", relative).replace("\\", "?")
+    pattern = escape_wildcards(relative).replace("\\", "?")
     # A bare name would match at any depth. A leading `!` negates, and `#` starts a comment.
     if "/" not in pattern or pattern.startswith(("!", "#")):
         pattern = f"./{pattern}"

@@ -147,7 +147,7 @@ class Comparison(JudgedChange):
         """Return whether an existing finding harms a flow, write or successor that it spared before."""
         if finding.fingerprint in self.in_other_parents:
             return False
-        return bool(self._newly_affected(finding)) or self.matching.reveals_harm(finding)
+        return bool(self._newly_affected(finding)) or self.matching.has_newly_known_harm(finding)
 
     def _newly_affected(self, finding: ReportedFinding) -> Sequence[Affected]:
         # What a live manifest only declares doesn't block, but the reviewer is still told.

@@ -114,7 +114,7 @@ def _follows_from_other_guess(finding: ReportedFinding, change: JudgedChange) ->
 
 def _is_left_by_repair(finding: ReportedFinding, change: JudgedChange) -> bool:
     """Return whether the finding is what remains of a worse finding on its component that the change has eased."""
-    if change.matching.adds_harm(finding):
+    if change.matching.has_blocking_new_harm(finding):
         return False
     older = change.matching.old_findings_of(finding.system, finding.component) if finding.component else []
     is_matched = finding.fingerprint in change.matching.old

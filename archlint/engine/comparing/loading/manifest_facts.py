@@ -65,14 +65,12 @@ class ManifestChanges:
         for old_name, old, name, new in self._pairs:
             if not reads_files(new):
                 continue
-            facts = _without_new_links(_without_components(new, absent), new_links)
-            # No file shows the links to other systems, so the manifest is the only place where they can change.
-            other_systems = next(Described(source).referred for source in self._new if source.name == name)
-            with_facts = (
-                _merge_missing(old, _without_links(facts, partial(_is_in_systems, other_systems)), None)
-                if old
-                else facts
-            )
+            with_facts = _without_new_links(_without_components(new, absent), new_links)
+            if old:
+                # No file shows the links to other systems, so the manifest is the only place where they can change.
+                other_systems = next(Described(source).referred for source in self._new if source.name == name)
+                own_facts = _without_links(with_facts, partial(_is_in_systems, other_systems))
+                with_facts = _merge_missing(old, own_facts, None)
             with_facts[FROM] = (
                 _choose_from_field(new, old, old_name, tree)
                 if reads_files(old)
@@ -166,7 +164,9 @@ def _without_new_links(data: Data, links: Collection[DraftedLink]) -> Data:
     """Return the manifest without these links. Declaring a call that the files gain doesn't make that call old."""
     remaining = dict(data)
     for system, source, target in links:
-        for section in data.keys() & COMPONENT_SECTIONS if system == system_name_in(data) else ():
+        if system != system_name_in(data):
+            continue
+        for section in data.keys() & COMPONENT_SECTIONS:
             if fields := dict(mappings_in(remaining[section])).get(source):
                 remaining[section] = remaining[section] | {source: _without_links(fields, partial(eq, target))}
     return remaining

@@ -147,14 +147,14 @@ class Matching:
     def existed_before(self, finding: ReportedFinding) -> bool:
         """Return whether the older revision has the finding, and it is no worse now."""
         before = self.old.get(finding.fingerprint)
-        return before is not None and not is_worse_for_gate(finding, before) and not self.adds_harm(finding)
+        return before is not None and not is_worse_for_gate(finding, before) and not self.has_blocking_new_harm(finding)
 
-    def adds_harm(self, finding: ReportedFinding) -> bool:
+    def has_blocking_new_harm(self, finding: ReportedFinding) -> bool:
         """Return whether an existing finding does new harm that blocks, whatever its severity and exposure are."""
-        return any(affected.blocks for affected in self.newly_affected(finding)) or self.reveals_harm(finding)
+        return any(affected.blocks for affected in self.newly_affected(finding)) or self.has_newly_known_harm(finding)
 
-    def reveals_harm(self, finding: ReportedFinding) -> bool:
-        """Return whether the finding is on a successor whose harm is known, while it was only assumed before."""
+    def has_newly_known_harm(self, finding: ReportedFinding) -> bool:
+        """Return whether the harm is known for this component, but was only assumed for the one it replaces."""
         older = self._matches_of(finding) if has_known_harm(finding) else ()
         is_successor = all(old.subject != finding.subject for old in older)
         return bool(older) and is_successor and all(Trait.ASSUMED_HARM in old.traits for old in older)

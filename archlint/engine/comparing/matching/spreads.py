@@ -24,7 +24,10 @@ _Findings = Sequence["ReportedFinding"]
 
 
 class Spreads:
-    """`matches_of` returns the older findings of a newer one, and `gone` are the older findings without a match."""
+    """The flows and writes that existing findings newly affect.
+
+    `matches_of` returns the older findings of a newer one, and `gone` are the older findings without a match.
+    """
 
     def __init__(self, pairing: Pairing, matches_of: Callable[[ReportedFinding], _Findings], gone: _Findings) -> None:
         self._pairing = pairing
@@ -37,7 +40,7 @@ class Spreads:
 
     @cached_property
     def by_fingerprint(self) -> dict[str, tuple[Affected, ...]]:
-        """Return what each finding newly affects. A shown finding also answers for the findings it replaces."""
+        """Return what each finding newly affects. That includes the findings it subsumes."""
         with remembering():
             findings = self._pairing.after.report.with_subsumed
             return {finding.fingerprint: self._spread_of(finding, self._after) for finding in findings}
@@ -53,15 +56,17 @@ class Spreads:
             if not can_spread(risk) or not self._matches_of(risk):
                 continue
             older = [*self._matches_of(risk), *self._ended_outages_in(risk)]
-            # The copy without guessed calls is expensive, so it only confirms.
-            if self._compared_with(after).by(risk, older):
-                affected += self._compared_with(after.without_guesses).by(risk, older)
+            found = self._compared_with(after).by(risk, older)
+            # Relinking without guessed calls is expensive, so do it only to confirm a result.
+            if found and after.without_guesses is not after:
+                found = self._compared_with(after.without_guesses).by(risk, older)
+            affected += found
         return tuple(dict.fromkeys(affected))
 
     def _ended_outages_in(self, finding: ReportedFinding) -> Iterator[ReportedFinding]:
-        """Yield the ended single points of the components that the finding's outage takes down.
+        """Yield the former single points of failure among the components that this outage takes down.
 
-        A partial fix hands their flows on, such as those of a single replica to the zone of its two replicas.
+        Their flows were already at risk, so a partial fix passes, such as a second replica in the same zone.
         """
         outage = self._after.outage_of(finding) if self._ended_outages else None
         for lost in outage.lost if outage else ():

@@ -18,12 +18,12 @@ from archlint.system.elements import Cache, Component, Datastore, Element, Flow,
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
     from archlint.analysis.duplicates.repeated_writes import RepeatedWrites
-    from archlint.engine.comparing.spread.outages import Outage
+    from archlint.engine.comparing.spread.outages import ReportedOutage
     from archlint.engine.findings.results import ReportedFinding
 
 
 @dataclass(frozen=True, slots=True)
-class Impact:
+class FlowImpact:
     """One way in which a finding affects flows. `harmed` and `reached` are bit masks over `Units.origins`.
 
     A flow is newly affected if it is `harmed` now, and was not `reached` in the base commit. Of these, only the flows
@@ -49,7 +49,7 @@ class BlastRadius:
 
     @cached_property
     def without_guesses(self) -> BlastRadius:
-        """Return the same for the workspace without the calls that an importer only guessed."""
+        """Return the blast radius without the calls that an importer only guessed."""
         from archlint.engine.running.origins import Origins
 
         guessed = Origins(self._analyses.systems.values()).guessed
@@ -68,15 +68,15 @@ class BlastRadius:
         system = self._analyses.systems.get(name)
         return None if system is None else self._elements_of(system).get(route)
 
-    def outage_of(self, finding: ReportedFinding) -> Outage | None:
+    def outage_of(self, finding: ReportedFinding) -> ReportedOutage | None:
         subject = self.subject_of(finding)
         if not is_single_point(finding) or not isinstance(subject, Component):
             return None
-        from archlint.engine.comparing.spread.outages import Outage
+        from archlint.engine.comparing.spread.outages import ReportedOutage
 
-        return Outage(finding, subject, self._analyses)
+        return ReportedOutage(finding, subject, self._analyses)
 
-    def impacts_of(self, finding: ReportedFinding) -> list[Impact]:
+    def impacts_of(self, finding: ReportedFinding) -> list[FlowImpact]:
         """Return how the finding affects flows. Findings of one risk list the same kinds, in the same order."""
         subject = self.subject_of(finding)
         if subject is None or not self.flows:
@@ -86,11 +86,11 @@ class BlastRadius:
         if loses_data(finding):
             return self._of_data_loss(subject)
         if Trait.IRREVERSIBLE in finding.traits:
-            return [Impact(self._working_with(subject), self._reach.using(subject), blocks=True)]
+            return [FlowImpact(self._working_with(subject), self._reach.using(subject), blocks=True)]
         needing = self._reach.needing(subject)
-        return [Impact(needing, needing, blocks=exceeds_a_limit(finding))]
+        return [FlowImpact(needing, needing, blocks=exceeds_a_limit(finding))]
 
-    def _of_outage(self, outage: Outage) -> list[Impact]:
+    def _of_outage(self, outage: ReportedOutage) -> list[FlowImpact]:
         """Return the flows that the outage takes down, then those whose queued work it holds up."""
         stopped = waiting = self._reach.waiting_for(outage.lost)
         if outage.points:
@@ -101,19 +101,19 @@ class BlastRadius:
         for component in outage.lost:
             needing |= self._reach.needing(component)
         return [
-            Impact(stopped, stopped, blocks=True, matters_to=outage.is_too_costly_for),
-            Impact(needing & ~waiting, needing | stopped, blocks=True, matters_to=outage.breaks_later_work_of),
+            FlowImpact(stopped, stopped, blocks=True, matters_to=outage.is_significant_for),
+            FlowImpact(needing & ~waiting, needing | stopped, blocks=True, matters_to=outage.breaks_later_work_of),
         ]
 
-    def _of_data_loss(self, subject: Element) -> list[Impact]:
+    def _of_data_loss(self, subject: Element) -> list[FlowImpact]:
         """Return the flows that write the data at risk. A former reader, or one without `access`, doesn't block."""
         # A flow that already read the data was exposed to its loss, but a new reader puts no more data at risk.
         using = self._reach.using(subject)
         if not isinstance(subject, Datastore | Cache):
-            return [Impact(self._working_with(subject), using, blocks=True)]
+            return [FlowImpact(self._working_with(subject), using, blocks=True)]
         writing = self._reach.accessing(subject, "write")
         may_write = writing | self._reach.accessing(subject, None)
-        return [Impact(writing, using, blocks=True), Impact(may_write, may_write, blocks=False)]
+        return [FlowImpact(writing, using, blocks=True), FlowImpact(may_write, may_write, blocks=False)]
 
     def _working_with(self, subject: Element) -> int:
         return self._reach.making(subject) if isinstance(subject, Send) else self._reach.sending_work_to(subject)

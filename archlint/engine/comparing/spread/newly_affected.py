@@ -39,7 +39,7 @@ class NewlyAffected:
         self._new_name = new_name
 
     def by(self, finding: ReportedFinding, older: Sequence[ReportedFinding]) -> list[Affected]:
-        """Return what the finding affects, and none of the `older` findings of the same risk did."""
+        """Return the flows and writes that the finding affects but its `older` matches didn't."""
         older = [old for old in older if self._before.subject_of(old) is not None]
         return [*self._flows(finding, older), *self._writes(finding, older)] if older else []
 
@@ -48,7 +48,9 @@ class NewlyAffected:
         for kind, impact in enumerate(self._after.impacts_of(finding)):
             spared = self._existing_flows
             for impacts in old_impacts:
-                spared &= ~self._renumbered(impacts[min(kind, len(impacts) - 1)].reached)
+                # An older finding with other traits may have fewer kinds of impact.
+                old_impact = impacts[min(kind, len(impacts) - 1)]
+                spared &= ~self._renumbered(old_impact.reached)
             for flow in self._after.units.flows_in(impact.harmed & spared):
                 if not is_best_effort(flow) and impact.matters_to(flow):
                     name = flow.name if flow.system.name == finding.system else flow.label
@@ -66,7 +68,8 @@ class NewlyAffected:
         # A write that only now declares its harm was duplicated before, and another provider is not one more write.
         old_writes = list(dict.fromkeys(call for old in old_subjects for call in self._before.writes.all_of(old)))
         added = _without_counterparts(harmful, old_writes)
-        if len(added) <= len(_without_counterparts(old_harmful, harmful)):
+        removed = _without_counterparts(old_harmful, harmful)
+        if len(added) <= len(removed):
             return []
         return [Affected(write.name or write.called, is_write=True, blocks=True) for write in added]
 

@@ -1,4 +1,4 @@
-"""Finds the flows that a single point of failure takes down, and those whose error budget has no room for it."""
+"""Finds the flows that a single point of failure takes down, and decides whether that downtime is significant."""
 
 from __future__ import annotations
 
@@ -30,30 +30,38 @@ def flows_with_own_hits(analyses: Analyses) -> Iterator[Flow]:
             yield flow
 
 
-class Outage:
+class ReportedOutage:
     """The loss of an instance or a failure domain, as a finding reports it at `component`."""
 
     def __init__(self, finding: ReportedFinding, component: Component, analyses: Analyses) -> None:
         self._component = component
         self._analyses = analyses
-        is_of_domain = Trait.FAILURE_DOMAIN in finding.traits
-        self.points = _domain_points(finding, component, analyses) if is_of_domain else _points(component, analyses)
+        if Trait.FAILURE_DOMAIN in finding.traits:
+            self.points = _domain_points(finding, component, analyses)
+        else:
+            self.points = _instance_points(component, analyses)
         self.lost = {component}.union(*((*point.components, *point.bystanders) for point in self.points))
 
     @property
     def hit_flows(self) -> list[Flow]:
         return [hit.flow for point in self.points for hit in point.hits if hit.flow is not None]
 
-    def is_too_costly_for(self, flow: Flow) -> bool:
-        """Return whether a flow that the outage takes down has no room for it in its error budget."""
+    def is_significant_for(self, flow: Flow) -> bool:
+        """Return whether the outage uses a significant share of the flow's error budget.
+
+        For a flow without an SLO, return whether anything else, such as a critical tier, makes it important.
+        """
         objective = SloScope.objective(flow)
         if objective is None:
             return flow.entry is not None and self._analyses.promises.matters(flow.entry)
         budget = Budget.of(objective)
         if isinstance(self._component, External) and not self.points:
+            # Most systems rely on some single provider, so only a very strict SLO rules that out.
             return budget is not None and not exceeds(BEYOND_ONE_PROVIDER, budget.availability)
-        alone = self._alone.get(flow) or self._alone.get(budget)
-        return alone is None or any(_is_too_costly(replace(point, hits=(hit,))) for point, hit in alone)
+        hits = self._hits_by_flow_or_budget.get(flow) or self._hits_by_flow_or_budget.get(budget)
+        if hits is None:
+            return True  # without a downtime estimate, nothing shows that the outage fits the budget
+        return any(_is_significant(replace(point, hits=(hit,))) for point, hit in hits)
 
     def breaks_later_work_of(self, flow: Flow) -> bool:
         """Return whether work that the flow has queued is lost, or misses the flow's completion target."""
@@ -70,7 +78,7 @@ class Outage:
         return max(failure.recovery for failure in failures)
 
     @cached_property
-    def _alone(self) -> dict[Flow | Budget | None, list[tuple[SinglePoint, Hit]]]:
+    def _hits_by_flow_or_budget(self) -> dict[Flow | Budget | None, list[tuple[SinglePoint, Hit]]]:
         """Return the hits by flow. For the flows that have no hit of their own, they are also listed by budget."""
         hits: dict[Flow | Budget | None, list[tuple[SinglePoint, Hit]]] = {}
         for point in self.points:
@@ -80,12 +88,12 @@ class Outage:
         return hits
 
 
-def _is_too_costly(point: SinglePoint) -> bool:
+def _is_significant(point: SinglePoint) -> bool:
     # Depending on one region, provider or image is normal, unless a fallback was meant to survive its loss.
     return is_major(point) or (point.cause != "replicas" and not point.is_minor)
 
 
-def _points(component: Component, analyses: Analyses) -> list[SinglePoint]:
+def _instance_points(component: Component, analyses: Analyses) -> list[SinglePoint]:
     """Return what the loss of one instance stops, immediately or once a protection has run out."""
     lapses = filter(None, (analyses.lapses.of_instance(component), analyses.lapses.of_full_answers(component)))
     points = (*analyses.single_failures.points_at(component), *(lapse.point for lapse in lapses))

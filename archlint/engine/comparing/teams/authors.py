@@ -146,7 +146,7 @@ class Authors:
     def _puts_own_data_at_risk(self, finding: ReportedFinding) -> bool:
         """Return whether the finding spreads to a flow, and an edited system writes directly to its datastore."""
         store = subject_of(finding, self._joined.after.workspace)
-        if not isinstance(store, Component) or not self._comparison.matching.adds_harm(finding):
+        if not isinstance(store, Component) or not self._comparison.matching.has_blocking_new_harm(finding):
             return False
         return any(call.writes and call.system.name in self._authors for call in store.incoming_calls)
 
