@@ -15,6 +15,7 @@ from archlint.analysis.availability.losses import Instance
 from archlint.analysis.availability.measurements import measured_availability
 from archlint.analysis.availability.misses import bounded_range
 from archlint.analysis.availability.parts import FalliblePart, Leader, Own
+from archlint.analysis.cascades.cached_answers import AfterExpiry
 from archlint.analysis.cascades.stopping import Element, SharedFate
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.formulas.windows import Failing, chance_kept
@@ -100,12 +101,14 @@ class Spending:
                 payer = self._payers[part] = Payer(self._analyses, self._fates, part)
         return payer
 
-    def paid(self, solved: FlowAvailability, needed: Mapping[Element, float]) -> list[Paid]:
+    def paid(
+        self, solved: FlowAvailability, needed: Mapping[Element, float], later: Mapping[Element, AfterExpiry]
+    ) -> list[Paid]:
         """Return the downtime that each part causes a flow, the largest first. The parts add up to all of it.
 
-        `needed` is the share of requests that fail with each element alone. Parts in series divide the loss by the
-        logarithms of their availabilities. Redundant parts share the rest, and their outages are shorter by as much,
-        because the first repair ends them.
+        `needed` is the share of requests that fail with each element alone, and `later` the share once caches have
+        expired. Parts in series divide the loss by the logarithms of their availabilities. Redundant parts share the
+        rest, and their outages are shorter by as much, because the first repair ends them.
         """
         now = max(TIGHT, solved.at("usual").low or solved.at("usual").high)
         weights: dict[Payer, float] = {}
@@ -115,7 +118,7 @@ class Spending:
             weights[payer] = weights.get(payer, 0.0) + math.log1p(gain / now)
             if isinstance(loss.part, Own):
                 gains[payer] = gain
-        shares = {payer: 1.0 if payer.element is None else needed.get(payer.element, 0.0) for payer in weights}
+        shares = {payer: _mean_failing_share(payer, needed, later) for payer in weights}
         alone = math.fsum(weight for payer, weight in weights.items() if shares[payer])
         rest = math.fsum(weight for payer, weight in weights.items() if not shares[payer])
         shared = min(1.0, max(SHARED_BY_MANY, (-math.log(now) - alone) / rest)) if rest else 0.0
@@ -127,6 +130,21 @@ class Spending:
             for payer, weight in weights.items()
         ]
         return sorted(paid, key=attrgetter("downtime"), reverse=True)
+
+
+def _mean_failing_share(payer: Payer, needed: Mapping[Element, float], later: Mapping[Element, AfterExpiry]) -> float:
+    """Return the share of requests that fail, averaged over the time in which users notice an outage of the part."""
+    if payer.element is None:
+        return 1.0
+    at_once = needed.get(payer.element, 0.0)
+    expired = later.get(payer.element)
+    repair = payer.repair[1]
+    if expired is None or not repair:
+        return at_once
+    if not at_once:
+        return expired.share
+    # Repair times are exponential, so this part of the downtime comes after the expiry.
+    return at_once + (expired.share - at_once) * math.exp(-expired.since / repair)
 
 
 def failings(paid: Sequence[Paid], *, long: bool) -> list[Failing]:

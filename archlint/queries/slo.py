@@ -187,8 +187,7 @@ class _SharedRun:
         objective, budget = analyses.promises.objective(flow), solved.budget
         expected = bounded_range(solved)
         window = None if budget is None else window_of(flow)
-        later = self._sets.singles_later(flow)
-        paid = self._spending.paid(solved, {**later, **needed} if later else needed)
+        paid = self._spending.paid(solved, needed, self._sets.singles_after_expiry(flow))
         kinds = [failings(paid, long=long) for long in (True, False)]
         chances = spends = None
         if budget is not None and window is not None:

@@ -106,7 +106,7 @@ def _possible_providers(edge: Dependency) -> tuple[Component, ...]:
 
 
 def _has_cached_fallback(edge: Dependency) -> bool:
-    return any(step.use == "cached" for step in getattr(edge.item, "fallback_steps", ()))
+    return edge.kind == "backed_by" or any(step.use == "cached" for step in getattr(edge.item, "fallback_steps", ()))
 
 
 def _neighbours_in_its_system(component: Component) -> list[Component]:

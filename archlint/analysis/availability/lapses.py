@@ -270,8 +270,10 @@ class Lapses:
         return self._by_outage[recovery, of_domain]
 
     def _outlasts_its_protections(self, component: Component) -> bool:
-        """Return whether the loss of one instance stops flows before it has recovered."""
-        return isinstance(self._failures.instance(component), SinglePoint) or bool(self._late_instance(component))
+        """Return whether the loss of one instance stops flows before it has recovered, and is not minor."""
+        lapse = self.of_instance(component)
+        points = (self._failures.instance(component), None if lapse is None else lapse.point)
+        return any(isinstance(point, SinglePoint) and not point.is_minor for point in points)
 
     @cached_property
     def _undecided(self) -> SingleFailures:

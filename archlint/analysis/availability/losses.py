@@ -25,7 +25,7 @@ from archlint.analysis.replication.counts import least_instances
 from archlint.analysis.replication.failover import provider_fails_over, spreads_itself
 from archlint.analysis.replication.leaders import StoreLeader, needs_leader, replicas_serve_reads
 from archlint.analysis.replication.redundancy import Redundancy, redundancy
-from archlint.analysis.requests.covers import Outage, covers_of
+from archlint.analysis.requests.covers import Cover, Outage, covers_of
 from archlint.analysis.requests.graph import RequestGraph, shared_graph
 from archlint.analysis.requests.paths import (
     Entry,
@@ -36,6 +36,7 @@ from archlint.analysis.requests.paths import (
     needing_share,
     passed_by,
     reliance_on,
+    share_of,
 )
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import behaves
@@ -43,16 +44,14 @@ from archlint.analysis.values import Known, Unknown
 from archlint.records import dataclass, replace
 from archlint.system.elements import (
     Cache,
-    Call,
     Component,
     Dependency,
-    DependsOn,
     External,
     Flow,
     Outside,
     Service,
     System,
-    given,
+    Topic,
     stated,
 )
 
@@ -92,21 +91,25 @@ class StaleCacheFallback:
 
 
 def bridge_of(edge: Dependency, *, fully: bool = False) -> StaleCacheFallback | None:
-    """Return the cached answer that replaces the edge's target for at most `max_age`, if there is one.
+    """Return how long a cache or cached fallback replaces the edge's target, and what is needed after that.
 
-    Returns None also if another fallback always answers. With `fully`, only fallbacks that give a full answer count.
+    Returns None if nothing expires, or another fallback always answers. With `fully`, only full answers count.
     """
-    item = edge.item
-    if edge.hard or edge.kind == "through" or not isinstance(item, Call | DependsOn):
+    if (edge.hard and edge.kind != "backed_by") or edge.kind == "through" or edge.is_timer:
         return None
-    covers = [cover for cover in covers_of(edge) if cover.step and (not fully or answers_fully(cover.step))]
-    ages = [cover.step.max_age for cover in covers if cover.step and cover.step.use == "cached" and not cover.flaw]
-    if not ages or None in ages or edge.is_timer:
+    covers = [cover for cover in covers_of(edge) if not fully or cover.step is None or answers_fully(cover.step)]
+    ages = [cover.lasts for cover in covers if _expires(cover)]
+    if not ages:
         return None
-    max_age = float(max(map(given, ages)))
+    max_age = max(ages)
     just_after = math.nextafter(max_age, math.inf) if max_age else 1e-3  # the next number after 0 cannot be printed
     others = reliance_on(edge, covers, Outage(just_after)).providers
     return StaleCacheFallback(max_age, others) if others else None
+
+
+def _expires(cover: Cover) -> bool:
+    """Return whether the cover serves cached data for a limited time. A queue's retention doesn't count."""
+    return cover.lasts < math.inf and not cover.flaw and not any(isinstance(needed, Topic) for needed in cover.needs)
 
 
 class _ExposedGraph(RequestGraph):
@@ -146,7 +149,7 @@ class Losses:
     @cached_property
     def bridges(self) -> dict[Dependency, StaleCacheFallback]:
         """Return the edges whose target a cached answer replaces for a limited time, each with that fallback."""
-        edges = (edge for component in self.components for edge in component.outgoing if not edge.hard)
+        edges = (edge for component in self.components for edge in component.outgoing)
         return {edge: bridge for edge in edges if (bridge := bridge_of(edge)) is not None}
 
     @cached_property
@@ -341,6 +344,13 @@ class Losses:
         if edge in self._exposed and not fully:
             return self.with_leaders(edge, self._exposed[edge].providers)
         return self.with_leaders(edge, full_alternatives(edge) if fully else alternatives(edge))
+
+    def needing_share(self, edge: Dependency, flow: Flow | None, *, fully: bool = False) -> float:
+        """Return the share of the source's requests that need a provider. It rises once cached entries expire."""
+        reliance = self._exposed.get(edge)
+        if fully and reliance is None:
+            return share_of(edge, flow)
+        return needing_share(edge, flow, reliance)
 
     def provider_components(self, edge: Dependency, *, fully: bool = False) -> tuple[Component, ...]:
         """Return the components that can serve the edge, with the store itself instead of its leader."""

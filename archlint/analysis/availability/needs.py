@@ -17,19 +17,19 @@ from archlint.analysis.availability.parts import (
     Brief,
     Failing,
     FalliblePart,
-    Idle,
     Leader,
     Own,
     Parts,
     Retried,
     Switched,
+    skipping,
 )
 from archlint.analysis.formulas.requirements import Group, all_of
 from archlint.analysis.load.mitigations import repaired_share
 from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.replication.leaders import StoreLeader
 from archlint.analysis.replication.recovery import failover_time, repair_of
-from archlint.analysis.requests.paths import needing_share, passed_by, share_of
+from archlint.analysis.requests.paths import Reliance, needing_share, passed_by, share_of
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.values import Known
 from archlint.records import dataclass
@@ -344,14 +344,14 @@ class Needs:
         for edge in self._losses.graph.out_of(component, self._flow, entered=entered):
             providers: tuple[Node, ...] = self._losses.providers(edge, fully=self._fully)
             flow = self._flow if entered else None
-            edge_share = share_of(edge, flow) if self._fully else needing_share(edge, flow)
-            share = min(1.0, edge_share)
-            idle = (Idle(edge.item, share),) if share < 1 else ()
+            share = self._losses.needing_share(edge, flow, fully=self._fully)
             if providers and share:
-                yield Group((*providers, *idle, *self._successful_retry(edge)))
-            if share and (bridge := bridge_of(edge, fully=self._fully)) is not None:
+                yield Group((*providers, *skipping(edge, share), *self._successful_retry(edge)))
+            bridge = bridge_of(edge, fully=self._fully)
+            if bridge is not None and (expired_share := needing_share(edge, flow, Reliance(bridge.others))):
                 others = self._losses.with_leaders(edge, bridge.others)
-                yield Group((*(CachedWithin(other, bridge.max_age) for other in others), *idle))
+                cached = (CachedWithin(other, bridge.max_age) for other in others)
+                yield Group((*cached, *skipping(edge, expired_share)))
 
     def _successful_retry(self, edge: Dependency) -> tuple[Retried, ...]:
         """Return the event that a retry repairs a failed call to a measured target, as a tuple of 0 or 1 items."""

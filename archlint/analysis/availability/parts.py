@@ -27,11 +27,23 @@ from archlint.analysis.replication.counts import least_instances
 from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.replication.recovery import repair_of
 from archlint.analysis.replication.redundancy import Redundancy
+from archlint.analysis.requests.covers import cache_missed_before, miss_share
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.timing.proxies import has_standby
 from archlint.analysis.values import Known
 from archlint.records import dataclass, replace
-from archlint.system.elements import Broker, Component, Datastore, Element, External, Outside, Service, Topic, stated
+from archlint.system.elements import (
+    Broker,
+    Component,
+    Datastore,
+    Dependency,
+    Element,
+    External,
+    Outside,
+    Service,
+    Topic,
+    stated,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,6 +92,15 @@ class Brief:
 @dataclass(frozen=True, slots=True)
 class Switched(Brief):
     """The event that an outage has lasted `until` seconds, so that the failover to another component is done."""
+
+
+def skipping(edge: Dependency, share: float) -> tuple[Idle, ...]:
+    """Return the event that a request skips an edge that this share of requests takes; nothing if all take it."""
+    if share >= 1:
+        return ()
+    # The caller's own read of the cache misses is the same event as a miss, not a second one.
+    cache = None if edge.call is None else cache_missed_before(edge.call)
+    return (Idle(edge.item, share),) if cache is None else (Idle(cache, miss_share(cache)),)
 
 
 _Place: TypeAlias = tuple[Domain, ...]

@@ -13,17 +13,17 @@ from typing import TypeAlias
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.losses import Losses
 from archlint.analysis.availability.losses import Node as LossNode
-from archlint.analysis.availability.parts import Idle, Parts
+from archlint.analysis.availability.parts import Idle, Parts, skipping
 from archlint.analysis.cascades.limits import lost_shards
 from archlint.analysis.formulas.chances import Chances, Effort
 from archlint.analysis.formulas.requirements import Group, all_of
 from archlint.analysis.replication.leaders import StoreLeader
-from archlint.analysis.requests.covers import entries_last as entries_last
-from archlint.analysis.requests.paths import needing_share, passed_by, share_of, with_callers
+from archlint.analysis.requests.optional_caches import falls_back_to_store
+from archlint.analysis.requests.paths import passed_by, with_callers
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
 from archlint.analysis.requests.units import NO_FLOW, Unit, causes_of, may_make, restriction_of, units_of
 from archlint.records import dataclass
-from archlint.system.elements import Cache, Call, Component, Consume, Dependency, Flow, Send, given
+from archlint.system.elements import Call, Component, Consume, Dependency, Flow, Send, given
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,7 +99,7 @@ class FailureRates:
     `refused` has the refused share by component, and 1 if the component is down. With `fully`, an answer that a
     fallback reduces counts as a failure. `late` has the share of answers that come too late, by entry, by call, or by
     flow and call. `effort` is the budget of the run. `starved` has the full pools, by call and provider. `pending` are
-    the components whose failover has not happened yet. `age` is the seconds since caches got their last entries.
+    the components whose failover has not happened yet.
     """
 
     def __init__(
@@ -114,9 +114,9 @@ class FailureRates:
         effort: Effort | None = None,
         starved: Mapping[tuple[Call, Component], Connection] | None = None,
         pending: Sequence[Component] = (),
-        age: float = 0.0,
     ) -> None:
-        self._starved, self._pending, self._age = starved or {}, pending, age
+        self._starved = starved or {}
+        self._pending = pending
         self._effort = effort or Effort()
         self._chances: dict[Flow | None, Chances[Node]] = {}
         self._late = late or {}
@@ -155,9 +155,17 @@ class FailureRates:
     def _failing_message(self, consume: Consume, flow: Flow | None) -> float:
         consumer = consume.consumer
         edges = tuple(edge for edge in consumer.outgoing if may_make(edge.item, flow, consume))
-        node: Node = Message(consumer, edges)
+        return self._failing_node(Message(consumer, edges), consumer, flow)
+
+    def failing_in_flow(self, component: Component, flow: Flow | None) -> float:
+        """Return the share of one flow's requests to the component that fail; without a flow, of all its requests."""
+        if flow is None or component not in self.touched:
+            return self.failing(component)
+        return self._failing_node(component, component, flow)
+
+    def _failing_node(self, node: Node, component: Component, flow: Flow | None) -> float:
         if flow is not None:
-            node = _NodeForFlow(self._losses.graph.same.first(flow, consumer), node)
+            node = _NodeForFlow(self._losses.graph.same.first(flow, component), node)
         if node not in self._failing:
             self._failing[node] = 1.0 - self._solver(flow).of(node)
         return self._failing[node]
@@ -180,21 +188,15 @@ class FailureRates:
 
     def providers(self, edge: Dependency) -> tuple[Component | StoreLeader, ...]:
         """Return the components that can serve the edge."""
-        providers = self._losses.providers(edge, fully=self._fully)
-        # A cache that serves stale entries still needs its store for the other entries.
-        return edge.targets if not providers and edge.kind == "backed_by" else providers
+        return edge.targets if self._counts_stale_entries(edge) else self._losses.providers(edge, fully=self._fully)
 
     def share(self, edge: Dependency, flow: Flow | None) -> float:
-        """Return the share of the requests to the edge's source that need the edge.
+        """Return the share of the requests to the edge's source that need the edge."""
+        return 1.0 if self._counts_stale_entries(edge) else self._losses.needing_share(edge, flow, fully=self._fully)
 
-        For a cache, the share becomes 1 when its entries have expired.
-        """
-        cache = edge.source
-        if edge.kind != "backed_by" or not isinstance(cache, Cache):
-            return share_of(edge, flow) if self._fully else needing_share(edge, flow)
-        if (self._age and self._age >= entries_last(cache)) or (self._fully and not edge.hard):
-            return 1.0
-        return share_of(edge, flow) if edge.hard or cache.spec.hit_ratio is not None else 0.0
+    def _counts_stale_entries(self, edge: Dependency) -> bool:
+        """Return whether the edge's source serves stale entries without it, and these count as failures."""
+        return self._fully and edge.kind == "backed_by" and not edge.hard
 
     @cached_property
     def down_with_domains(self) -> dict[Component, None]:
@@ -212,7 +214,7 @@ class FailureRates:
         """Return all components that may answer fewer requests than before the loss."""
         if self._late:
             return self.callers
-        return self._hit_and_their_callers(lambda edge: edge.hard or edge.call is None or edge.call.spec.required)
+        return self._hit_and_their_callers(_may_be_needed)
 
     @cached_property
     def callers(self) -> dict[Component, None]:
@@ -342,11 +344,7 @@ class FailureRates:
             if flow is None and chosen is None:
                 share *= _share_of_using_flows(edge)
             if share and (providers := self.providers(edge)):
-                yield from self._edge_groups(edge, providers, (Idle(edge.item, share),) if share < 1 else (), flow)
-            elif share and (store := behind_optional_cache(edge.call)) is not None and store in self.touched:
-                cache = edge.targets[0]
-                if missed := share * (1.0 if self.is_down(cache) else self._refused.get(cache, 0.0)):
-                    yield Group((store, *((Idle(edge.item, missed),) if missed < 1 else ())))
+                yield from self._edge_groups(edge, providers, skipping(edge, share), flow)
 
     def _edge_groups(
         self, edge: Dependency, providers: Sequence[Component | StoreLeader], idle: Sequence[Idle], flow: Flow | None
@@ -396,14 +394,8 @@ class FailureRates:
                 yield Group((GONE, *group.alternatives[1:]))
 
 
-def behind_optional_cache(call: Call | None) -> Component | None:
-    """Return the store that the caller asks when its read from an optional cache fails, or None.
-
-    A caller that works without its cache treats each failed read as a miss.
-    """
-    if call is None or call.is_required or not call.may_read or not isinstance(cache := call.target, Cache):
-        return None
-    return cache.backed_by if cache.spec.strategy in (None, "aside") and cache.spec.on_error != "fail" else None
+def _may_be_needed(edge: Dependency) -> bool:
+    return edge.hard or edge.call is None or edge.call.spec.required or falls_back_to_store(edge)
 
 
 def _share_of_using_flows(edge: Dependency) -> float:

@@ -13,13 +13,21 @@ from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.formulas.closures.bits import Bits
 from archlint.analysis.formulas.closures.widest import Closures, Edges
 from archlint.analysis.requests.paths import Entry, alternatives
+from archlint.records import NamedTuple
 from archlint.system.elements import Component, Flow
 
 _Node: TypeAlias = Component | StaleCacheFallback
 
 
+class AfterExpiry(NamedTuple):
+    """The share of requests that fail with an element once its outage has lasted `since` seconds."""
+
+    share: float
+    since: float
+
+
 class CachedAnswers:
-    """The cached fallbacks on the paths from the entries of a run.
+    """The caches and cached fallbacks on the paths from the entries of a run.
 
     The value of a path is minus its largest `max_age`, so the best path is the one that is exposed first.
     """

@@ -168,7 +168,6 @@ def answers_after(
             route: Connection(call, pool.refused) for call, pool in (pools or {}).items() for route in pool.routes
         },
         pending=loss.pending,
-        age=loss.age,
     )
 
 

@@ -14,7 +14,7 @@ from itertools import groupby
 from typing import TYPE_CHECKING, TypeAlias
 
 from archlint.analysis.availability.domains import Domain
-from archlint.analysis.cascades.cached_answers import CachedAnswers
+from archlint.analysis.cascades.cached_answers import AfterExpiry, CachedAnswers
 from archlint.analysis.cascades.cascade import Loss, cascade, has_capacities
 from archlint.analysis.cascades.lost_time import Ends as Ends
 from archlint.analysis.cascades.lost_time import LostTimes
@@ -210,6 +210,15 @@ class MinimalSets:
         """Return the `singles` after all cached answers have expired, or nothing if the entry uses no such answers."""
         return self._single_losses(self._stopping_after(math.inf), entry) if self._cached.ages(entry) else {}
 
+    def singles_after_expiry(self, entry: Entry) -> dict[Element, AfterExpiry]:
+        """Return `singles_later`, each with the time at which the cached answers in front of it have expired."""
+        later = self.singles_later(entry)
+        if not later:
+            return {}
+        earliest = self._cached.ages(entry)[0]
+        exposed_at = self._cached.asked(entry, earliest)
+        return {element: AfterExpiry(share, exposed_at.get(element, earliest)) for element, share in later.items()}
+
     def of(self, entry: Entry) -> _EntrySets:
         """Return the single losses and pairs that stop the entry, at once or when cached answers expire.
 
@@ -364,7 +373,7 @@ def failing_between(
         for edge in figures.losses.graph.out_of(component, flow, entered=component is start):
             providers = figures.losses.provider_components(edge)
             if all(provider in answers.touched for provider in providers):
-                affected.append((providers, min(1.0, share_of(edge, flow if component is start else None))))
+                affected.append((providers, min(1.0, answers.share(edge, flow if component is start else None))))
         return affected
 
     def unsolved_providers(component: Component) -> Iterator[Component]:

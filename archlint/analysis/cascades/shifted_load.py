@@ -7,11 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
-from archlint.analysis.cascades.answers import FailureRates, behind_optional_cache
+from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.load.amplification import REPORTED
 from archlint.analysis.load.offered_load import Load
 from archlint.analysis.load.propagation import Amount, RunningSum, Solution, Traffic, solve
 from archlint.analysis.load.traffic import TrafficMap, beyond_misses
+from archlint.analysis.requests.optional_caches import store_behind_optional_cache
 from archlint.analysis.timing.balancers import balancer_of, tries_on_the_path
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Cache, Call, Component, Flow, Publish, System, given
@@ -153,8 +154,9 @@ class ShiftedTraffic(TrafficMap):
 
     def _behind_optional_cache(self, call: Call) -> list[Component]:
         """Return, in a list, the working store that the caller asks when its optional cache fails."""
-        store = behind_optional_cache(call)
-        return [] if store is None or self._answers.is_down(store) else [store]
+        store = store_behind_optional_cache(call)
+        # A declared fallback to the store is counted with the other fallbacks.
+        return [] if store is None or store in call.fallbacks or self._answers.is_down(store) else [store]
 
     def _server_for(self, target: Component) -> tuple[Component, ...]:
         """Return the target if it is up, or else its working substitute or the store behind a cache, or nothing."""

@@ -6,7 +6,6 @@ import math
 from collections.abc import Iterator
 from typing import Literal
 
-from archlint.analysis.cascades.answers import entries_last
 from archlint.analysis.cascades.cascade import Cascade, Loss, OutageModel, cascade
 from archlint.analysis.cascades.loss import partly_lost, with_guests
 from archlint.analysis.cascades.transitions import cached_for, failing_over, scaling_up
@@ -17,7 +16,7 @@ from archlint.analysis.replication.rotation import dead_share, is_unprobed, remo
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
 from archlint.analysis.values import Known
 from archlint.records import dataclass, replace
-from archlint.system.elements import Cache, Component, stated
+from archlint.system.elements import Component, stated
 
 
 @dataclass(frozen=True, slots=True)
@@ -175,17 +174,6 @@ def _removals(figures: OutageModel, initial: Cascade) -> Iterator[Event]:
 def _expiries(figures: OutageModel, now: Cascade) -> Iterator[tuple[float, tuple[Event, ...]]]:
     """Yield the time at which the first cached answers expire, and at which all have, each with its events."""
     events = [Event("expiry", edge.source, age) for edge, age in cached_for(figures, now)]
-    caches = (
-        component
-        for component in now.answers.touched
-        if isinstance(component, Cache) and not now.answers.is_down(component)
-    )
-    unfilled = (
-        candidate
-        for candidate in caches
-        if candidate.backed_by is not None and now.answers.failing(candidate.backed_by)
-    )
-    events += (Event("expiry", cache, entries_last(cache)) for cache in unfilled)
     ages = sorted({event.seconds for event in events if event.seconds and event.seconds < math.inf})
     previous_age = 0.0
     for age in dict.fromkeys((*ages[:1], *ages[-1:])):

@@ -12,6 +12,8 @@ from typing import TYPE_CHECKING
 from archlint.analysis.memo import once
 from archlint.analysis.protections import single_points as gaps
 from archlint.analysis.protections.model import Shortfall
+from archlint.analysis.requests.links import is_cached
+from archlint.analysis.requests.optional_caches import falls_back_to_store
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.requests.units import request_makes
 from archlint.analysis.technology import behaves, mode_of, runs, runs_itself
@@ -31,6 +33,7 @@ from archlint.system.elements import (
     External,
     Service,
     Topic,
+    given,
     stated,
     works,
 )
@@ -114,7 +117,9 @@ def covers_of(edge: Dependency) -> tuple[Cover, ...]:
     item = edge.item
     if edge.kind == "backed_by" and isinstance(edge.source, Cache):
         return tuple(_covers_of_cache(edge.source))
-    if not isinstance(item, Call | DependsOn) or not item.is_required or edge.phase != "runtime":
+    if not isinstance(item, Call | DependsOn) or edge.phase != "runtime":
+        return ()
+    if not item.is_required and not falls_back_to_store(edge):
         return ()
     steps = zip(item.fallback_steps, item.fallbacks, strict=True)
     return tuple(_cover_of_step(edge, item, step, target) for step, target in steps if step.use != NONE)
@@ -202,10 +207,14 @@ def _covers_of_cache(cache: Cache) -> Iterator[Cover]:
 
 
 def cover_of_bypass(edge: Dependency, cache: Component) -> Cover | None:
-    """Return what the store behind a cache with `on_error: pass-through` does for the edge; None without that."""
-    if not isinstance(cache, Cache) or cache.spec.on_error != "pass-through":
+    """Return how the store covers for a cache that is optional or has `on_error: pass-through`; None for others."""
+    if not isinstance(cache, Cache):
         return None
     name = f"the store behind {cache.label}"
+    if cache in edge.targets and falls_back_to_store(edge):
+        return Cover(name, (given(cache.backed_by),))
+    if cache.spec.on_error != "pass-through":
+        return None
     if edge.kind == "lock":
         return Cover(name, flaw=gaps.STORE_HAS_NO_LOCK.shortfall(cache=cache.label, lock=edge.item.name))
     if cache.backed_by is None:
@@ -224,6 +233,21 @@ def miss_share(cache: Cache) -> float:
     if cache.spec.strategy in ("write-through", "write-back"):
         return 1.0
     return max(0.0, 1.0 - _hit_ratio(cache, unstated=0.0))
+
+
+def cache_missed_before(read: Call) -> Cache | None:
+    """Return the cache whose misses the call reads from the store, if its `share` is exactly that of the misses."""
+    if not read.may_read or read.target is None or not is_cached(read.target):
+        return None
+    for call in read.caller.calls:
+        cache = call.target
+        if (
+            isinstance(cache, Cache)
+            and cache.backed_by is read.target
+            and math.isclose(read.share(), miss_share(cache))
+        ):
+            return cache
+    return None
 
 
 def _hit_ratio(cache: Cache, *, unstated: float) -> float:

@@ -17,6 +17,7 @@ from archlint.analysis.requests.covers import (
     runs_nothing,
     served_share,
 )
+from archlint.analysis.requests.optional_caches import falls_back_to_store
 from archlint.analysis.requests.units import request_makes
 from archlint.records import dataclass
 from archlint.renamed_parameters import old_keyword
@@ -82,9 +83,11 @@ def alternatives(edge: Dependency, *, with_timers: bool = False) -> tuple[Compon
 
 @once
 def _reliance_at_once(edge: Dependency) -> Reliance:
-    """Return what an edge that is not hard needs when an outage starts. An optional one needs nothing."""
+    """Return what an edge that is not hard needs when an outage starts."""
     covers = covers_of(edge)
-    return reliance_on(edge, covers, AT_ONCE) if covers else Reliance(())
+    if covers or falls_back_to_store(edge):
+        return reliance_on(edge, covers, AT_ONCE)
+    return Reliance(())
 
 
 def reliance_on(edge: Dependency, covers: Sequence[Cover], outage: Outage) -> Reliance:
@@ -99,9 +102,17 @@ def reliance_on(edge: Dependency, covers: Sequence[Cover], outage: Outage) -> Re
 def only_provider(edge: Dependency, *, with_timers: bool = False) -> Component | None:
     """Return the one component without which the edge fails, or None if it needs none or has alternatives."""
     options = alternatives(edge, with_timers=with_timers)
-    if len(options) == 2 and isinstance(options[0], Cache) and options[0].backed_by is options[1]:
-        return options[1] if options[0].spec.on_error != "serve-stale" else None  # its misses need the store too
-    return options[0] if len(options) == 1 else None
+    if len(options) <= 1:
+        return options[0] if options else None
+    store = _store_for_misses(options[0])
+    if store in options and all(store in (option, _store_for_misses(option)) for option in options):
+        return store
+    return None
+
+
+def _store_for_misses(cache: Component) -> Component | None:
+    """Return the store that a cache can't work without, or None if it is no cache or serves stale entries."""
+    return cache.backed_by if isinstance(cache, Cache) and cache.spec.on_error != "serve-stale" else None
 
 
 def full_alternatives(edge: Dependency) -> tuple[Component, ...]:
@@ -109,7 +120,7 @@ def full_alternatives(edge: Dependency) -> tuple[Component, ...]:
     item = edge.item
     if edge.hard or not isinstance(item, Call | DependsOn) or edge.is_timer:
         return alternatives(edge)
-    if not item.is_required or edge.phase != "runtime":
+    if edge.phase != "runtime" or not (item.is_required or falls_back_to_store(edge)):
         return ()
     if edge.kind == "through":
         return edge.targets
@@ -142,7 +153,7 @@ def answers_fully(step: StandInSpec) -> bool:
 
 
 def _with_its_bypass(edge: Dependency, target: Component) -> Iterable[Component]:
-    """Return the target and, for a cache that passes requests through on an error, also its store."""
+    """Return the target and, for a cache that requests can bypass, also its store."""
     bypass = cover_of_bypass(edge, target)
     return (target,) if bypass is None or falls_short(bypass, AT_ONCE) else (target, *bypass.needs)
 
