@@ -495,6 +495,10 @@ RENAMED: dict[str, dict[str, str]] = {
     },
     "archlint.analysis.transaction_measures": {"Involved": "archlint.analysis.limits.participants.Involved"},
     "archlint.checks": {"MODULES": "archlint.checks.index.MODULES"},
+    "archlint.checks.backlog": {
+        "RESPONSE": "archlint.analysis.replication.recovery.RESPONSE",
+        "WINDOW": "archlint.analysis.requests.slo_scope.USUAL_WINDOW",
+    },
     "archlint.checks.byzantine": {"holds_votes": "archlint.analysis.replication.counts.keeps_data"},
     "archlint.checks.cassandra_consistency": {
         "COUNTED": "archlint.analysis.replication.consistency_levels.COUNTED",

@@ -12,6 +12,7 @@ from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.requests.started_work import work_started_by
 from archlint.analysis.values import Known
 from archlint.plugin import show
+from archlint.queries.completion_outages import long_outages
 from archlint.records import dataclass
 from archlint.system.elements import Consume, Flow, Topic, stated
 
@@ -30,7 +31,7 @@ class Completion:
 
 @dataclass(frozen=True, slots=True)
 class _Fault:
-    """Why one consumer misses the promise, or may miss it. A question asks for a figure that is not stated."""
+    """Why the work misses the promise, or may miss it. A question asks for a figure that is not stated."""
 
     met: bool | None
     reason: str
@@ -38,18 +39,20 @@ class _Fault:
 
 
 def completion_of(flow: Flow, analyses: Analyses) -> Completion | None:
-    """Return the verdict on the flow's `completion` while nothing has failed, or None if it promises none."""
+    """Return the verdict on the flow's `completion`, or None if it promises none."""
     promised = stated(SloScope.objective(flow), "completion")
     if promised is None or flow.entry is None:
         return None
     work = work_started_by([(flow, flow.entry)])
     consumes = [part for part in work if isinstance(part, Consume)]
-    if not consumes:
-        return Completion(promised, None, "no consumer gets its messages")
     faults = [fault for consume in consumes for fault in _faults(consume, promised, analyses)]
+    outages = long_outages(flow, work, promised, analyses)
+    faults += (_Fault(False if outage.is_certain else None, outage.reason) for outage in outages)
     if faults:
         worst = min(faults, key=lambda fault: (fault.met is None, fault.is_question))
         return Completion(promised, worst.met, worst.reason)
+    if not consumes:
+        return Completion(promised, None, "no consumer gets its messages")
     # All steps may follow each other.
     total = sum(map(_longest_step, consumes))
     if exceeds(total, promised):

@@ -24,6 +24,7 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.operations.allowances import allowance_of
 from archlint.analysis.operations.probes import deep_probes
 from archlint.analysis.requests.paths import Entry
+from archlint.analysis.requests.started_work import is_background_work
 from archlint.analysis.requests.units import Step, starts_of, units_of
 from archlint.analysis.unhandled_messages import Unhandled, unhandled_after
 from archlint.analysis.values import Known
@@ -199,7 +200,7 @@ class FlowStates:
         if entry in self._substitutes:
             lost, instead = self._substitutes[entry]
             return "slower", (lost.label, instead.label), f"{instead.label} is asked instead"
-        messages = self._message_effects.get(entry)
+        messages = self._message_effects.get(entry) or self._background_effects.get(entry)
         return messages or shortage or self._without_messages(entry) or self._untouched_or_unknown(entry)
 
     def _without_messages(self, entry: Entry) -> _Effect | None:
@@ -284,6 +285,30 @@ class FlowStates:
                     decided |= self._units.origins.of(entry)
         return effects
 
+    @cached_property
+    def _background_effects(self) -> dict[Element | None, _Effect]:
+        """Return for each entry the nearest asynchronous call or saga step that fails."""
+        effects: dict[Element | None, _Effect] = {}
+        for step, origins in self._work:
+            target = step.end.component
+            if target not in self._cascade.answers.touched or not is_background_work(step):
+                continue
+            source = step.source.component
+            path = self._labels((source, *self._paths.of(target)))
+            for entry in self._units.origins.named(origins):
+                if entry not in effects and self._fails_for(step, entry):
+                    effects[entry] = "late", path, f"background work of '{source.label}' waits for '{path[-1]}'"
+        return effects
+
+    def _fails_for(self, step: Step, entry: Element | None) -> bool:
+        """Return whether the entry's work fails at the step's target and at each of its alternatives."""
+        answers = self._cascade.answers
+        options = [step.end.component]
+        if isinstance(step.item, Call) and step.link is not None:
+            options = [*step.link.targets, *filter(None, step.item.fallbacks)]
+        flow = entry if isinstance(entry, Flow) else None
+        return all(answers.failing_in_flow(option, flow) > SLIGHT for option in options)
+
     def _effects_on(self, step: Step) -> Iterator[tuple[_Effect, Consume | None]]:
         """Yield the effects on the messages that a step sends, each with the consume that fails, if one does."""
         item, source, target = step.item, step.source.component, step.end.component
@@ -315,10 +340,7 @@ class FlowStates:
         return (0.0, [start]) if delays is None else (max(delays.wait(start)), self._slow_paths.of(entry, delays))
 
     def _failure_reason(self, path: list[Component]) -> str:
-        """Return why the last component of a path fails: overload, no slots, ejection or a full pool.
-
-        Else return "".
-        """
+        """Return why the last component of a path fails: overload, no slots, ejection, a full pool or the loss."""
         overload = self._cascade.overloaded.get(path[-1])
         if overload is not None:
             return overload_text(overload.component, overload.use.load, overload.use.capacity)
@@ -327,7 +349,9 @@ class FlowStates:
             return self._slots_reason(shortage, self._cascade)
         if path[-1] in self._cascade.ejected:
             return ejection_text(self._cascade.ejected[path[-1]])
-        return pool_text(self._pools[path[-1]]) if path[-1] in self._pools else ""
+        if path[-1] in self._pools:
+            return pool_text(self._pools[path[-1]])
+        return _loss_text(path[-1], self._cascade)
 
     @staticmethod
     def _slots_reason(shortage: OutOfSlots, end: Cascade) -> str:
@@ -381,6 +405,22 @@ def _shortage_effect(state: State, supply: Supply) -> _Effect:
     service, share = supply.element.component, show(supply.used(without_a_zone=True), "fraction")
     assert service is not None
     return state, (service.label,), f"{service.label} needs {share} of its {supply.resource} at peak"
+
+
+def _loss_text(component: Component, end: Cascade) -> str:
+    """Return how the loss itself makes the component fail."""
+    name = component.label
+    if end.loss.slow:
+        return hanging_text(name)
+    if end.answers.has_no_leader(component):
+        return f"'{name}' has not failed over"
+    if end.answers.is_down(component):
+        return f"'{name}' is down"
+    return f"'{name}' has lost instances that requests need"
+
+
+def hanging_text(name: str) -> str:
+    return f"requests to '{name}' hang"
 
 
 def _timeout_text(expired: Expired) -> str:

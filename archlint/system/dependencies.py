@@ -9,13 +9,14 @@ from archlint.system.elements import (
     Dependency,
     DependsOn,
     Element,
+    Lock,
     Publish,
     System,
     Transaction,
 )
 
 # Edges that a component cannot do without at run time, whatever its item says.
-_ALWAYS_HARD = frozenset({"runs_on", "topic", "lock"})
+_ALWAYS_HARD = frozenset({"runs_on", "topic"})
 _RECOVERY = frozenset({"failover_to", "failover_controller"})
 
 
@@ -32,7 +33,9 @@ def join(source: Component, targets: tuple[Component, ...], kind: str, item: Ele
     elif kind == "publish" and isinstance(item, Publish):
         hard, phase, fallback = item.is_hard, "runtime", None
     elif isinstance(item, Transaction):
-        hard, phase, fallback = _is_synchronous(item), "runtime", None
+        hard, phase, fallback = _transaction_needs(item, source, targets[0]), "runtime", None
+    elif isinstance(item, Lock):
+        hard, phase, fallback = not _is_taken_by_calls(item, source, targets[0]), "runtime", None
     elif kind == "backed_by":
         hard, phase, fallback = getattr(source.spec, "on_error", None) != "serve-stale", "runtime", None
     else:
@@ -84,6 +87,25 @@ def _add_network_edges(call: Call, *, hard: bool, phase: str) -> None:
     """Add an edge to each network that the call passes. These edges are as hard as the edge to its target."""
     for network in call.through:
         _register_edge(Dependency(call.caller, (network,), "through", call, hard=hard, phase=phase))
+
+
+def _transaction_needs(transaction: Transaction, orchestrator: Component, target: Component) -> bool:
+    """Return whether the transaction makes every request to its orchestrator depend on the target."""
+    holds_state = transaction.spec.state in (target.name, f"{target.system.name}/{target.name}")
+    if not holds_state and not _is_synchronous(transaction):
+        return False
+    # A declared call says more precisely which requests need the target.
+    return not _has_awaited_write(orchestrator, target)
+
+
+def _is_taken_by_calls(lock: Lock, holder: Component, store: Component) -> bool:
+    """Return whether the lock is inside a database, so that only the holder's declared calls take it."""
+    return lock.spec.scope in ("row", "table") and _has_awaited_write(holder, store)
+
+
+def _has_awaited_write(source: Component, target: Component) -> bool:
+    calls = (call for call in target.incoming_calls if call.caller is source)
+    return any(call.may_write and call.is_required and call.follows_request for call in calls)
 
 
 def _is_synchronous(transaction: Transaction) -> bool:

@@ -695,7 +695,7 @@ class Dependency:
     `fallback` is the component that takes over if the target is lost. `fallbacks` are all such components, in the order
     in which they are tried, with None for a fallback that needs no component, such as a cached answer.
     `call` is the call of this edge. It is None for other kinds, also for the edge to a network that a call passes.
-    `is_timer` means that a timer makes the call, so no request fails with it.
+    `is_timer` means that only a timer makes the call or takes the lock, so no request fails with it.
     """
 
     __slots__ = ("call", "fallback", "fallbacks", "hard", "is_timer", "item", "kind", "phase", "source", "targets")
@@ -722,7 +722,10 @@ class Dependency:
         self.fallback = fallback
         self.fallbacks = stand_ins or (() if fallback is None else (fallback,))
         self.call = item if kind == "call" and isinstance(item, Call) else None
-        self.is_timer = isinstance(item, Call) and not item.follows_request and item.trigger == "timer"
+        if isinstance(item, Call):
+            self.is_timer = not item.follows_request and item.trigger == "timer"
+        else:
+            self.is_timer = isinstance(item, Lock) and _elects_timer_runner(item, source)
 
     @property
     def fails_requests(self) -> bool:
@@ -739,6 +742,14 @@ class Dependency:
 
     def __repr__(self) -> str:
         return f"<{self.kind} {self.source.name} -> {[target.name for target in self.targets]}>"
+
+
+def _elects_timer_runner(lock: Lock, holder: Component) -> bool:
+    """Return whether the lock only chooses which instance of a service runs the periodic tasks."""
+    # With a failover, the lock also chooses the instance that serves requests.
+    if lock.spec.scope != "leader" or not isinstance(holder, Service) or present(holder.spec.failover):
+        return False
+    return bool(holder.spec.singleton) or any(call.trigger == "timer" for call in holder.calls)
 
 
 class Flow(Element):

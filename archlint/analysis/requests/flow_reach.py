@@ -9,7 +9,7 @@ from operator import or_
 
 from archlint.analysis.requests.graph import needed_providers
 from archlint.analysis.requests.paths import passed_by
-from archlint.analysis.requests.started_work import must_be_done
+from archlint.analysis.requests.started_work import is_background_work, must_be_done
 from archlint.analysis.requests.units import Step, Unit, Units, starts_of
 from archlint.system.elements import Broker, Cache, Call, Component, Consume, Element, Flow, Send, stated
 
@@ -64,7 +64,7 @@ class FlowReach:
 
     def _is_required_work(self, step: Step) -> bool:
         if step.link is None:
-            return self._fails_request(step)
+            return self._fails_request(step) or is_background_work(step)
         if step.kind == "fallback" or step.link.kind == "shadow":
             return False
         if isinstance(step.item, Consume):

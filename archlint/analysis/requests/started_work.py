@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from archlint.analysis.requests.links import stated_links_from
 from archlint.analysis.requests.units import ANY_ORIGIN, Step, Unit, first_unit, units_at, units_of
 from archlint.records import NamedTuple
-from archlint.system.elements import Call, Component, Consume, Element, Flow, Topic, given
+from archlint.system.elements import Call, Caller, Component, Consume, Element, Flow, Topic, Transaction, given
 
 
 class Reached(NamedTuple):
@@ -42,8 +43,10 @@ def work_started_by(starts: Iterable[tuple[Element, Component]]) -> dict[Element
 
     def is_part_of_work(step: Step) -> bool:
         source = step.source.component
-        if step.kind != "link" or (source not in entries and getattr(source.spec, "tier", None) == "best-effort"):
+        if source not in entries and getattr(source.spec, "tier", None) == "best-effort":
             return False
+        if step.kind != "link":
+            return is_background_work(step)
         return not isinstance(step.item, Call) or must_be_done(step.item)
 
     for cause, unit in firsts:
@@ -53,8 +56,8 @@ def work_started_by(starts: Iterable[tuple[Element, Component]]) -> dict[Element
         cause, is_later = at_unit[step.source]
         if step.origins != ANY_ORIGIN and not step.origins & units.origins.of(cause):
             cause = given(units.origins.named(origins)[0])
-        reached = Reached(cause, is_later or _is_not_awaited(step.item))
-        if step.item is not None:
+        reached = Reached(cause, is_later or _is_not_awaited(step.item) or is_background_work(step))
+        if step.link is not None and step.item is not None:
             work.setdefault(step.item, reached)
         if step.end not in at_unit:
             arrive(step.end, reached)
@@ -64,6 +67,45 @@ def work_started_by(starts: Iterable[tuple[Element, Component]]) -> dict[Element
 def must_be_done(call: Call) -> bool:
     """Return whether a request needs the call, at once or after it has waited in the queue of its fallback."""
     return call.spec.required or any(isinstance(fallback, Topic) for fallback in call.fallbacks)
+
+
+def is_background_work(step: Step) -> bool:
+    """Return whether the step is a required call or a saga step that no request waits for."""
+    if isinstance(step.item, Call):
+        return _is_background_call(step.item)
+    is_saga_step = isinstance(step.item, Transaction) or (step.link is not None and step.link.kind == "step")
+    return is_saga_step and step.end.component in background_steps(step.source.component)
+
+
+def gets_background_work(component: Component) -> bool:
+    """Return whether a required call or a saga step reaches the component while no request waits for it."""
+    if any(map(_is_background_call, component.incoming_calls)):
+        return True
+    return any(component in background_steps(edge.source) for edge in component.incoming if edge.kind == "transaction")
+
+
+def background_steps(orchestrator: Component) -> list[Component]:
+    """Return the components that perform the orchestrator's asynchronous saga steps.
+
+    Steps that are also declared as a call or a message are left out, because those say which flows take them.
+    """
+    edges = (edge for edge in orchestrator.outgoing if isinstance(edge.item, Transaction) and not edge.hard)
+    return [edge.targets[0] for edge in edges if not _declares_work_for(orchestrator, edge.targets[0])]
+
+
+def _declares_work_for(sender: Component, performer: Component) -> bool:
+    topics = [consume.topic for consume in performer.consumes] if isinstance(performer, Caller) else []
+    for link in stated_links_from(sender):
+        call = link.item
+        if isinstance(call, Call) and not (call.may_write and call.spec.required and call.trigger == "request"):
+            continue
+        if any(target is performer or target in topics for target in link.targets):
+            return True
+    return False
+
+
+def _is_background_call(call: Call) -> bool:
+    return bool(call.spec.asynchronous and call.spec.required)
 
 
 def _is_not_awaited(item: Element | None) -> bool:

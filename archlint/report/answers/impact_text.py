@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from archlint.phrases import listed
 from archlint.plugin import show
 from archlint.queries.impact import Affected, Impact
-from archlint.queries.impact_flows import FAILING
+from archlint.queries.impact_flows import FAILING, hanging_text
 from archlint.queries.impact_messages import deadline_sentences
 from archlint.queries.impact_timeline import Stage
 from archlint.queries.ranking import RankedSet, Ranking
@@ -96,7 +96,7 @@ def impact_text(impact: Impact) -> str:
         sentences.append(f"Jobs that fail: {listed(impact.jobs, most=5)}.")
     if impact.call and affected:
         sentences.append(f"Call {listed(impact.call, most=5)}.")
-    sentences += (f"{word}: {step}." for word, step in zip(("First", "Then"), impact.first, strict=False))
+    sentences += (f"{word}: {step}." for word, step in zip(("First", "Then", "Then"), impact.first, strict=False))
     sentences += (f"Do not restart {cache}." for cache in (impact.leave[:2] if affected else ()))
     sentences += (*(f"{note}." for note in impact.notes[:2]), *_assumption_lines(impact.assumptions))
     return "\n".join((*lines, *(line for sentence in sentences for line in wrapped(sentence, indent="  ")))) + "\n"
@@ -199,12 +199,15 @@ def _cause_lines(impact: Impact) -> Iterator[str]:
 
 
 def _cascade_lines(impact: Impact, affected: list[Affected]) -> Iterator[str]:
-    """Yield why calls come too late, and which components fail next."""
-    known = ("", *(failure.reason for failure in impact.failed))
-    if impact.slow and (
-        reason := next((flow.reason for flow in affected if flow.failing and flow.reason not in known), None)
-    ):
+    """Yield why requests fail, unless another line says so, and which components fail next."""
+    failing = [flow for flow in affected if flow.state in FAILING]
+    known = {failure.reason for failure in impact.failed}
+    known.update(hanging_text(name) for flow in failing for name in flow.path)
+    reason = next((flow.reason for flow in failing if flow.reason not in known), None)
+    if reason and impact.slow:
         yield f"Too late: {reason}."
+    elif reason and not impact.causes:
+        yield f"Cause: {reason}."
     for failed in impact.failed[:3]:
         refuses = f". It refuses {_format_share(failed.refused)}" if failed.refused < 1 else ""
         yield f"Fails next: {failed.reason}{refuses}."

@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.cascades.catching_up import Brake, brake_of
+from archlint.analysis.cascades.catching_up import Brake
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, round_up
 from archlint.analysis.load.consumers import CatchUp, Group, group_of
 from archlint.analysis.operations.buffers import length_of
 from archlint.analysis.primitives.messages import expiry_of
 from archlint.analysis.replication.recovery import (
-    RESPONSE,
     RecoveryTime,
     node_failover_time,
     recovery_time,
@@ -20,10 +19,9 @@ from archlint.analysis.replication.recovery import (
 )
 from archlint.analysis.replication.redundancy import redundancy
 from archlint.analysis.requests.objectives import Promise
-from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.requests.units import is_for_each_message
 from archlint.analysis.technology import reached_by, served_at
-from archlint.analysis.values import Derived
+from archlint.analysis.work_outages import arrival_rate, catch_up_after_outage, consumer_outage, tolerated_downtime
 from archlint.checks.alternatives import with_step_in_each
 from archlint.checks.replica_counts import add_consumers
 from archlint.fix import in_lower_case
@@ -50,10 +48,6 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import dataclass, replace
-
-WINDOW = 30 * 86400.0
-"""Window of an availability objective that states none, in seconds."""
-
 
 MAX_CATCH_UP_MULTIPLE = 4.0
 """How many times as long as the outage catching up may take.
@@ -247,12 +241,12 @@ def _backlog_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding]
     promise = None if topic is None else analyses.objectives.completion(topic)
     expiry = None if topic is None else expiry_of(topic, analyses.measures)
     retention = None if expiry is None or expiry.by_default else float(expiry.value)
-    outage_seconds, missing = _outage_seconds(consume)
+    outage_seconds, missing = consumer_outage(consume)
     has_mean_rate = bool(outage_seconds) and topic is not None and isinstance(analyses.load.mean_of_topic(topic), Known)
     if topic is None or (promise is None and retention is None and not has_mean_rate):
         raise NotApplicable
     outage_text = f"{'at least ' if missing else ''}{show(outage_seconds, 's')}"
-    rates = group_of(consume), _arrival_rate(topic, analyses)
+    rates = group_of(consume), arrival_rate(topic, analyses)
     if (
         retention is not None
         and outage_seconds
@@ -268,12 +262,9 @@ def _backlog_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding]
         raise NotApplicable  # they never keep up: consumers-slower-than-producers
     if not outage_seconds:
         raise Unknown(*missing)
-    brake = brake_of(consume, analyses.load, group.rate, at_peak=not has_mean_rate)
-    if brake is not None and not exceeds(brake.rate, arriving):
-        brake = None  # it is overloaded without any outage, which the checks of load report
-    catch_up = CatchUp(arriving, (brake or group).rate, outage_seconds)
+    catch_up, brake = catch_up_after_outage(consume, group.rate, arriving, analyses)
     outage = _Outage(consume, topic, catch_up, outage_text, brake)
-    tolerated = 0.0 if promise is None else _tolerated_downtime(SloScope.objective(promise.flow))
+    tolerated = 0.0 if promise is None else tolerated_downtime(promise.flow)
     is_slow = exceeds(catch_up.time, MAX_CATCH_UP_MULTIPLE * catch_up.outage)
     is_slow = is_slow and catch_up.outage + catch_up.time > tolerated
     if retention is not None and catch_up.outage >= retention:
@@ -447,24 +438,3 @@ def _full_topic_finding(outage: _Outage, max_length: float) -> Finding:
         ),
         key=consumer.name,
     )
-
-
-def _outage_seconds(consume: Consume) -> tuple[float, tuple[str, ...]]:
-    """Return the length of one outage, which is the longer of response and repair time, and the missing fields."""
-    response, repair = response_time(consume.system) or 0.0, repair_of(consume.consumer)
-    if repair is not None and repair > response:
-        return repair, ()
-    operations = consume.system.manifest.operations
-    return response, tuple(f"operations.{field}" for field in RESPONSE if stated(operations, field) is None)
-
-
-def _tolerated_downtime(objective: object) -> float:
-    """Return the seconds per window that the availability objective allows to fail, or 0 if none is stated."""
-    availability, window = getattr(objective, "availability", None), getattr(objective, "window", None)
-    return 0.0 if availability is None else (1 - availability) * (window or WINDOW)
-
-
-def _arrival_rate(topic: Topic, analyses: Analyses) -> Derived[float]:
-    """Return the topic's mean rate of messages, or its peak rate if the mean is not known."""
-    mean = analyses.load.mean_of_topic(topic)
-    return mean if isinstance(mean, Known) else analyses.load.of_topic(topic)

@@ -28,9 +28,11 @@ from archlint.analysis.replication.members import is_classic_queue
 from archlint.analysis.replication.redundancy import redundancy
 from archlint.analysis.requests.covers import cover_of_failover
 from archlint.analysis.requests.slo_scope import is_best_effort
+from archlint.analysis.requests.started_work import gets_background_work
 from archlint.analysis.requests.tiers import blocks_start
 from archlint.analysis.requests.units import may_be_for
 from archlint.analysis.technology import logical_stores
+from archlint.analysis.work_outages import stopping_failure
 from archlint.checks.laws.failures.providers import is_sole_provider
 from archlint.plugin import (
     NONE,
@@ -295,18 +297,15 @@ def delay_by_zone(component: Component, analyses: Analyses) -> DelaysWork | None
 
 def _delayed_work(component: Component, lost: Instance | Domain, analyses: Analyses) -> DelaysWork | None:
     """Return the strictest promise about messages or background work that this loss breaks at the component."""
-    failures = analyses.single_failures
-    if Group((lost,)) not in failures.losses.groups.get(component, ()):
-        return None
-    if component not in _needed_in_time(analyses):
+    failure = stopping_failure(component, lost, analyses)
+    if failure is None or component not in _needed_in_time(analyses):
         return None
     stopped = analyses.promises.graph.dependants([component])
     lags = [lag for user in stopped for lag in _promised_lags(user, stopped, analyses)]
     if not lags:
         return None
     strictest = min(lags, key=lambda lag: lag.seconds)
-    failure = failures.failures.of_domain(lost) if isinstance(lost, Domain) else failures.failure_of(component)
-    if failure is None or failure.recovery <= strictest.seconds:
+    if failure.recovery <= strictest.seconds:
         return None
     return DelaysWork(component, lost, failure, strictest)
 
@@ -326,7 +325,7 @@ def _is_whole_group_stopped(consume: Consume, stopped: Container[Component]) -> 
 
 
 def _promised_lags(lost: Component, stopped: Container[Component], analyses: Analyses) -> Iterator[AllowedLag]:
-    """Yield how long the work may wait that a stopped component consumes, holds, or gets by asynchronous calls."""
+    """Yield how long the work may wait that a stopped component consumes, holds, or gets in the background."""
     consumes = [*lost.consumers] if isinstance(lost, Topic) else []
     if isinstance(lost, Caller):
         consumes += [consume for consume in lost.consumes if _is_whole_group_stopped(consume, stopped)]
@@ -334,8 +333,7 @@ def _promised_lags(lost: Component, stopped: Container[Component], analyses: Ana
         lag = allowed_lag(consume, analyses.objectives)
         if lag is not None and stated(consume.consumer.spec, "tier") != "best-effort":
             yield lag
-    is_sent_work = any(call.spec.asynchronous and call.spec.required for call in lost.incoming_calls)
-    promise = analyses.objectives.completion(lost) if is_sent_work else None
+    promise = analyses.objectives.completion(lost) if gets_background_work(lost) else None
     if promise is not None and stated(lost.spec, "tier") != "best-effort":
         yield AllowedLag(promise.value, promise.flow, "slo.completion")
 
