@@ -18,7 +18,7 @@ from archlint.engine.running import visiting
 from archlint.files import keys
 from archlint.knowledge import catalogue
 
-pytest_plugins = ["tests.command_line", "tests.needs", "tests.temporary_files", "tests.tiers"]
+pytest_plugins = ["tests.answers", "tests.command_line", "tests.needs", "tests.temporary_files", "tests.tiers"]
 
 # No test has a clock: on a busy machine these two fail tests that are right. Each run draws the same examples.
 settings.register_profile("no-clock", deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow])

@@ -22,7 +22,8 @@ from archlint.queries.impact_notes import notes, overload_text
 from archlint.queries.impact_timeline import Cause, Stage, causes, overall_state, stages
 from archlint.queries.ranking import entries as entries
 from archlint.queries.ranking import ranking as ranking
-from archlint.queries.response import cold_caches, first_steps, owners
+from archlint.queries.recovery_steps import recovery_steps
+from archlint.queries.response import cold_caches, containment_steps, owners
 from archlint.queries.trials import OverrideTrials
 from archlint.records import dataclass, replace
 from archlint.system.elements import Client, Job
@@ -98,20 +99,24 @@ def _impact_of_timeline(analyses: Analyses, loss: Loss, course: Timeline, trials
     at_risk = any(flow.state == "at risk" or flow.risk for flow in lasting.values())
     unhandled = unhandled_in(analyses, course)
     stopped = [*loss.components, *(component for component, _ in loss.instances)]
+    cause_by_component = dict(causes(analyses, cascade, lasting))
     return Impact(
         lost=loss_labels(loss),
         slow=loss.slow,
         flows=_worst_first(by_entry.values()),
         failed=tuple(_secondary_failures(cascade)),
         call=tuple(owners(analyses, cascade)),
-        first=tuple(first_steps(analyses, course, waiting, trials, at_risk=at_risk)),
+        first=(
+            *recovery_steps(analyses, course, cause_by_component),
+            *containment_steps(analyses, cascade, waiting, trials, at_risk=at_risk),
+        ),
         leave=tuple(
             cold_caches(analyses, cascade, (entry for entry, flow in by_entry.items() if flow.state not in QUIET))
         ),
         notes=tuple(notes(analyses, course, unhandled)),
         clients=tuple(_failing_clients(analyses, cascade)),
         timeline=tuple(replace(stage, flows=_worst_first(stage.flows)) for stage in stages(moments)),
-        causes=tuple(causes(analyses, cascade, lasting)),
+        causes=tuple(cause_by_component.values()),
         jobs=tuple(_failing_jobs(cascade)),
         messages=tuple(unhandled),
         lost_messages=() if loss.slow else tuple(lost_messages(stopped)),

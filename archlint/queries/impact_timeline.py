@@ -102,13 +102,13 @@ def overall_state(lasting: Affected, moments: Sequence[tuple[Moment, Affected]],
     return replace(lasting, state="interrupted", path=failing.path, reason="it fails, and recovers automatically")
 
 
-def causes(analyses: Analyses, end: Cascade, by_entry: FlowsByEntry) -> Iterator[Cause]:
+def causes(analyses: Analyses, end: Cascade, by_entry: FlowsByEntry) -> Iterator[tuple[Component, Cause]]:
     """Yield the lost components that failing flows need and that nothing replaces, with their recovery time."""
     failing = {entry: flow for entry, flow in by_entry.items() if flow.state in FAILING}
     lost = (*end.loss.components, *end.loss.pending, *end.answers.down_with_domains)
     ends = {flow.path[-1] for flow in failing.values()}
     missed = sorted(
-        (part for part in dict.fromkeys(lost) if _is_missed(end, part)), key=lambda part: part.label not in ends
+        (part for part in dict.fromkeys(lost) if is_missed(end, part)), key=lambda part: part.label not in ends
     )
     needed = Needed(analyses.outages.losses.graph, among=set(missed[:MOST_CAUSES]))
     needs = {entry: needed.by([entry]).union(getattr(entry, "through", ())) for entry in failing}
@@ -118,10 +118,11 @@ def causes(analyses: Analyses, end: Cascade, by_entry: FlowsByEntry) -> Iterator
         ]
         if flows:
             time = _recovery_time(component, end)
-            yield Cause(component.label, tuple(flows), *((None, None) if time is None else (time.seconds, time.field)))
+            recovery = (None, None) if time is None else (time.seconds, time.field)
+            yield component, Cause(component.label, tuple(flows), *recovery)
 
 
-def _is_missed(end: Cascade, component: Component) -> bool:
+def is_missed(end: Cascade, component: Component) -> bool:
     """Return whether the failure of a component reaches its callers or users, or its recovery is still pending."""
     if component in end.loss.pending:
         return True

@@ -1,4 +1,4 @@
-"""What to do about a loss: whom to call, what to do first, and what not to restart."""
+"""What to do about a loss: whom to call, how to contain it, and what not to restart."""
 
 from __future__ import annotations
 
@@ -9,18 +9,13 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.cascade import Cascade, answers_after, overloaded_in
 from archlint.analysis.cascades.workers import Needed
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.operations.outage_timeline import Event, Timeline
-from archlint.analysis.operations.platforms import offers
 from archlint.analysis.primitives.cold_caches import cold_reads
-from archlint.analysis.replication.failover import has_two_failovers, is_automatic
-from archlint.analysis.replication.recovery import node_failover_time, restore_time
 from archlint.analysis.requests.paths import Entry
-from archlint.analysis.requests.standbys import failover_controllers, failover_targets
 from archlint.manifest.formatting import rounded_down
 from archlint.plugin import show
 from archlint.queries.slot_advice import slot_advice
 from archlint.queries.trials import OverrideTrials
-from archlint.system.elements import Component, Service, given, stated
+from archlint.system.elements import given
 
 MOST_REFUSED = 0.99
 """To refuse all requests would be the outage."""
@@ -38,18 +33,10 @@ def owners(analyses: Analyses, end: Cascade) -> list[str]:
     return []
 
 
-def first_steps(
-    analyses: Analyses, course: Timeline, waiting: Cascade, trials: OverrideTrials | None, *, at_risk: bool
+def containment_steps(
+    analyses: Analyses, end: Cascade, waiting: Cascade, trials: OverrideTrials | None, *, at_risk: bool
 ) -> Iterator[str]:
-    """Yield the first actions in an outage, which restore answers, end a cascade or prevent one."""
-    end = course.lasting
-    yield from _lost_controller_advice(analyses, end)
-    events = sorted(course.events, key=lambda event: event.automatic is not False)
-    yield from filter(None, (_repair_advice(event, in_a_domain=bool(end.loss.domains)) for event in events))
-    for component in () if end.loss.slow else end.loss.components:
-        has_primary = not isinstance(component, Service) and stated(component.spec, "failover.automatic") is not None
-        if has_primary and not failover_targets(component):
-            yield _lost_store_advice(component)
+    """Yield the actions that end a cascade or prevent one."""
     starved = {call: pool for call, pool in waiting.full_servers.items() if not waiting.answers.none_of(call.targets)}
     for server in dict.fromkeys(ejection.server for ejection in starved.values()) if waiting.loss.slow else ():
         yield f"limit the connections that waiting calls may take of {given(server).label}: give them a smaller pool"
@@ -70,17 +57,6 @@ def first_steps(
     yield from _shedding_advice(analyses, end)
 
 
-def _lost_controller_advice(analyses: Analyses, end: Cascade) -> Iterator[str]:
-    """Yield that a store needs a manual failover, if it has copies left but has lost what would promote one."""
-    for store in end.answers.down_with_domains:
-        lost = next(filter(end.answers.is_down, failover_controllers(store)), None)
-        if lost is None:
-            continue
-        shares = analyses.outages.losses.shares(store)
-        if not any(share.whole for domain, share in shares.items() if domain in end.loss.domains):
-            yield f"{store.label} needs a manual failover, because {lost.label} is down too"
-
-
 def _pool_advice(end: Cascade) -> Iterator[str]:
     """Yield the rate above which to refuse calls, for each pool that moved load has filled."""
     # A larger pool would pass the load on to a store that may not tolerate it.
@@ -88,45 +64,6 @@ def _pool_advice(end: Cascade) -> Iterator[str]:
         max_rate = rounded_down(pool.rate * pool.size / pool.demand)
         calls = f"calls of {call.caller.label} to {call.called}"
         yield f"refuse the {calls} beyond {show(max_rate, '/s')}"
-
-
-def _repair_advice(event: Event, *, in_a_domain: bool) -> str | None:
-    """Return what to do about a failover or a failed instance, or None if no action is known to be needed."""
-    name = event.component.label
-    # Instances that are lost with a domain cannot be restarted.
-    if event.kind == "removal" and in_a_domain:
-        return f"take the lost instances of {name} out of the balancer" if event.automatic is False else None
-    if event.kind == "removal" and not event.automatic and offers(event.component, "stop"):
-        return f"restart the instances of {name} that fail, or take them out of the balancer"
-    if event.kind != "failover" or event.automatic is None:
-        return None
-    if not event.automatic:
-        return f"{name} needs a manual failover"
-    then = "fail over manually" if offers(event.component, "stop") else "open a ticket with its provider"
-    return f"wait for the failover of {name}. If it has not ended {_after_text(event.seconds)}, {then}"
-
-
-def _lost_store_advice(store: Component) -> str:
-    """Return what to do when a store is down: fail over, promote a replica or restore a backup."""
-    name, time, restore = store.label, node_failover_time(store), restore_time(store)
-    if not offers(store, "stop"):
-        if is_automatic(store) is False and stated(store.spec, "failover.scope") in ("region", "provider"):
-            return f"{name} needs a manual failover to another {stated(store.spec, 'failover.scope')}"
-        return f"only its provider can repair {name}: read the status page, then open a ticket"
-    # A failover between its own nodes does not help if all of them are lost.
-    otherwise = "restore it from a backup" + ("" if restore is None else f" (at least {show(restore, 's')})")
-    if not is_automatic(store) and not has_two_failovers(store):
-        return f"{name} needs a manual failover. If no replica is healthy, {otherwise}"
-    last_step = "promote a healthy replica" if offers(store, "shell") else "open a ticket with its provider"
-    return (
-        f"if only its primary is lost, {name} fails over automatically. If it is still down "
-        f"{_after_text(None if time is None else time.seconds)}, {last_step}, or {otherwise}"
-    )
-
-
-def _after_text(seconds: float | None) -> str:
-    """Return "after" and the time, or "after a few minutes" if it is not known."""
-    return "after a few minutes" if seconds is None else f"after {show(seconds, 's')}"
 
 
 def _shedding_advice(analyses: Analyses, end: Cascade) -> Iterator[str]:

@@ -580,6 +580,6 @@ def test_locks_transactions_and_read_models_join_what_they_name() -> None:
     assert edges == {
         ("booking", "seats", "lock"): True,
         ("booking", "money", "transaction"): True,
-        ("booking", "log", "transaction"): False,
+        ("booking", "log", "transaction"): True,
         ("overview", "seats", "projection"): False,
     }

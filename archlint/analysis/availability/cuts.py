@@ -27,13 +27,13 @@ from archlint.analysis.formulas.requirements import Requirements
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.replication.leaders import StoreLeader
 from archlint.analysis.replication.recovery import recovery_time
-from archlint.analysis.requests.graph import Reached, reach
+from archlint.analysis.requests.graph import Reached, RequestGraph, reach
 from archlint.analysis.requests.paths import Entry, Reliance, alternatives, entries_of_draft, passed_by
 from archlint.analysis.requests.slo_scope import SloScope, fronts_of, is_best_effort
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known, Unknown
 from archlint.records import dataclass, field, replace
-from archlint.system.elements import Component, Datastore, Dependency, External, Flow, System, given, stated
+from archlint.system.elements import Cache, Component, Datastore, Dependency, External, Flow, System, given, stated
 
 if TYPE_CHECKING:
     from archlint.knowledge.catalogue import Catalogue
@@ -643,12 +643,20 @@ def _entries(systems: Mapping[str, System], promises: SloScope) -> tuple[tuple[E
     candidates += [front for system in systems.values() for front in fronts_of(system)]
     needed = set(entries.values())
     if not needed.issuperset(candidates):
-        needed.update(promises.graph.needed_by(entries, with_alternatives=True))
+        needed.update(_used_by(list(entries), promises.graph))
     for component in candidates:
         if component not in needed:
             entries[component] = component
             needed.update(promises.graph.needed_by([component], with_alternatives=True, besides=needed))
     return tuple(entries.items())
+
+
+def _used_by(entries: list[Entry], graph: RequestGraph) -> set[Component]:
+    """Return what the entries need and its alternatives, except stores that a cache fully stands in for."""
+    used = set(graph.needed_by(entries, with_alternatives=True))
+    edges = (edge for cache in used if isinstance(cache, Cache) for edge in cache.outgoing)
+    covered = {edge.targets[0] for edge in edges if edge.kind == "backed_by" and not alternatives(edge)}
+    return used - covered.difference(graph.needed_by(entries)) if covered else used
 
 
 def _entries_without_objective(system: System, promises: SloScope) -> Iterator[Component]:

@@ -23,7 +23,7 @@ from archlint.analysis.requests.paths import passed_by, with_callers
 from archlint.analysis.requests.standbys import failover_controllers, failover_targets
 from archlint.analysis.requests.units import NO_FLOW, Unit, causes_of, may_make, restriction_of, units_of
 from archlint.records import dataclass
-from archlint.system.elements import Call, Component, Consume, Dependency, Flow, Send, given
+from archlint.system.elements import Broker, Call, Component, Consume, Dependency, Flow, Send, Service, given
 
 
 @dataclass(frozen=True, slots=True)
@@ -340,6 +340,9 @@ class FailureRates:
         else:
             yield from self._own_failure_groups(component, failover_targets(component))
         for edge in self._losses.graph.out_of(component, flow, entered=entered) if chosen is None else chosen:
+            if edge.kind == "runs_on" and isinstance(component, Broker) and isinstance(edge.targets[0], Service):
+                yield Group((_process_of(edge.targets[0]),))
+                continue
             share = self.share(edge, flow if entered else None)
             if flow is None and chosen is None:
                 share *= _share_of_using_flows(edge)
@@ -392,6 +395,11 @@ class FailureRates:
         for group in self._losses.groups[store]:
             if group.alternatives[0] in self._lost and group not in self._losses.read_groups[store]:
                 yield Group((GONE, *group.alternatives[1:]))
+
+
+def _process_of(service: Component) -> Message:
+    """Return the node that an in-process queue needs: a running service, even if the service's calls fail."""
+    return Message(service, tuple(edge for edge in service.outgoing if not isinstance(edge.item, Send)))
 
 
 def _may_be_needed(edge: Dependency) -> bool:

@@ -22,7 +22,7 @@ from archlint.analysis.requests.paths import (
 from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.records import dataclass
 from archlint.renamed_parameters import old_keyword
-from archlint.system.elements import Call, Caller, Component, Dependency, Element, Flow, Outside, Publish, System
+from archlint.system.elements import Cache, Call, Caller, Component, Dependency, Element, Flow, Outside, Publish, System
 from archlint.system.implied_calls import to_broker
 
 
@@ -344,4 +344,5 @@ def _healthy_targets(edge: Dependency) -> Iterable[Component]:
     options, served_by = alternatives(edge), edge.served_by
     if options is served_by:
         return options
-    return [target for target in options if target in served_by or target in edge.fallbacks]
+    cached = [target.backed_by for target in served_by if isinstance(target, Cache)]
+    return [target for target in options if target in served_by or (target in edge.fallbacks and target not in cached)]

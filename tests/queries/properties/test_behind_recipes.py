@@ -42,6 +42,8 @@ BEHIND = {
     "managed-store": ("web", ["buy"], 30, {"buy"}),
     "second-region": ("web", ["buy"], 30, {"buy"}),
     "deploy-tool": ("web", ["browse"], 30, {"browse"}),
+    "optional-cache": ("web", ["browse"], 100, {"browse"}),
+    "orchestrated-saga": ("courier", ["order"], 10, {"order"}),
 }
 ENTRIES = {
     "pgbouncer": "web",
