@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.fix import join_alternatives
 from archlint.manifest.text.problems import Place
 from archlint.report.findings.excerpt import Sources, excerpt, extend_to_value
 from archlint.report.findings.folding import changed_values, place_of
@@ -18,8 +17,6 @@ if TYPE_CHECKING:
 
 _INDENT = "  "
 _UNPROVEN_SHOWN = 20
-_LONGEST_WITH_SECOND = 190
-"""A Fix has a second alternative only within so many characters: two lines."""
 
 
 def block(finding: ReportedFinding, sources: Sources, options: RenderOptions) -> list[str]:
@@ -29,7 +26,8 @@ def block(finding: ReportedFinding, sources: Sources, options: RenderOptions) ->
     if finding.edits:
         lines += _paragraph(changed_values(finding), options)
     if finding.remedy:
-        lines += _paragraph(f"Fix: {short_fix(finding)}", options, "help")
+        # No alternative is left out: the first may only correct an assumption.
+        lines += _paragraph(f"Fix: {finding.remedy}", options, "help")
     if finding.remarks:
         lines += _paragraph(" ".join(f"{remark}." for remark in finding.remarks), options)
     for label, text in grounds(finding):
@@ -38,16 +36,6 @@ def block(finding: ReportedFinding, sources: Sources, options: RenderOptions) ->
         if evidence.is_refusal:
             lines += _paragraph(f"It is {evidence.name} {evidence.text}.", options)
     return [*lines, ""]
-
-
-def short_fix(finding: ReportedFinding) -> str:
-    """Return the best alternative of the Fix, the next one if both are short, and what the gate adds."""
-    texts = [alternative.text for alternative in finding.alternatives]
-    count = 2 if len(join_alternatives(texts[:2])) <= _LONGEST_WITH_SECOND else 1
-    # An alternative without a period shares its sentence with the next one, and no sentence is cut.
-    while count < len(texts) and not texts[count - 1].endswith("."):
-        count += 1
-    return finding.with_alternatives(finding.alternatives[:count]).remedy
 
 
 def unproven_lines(findings: Sequence[ReportedFinding], options: RenderOptions) -> list[str]:

@@ -39,10 +39,6 @@ def judged(file):
     return run(Request(today=datetime.date(2026, 11, 15), paths=(str(file),)))
 
 
-def best_fix(finding):
-    return flat([finding.alternatives[0].text if finding.alternatives else finding.remedy])
-
-
 def assert_nothing_is_cut(report):
     findings = distinct_findings(report.findings)
     for columns in (60, 100, 200):
@@ -54,7 +50,7 @@ def assert_nothing_is_cut(report):
             if found := HEADLINE.match(block):
                 place = (found[1], int(found[2]), int(found[3]), found[4])
                 here = [finding for finding in findings if finding.order[:4] == place]
-                assert any(flat([own.message]) in flat([block]) and best_fix(own) in flat([block]) for own in here)
+                assert any(flat([own.message]) in flat([block]) and flat([own.remedy]) in flat([block]) for own in here)
         whole = "\n".join(lines)
         risks = [finding for finding in findings if finding.severity > INFO and not finding.unproven]
         for risk in risks:
@@ -80,11 +76,11 @@ def test_long_names_and_texts_stay_whole(make_finding, make_report):
 
 @pytest.mark.tier("ci", one_in=4)
 @pytest.mark.parametrize("file", SYSTEMS, ids=lambda file: f"{file.parent.name}-{file.name.partition('.')[0]}")
-def test_it_has_55_lines_at_most_and_starts_with_the_worst(file, monkeypatch):
+def test_it_has_60_lines_at_most_and_starts_with_the_worst(file, monkeypatch):
     monkeypatch.chdir(file.parent)  # a long path would wrap the one-line findings
     report = judged(file.name)
     lines = text(report)
-    assert len(lines) <= 55
+    assert len(lines) <= 60
     if risks := [finding for finding in report.unsuppressed if finding.harm or finding.severity > INFO]:
         assert f": {max(finding.severity for finding in risks).label} " in next(filter(HEADLINE.match, lines))
 
@@ -194,15 +190,15 @@ def test_many_warnings_get_one_line_for_each_check_and_take_none_from_an_error(m
 @pytest.mark.parametrize(
     ("texts", "shown"),
     [
-        (["Do a.", "do b.", "do c."], "Do a. Or do b."),
-        (["Do a.", f"do {'b' * 190}."], "Do a."),
-        (["Do a", "do b", "do c.", "do d."], "Do a, or do b, or do c."),
+        (["Do a.", "do b.", "do c."], "Do a. Or do b. Or do c."),
+        (["Do a.", f"do {'b' * 190}."], f"Do a. Or do {'b' * 190}."),
+        (["Do a", "do b", "do c.", "do d."], "Do a, or do b, or do c. Or do d."),
     ],
 )
-def test_a_fix_has_the_best_alternative_and_a_short_second_one(make_finding, make_report, texts, shown):
+def test_a_fix_has_all_its_alternatives(make_finding, make_report, texts, shown):
     remedy = f"{join_alternatives(texts)} To accept it, write x."
     report = make_report(make_finding(remedy=remedy, alternatives=[*map(ReportedAlternative, texts)]))
-    assert f"  Fix: {shown} To accept it, write x." in text(report)
+    assert f"Fix: {shown} To accept it, write x." in flat(text(report))
     assert remedy in render(report, "full", RenderOptions())
 
 
