@@ -8,7 +8,7 @@ its own place and fingerprint, and a repeat is shown again as soon as the findin
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.places import Located, concrete_path, route_of
@@ -43,6 +43,8 @@ MAX_RELATED_REPEATS = 20
 
 _Repeats = dict[int, list[ReportedFinding]]
 """The repeats of each finding that has some, by its `id`."""
+_RepeatFilter = Callable[[ReportedFinding, ReportedFinding], bool]
+"""A test of a finding and one of its repeats."""
 
 
 def causes_of(raised: Raised, located: Located) -> tuple[Cause, ...]:
@@ -120,22 +122,28 @@ def _element_of_cause(kind: str, raised: Raised) -> Element | None:
     return None
 
 
-def merge_repeats(findings: Sequence[ReportedFinding]) -> tuple[ReportedFinding, ...]:
+def merge_repeats(
+    findings: Sequence[ReportedFinding], in_remarks: _RepeatFilter | None = None
+) -> tuple[ReportedFinding, ...]:
     """Return the findings in their order, with each repeat moved into the worst finding of the same cause.
 
     Suppressed findings stay as they are. A repeat must share a cause with the finding that names it, not only with
     another repeat: causes do not chain, except for the causes of a dependency.
+
+    A format that lists repeats itself passes `in_remarks`, to choose those that the remarks still name.
     """
     repeats = _repeats_by_main_finding(findings)
     return tuple(
-        _with_repeats(finding, repeats[id(finding)]) if id(finding) in repeats else finding
+        _with_repeats(finding, repeats[id(finding)], in_remarks) if id(finding) in repeats else finding
         for finding in _without_repeats(findings, repeats)
     )
 
 
-def distinct_findings(findings: Iterable[ReportedFinding]) -> tuple[ReportedFinding, ...]:
+def distinct_findings(
+    findings: Iterable[ReportedFinding], in_remarks: _RepeatFilter | None = None
+) -> tuple[ReportedFinding, ...]:
     """Return the findings that the user sees: one for each cause, and none that is suppressed."""
-    return merge_repeats([finding for finding in findings if finding.suppressed is None])
+    return merge_repeats([finding for finding in findings if finding.suppressed is None], in_remarks)
 
 
 def recount_findings(summary: Summary, findings: Sequence[ReportedFinding]) -> Summary:
@@ -181,24 +189,27 @@ def _without_repeats(findings: Sequence[ReportedFinding], repeats: _Repeats) -> 
     return [finding for finding in findings if id(finding) not in repeat_ids]
 
 
-def _with_repeats(finding: ReportedFinding, repeats: list[ReportedFinding]) -> ReportedFinding:
+def _with_repeats(
+    finding: ReportedFinding, repeats: list[ReportedFinding], in_remarks: _RepeatFilter | None
+) -> ReportedFinding:
     """Return the finding with its repeats attached, and named in its remarks and related places."""
     others = [repeat for repeat in repeats if (repeat.message, repeat.place) != (finding.message, finding.place)]
+    named = [repeat for repeat in others if in_remarks is None or in_remarks(finding, repeat)]
     related = (
         RelatedPlace(repeat.file, repeat.place, _describe_repeat(repeat, finding))
         for repeat in others[:MAX_RELATED_REPEATS]
     )
     return replace(
         finding,
-        remarks=(*finding.remarks, *_same_cause_remarks(finding, others)),
+        remarks=(*finding.remarks, *_same_cause_remarks(finding, named)),
         related=tuple(dict.fromkeys((*finding.related, *related))),
         repeats=tuple(repeats),
     )
 
 
 def _describe_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> str:
-    """Return the code and the message of a repeat, and its remedy if it is from another check than `finding`."""
-    remedy = f". {repeat.remedy.removesuffix('.')}" if repeat.remedy and repeat.code != finding.code else ""
+    """Return the code and the message of a repeat, and its remedy unless `finding` has the same one."""
+    remedy = f". {repeat.remedy.removesuffix('.')}" if repeat.remedy not in finding.remedy else ""
     return f"{repeat.code}, same cause: {repeat.full_message}{remedy}"
 
 

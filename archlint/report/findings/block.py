@@ -9,6 +9,7 @@ from archlint.manifest.text.problems import Place
 from archlint.report.findings.excerpt import Sources, excerpt, extend_to_value
 from archlint.report.findings.folding import changed_values, place_of
 from archlint.report.findings.notes import grounds
+from archlint.report.findings.short_list import repeat_lines
 from archlint.report.style import paint, visible, wrapped
 
 if TYPE_CHECKING:
@@ -35,7 +36,7 @@ def block(finding: ReportedFinding, sources: Sources, options: RenderOptions) ->
     for evidence in finding.evidence:
         if evidence.is_refusal:
             lines += _paragraph(f"It is {evidence.name} {evidence.text}.", options)
-    return [*lines, ""]
+    return [*lines, *repeat_lines([finding], _INDENT, options), ""]
 
 
 def unproven_lines(findings: Sequence[ReportedFinding], options: RenderOptions) -> list[str]:

@@ -11,7 +11,7 @@ from archlint.phrases import listed
 from archlint.report.closing import counted
 from archlint.report.findings.comment_text import Writer, bullets, code_of, cut, first_that_fit, size_of, with_full_stop
 from archlint.report.findings.edits import name_of, sentence_of
-from archlint.report.findings.folding import subject_of
+from archlint.report.findings.folding import kind_of_fix, separate_repeats, subject_of
 from archlint.report.findings.notes import figures
 
 if TYPE_CHECKING:
@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 _ROOM_FOR_WHOLE_FINDINGS = 20_000
 _ROOM_FOR_CAUSES = 1_000
 _ROOM_FOR_PLACES = 2_000
+_ROOM_FOR_REPEATS = 3_000
 _ROOM_FOR_LINES_TO_IGNORE = 10_000
 _ROOM_FOR_IGNORES = 14_000
 """Characters."""
@@ -73,14 +74,33 @@ class Findings:
         if fix := finding.remedy.replace(finding.how_to_accept, "").strip():
             items.append(text(f"Fix: {fix}"))
         items += (text(f"It is {figure.name} {figure.text}.") for figure in finding.evidence if figure.is_refusal)
+        items += self._repeats(group, with_fixes=True)
         items += self._ways_to_accept(group)
         return f"{self._title(finding)}: {text(with_full_stop(finding.message))}\n{bullets(items)}".rstrip()
 
     def _line(self, group: Fold) -> str:
+        return self.summary(group, *self._ways_to_accept(group))
+
+    def summary(self, group: Fold, *sentences: str) -> str:
+        """Return the group and these sentences as one list item, with a nested item for each separate repeat."""
         finding = group.finding
         more = f", and at {counted(len(group.others), 'more place')}" if group.others else ""
         summary = self._writer.text(with_full_stop((finding.summary or finding.message) + more))
-        return " ".join([f"{self._title(finding)}: {summary}", *self._ways_to_accept(group)])
+        line = " ".join([f"{self._title(finding)}: {summary}", *sentences])
+        return "\n  - ".join([line, *self._repeats(group, with_fixes=False)])
+
+    def _repeats(self, group: Fold, *, with_fixes: bool) -> list[str]:
+        """Return an item for each repeat that may need its own fix. A fix that differs only in names is said once."""
+        items = []
+        said = {kind_of_fix(group.finding)}
+        for repeat in separate_repeats([group.finding, *group.others]):
+            text = with_full_stop(repeat.summary or repeat.message)
+            if with_fixes and repeat.remedy and (kind := kind_of_fix(repeat)) not in said:
+                said.add(kind)
+                text = f"{with_full_stop(repeat.message)} Fix: {repeat.remedy}"
+            rule = self._writer.text(f"{repeat.severity.label} {repeat.selector}")
+            items.append(f"Also {rule} at {self._named_place(repeat)}: {self._writer.text(text)}")
+        return cut(_ROOM_FOR_REPEATS, items)
 
     def _title(self, finding: ReportedFinding) -> str:
         worse = ", worse" if finding.fingerprint in self._worse else ""
@@ -157,8 +177,8 @@ class Findings:
         text = self._writer.text
         refusals = {(figure.name, figure.text) for figure in finding.evidence if figure.is_refusal}
         items = [text(f"{label}: {value}") for label, value in figures(finding) if (label, value) not in refusals]
-        # The remarks name the other places of the same risk.
-        named = {(repeat.file, repeat.place) for repeat in finding.repeats if repeat.code == finding.code}
+        # The finding itself names its repeats.
+        named = {(repeat.file, repeat.place) for repeat in finding.repeats}
         related = (other for other in finding.related if (other.file, other.place) not in named)
         items += (text(f"related: {other.message} ({other.file}:{other.place.line})") for other in related)
         if finding.source is not None:

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.reporting.causes import distinct_findings
+from archlint.engine.reporting.causes import distinct_findings, is_source_line_cause
 from archlint.records import dataclass
 from archlint.report.findings.ranking import rank_findings
 from archlint.report.style import visible
@@ -103,9 +103,42 @@ def fold_findings(findings: Iterable[ReportedFinding]) -> tuple[Fold, ...]:
 def fold_similar(findings: Iterable[ReportedFinding]) -> list[Fold]:
     """Return the unsuppressed findings, the worst first. Those of one rule that differ only in names are one fold."""
     groups: defaultdict[tuple[object, ...], list[ReportedFinding]] = defaultdict(list)
-    for finding in rank_findings(distinct_findings(findings)):
+    for finding in rank_findings(distinct_findings(findings, one_fix_resolves)):
         groups[finding.selector, _without_names(finding.full_message, finding), _fold_key(finding)].append(finding)
     return [Fold(first, tuple(others)) for first, *others in groups.values()]
+
+
+def one_fix_resolves(finding: ReportedFinding, repeat: ReportedFinding) -> bool:
+    """Return whether both need the same fix at the same line, such as a default, an anchor or a template."""
+    if repeat.selector != finding.selector:
+        return False
+    is_same_place = (repeat.file, repeat.place) == (finding.file, finding.place)
+    shares_line = any(is_source_line_cause(cause) and cause in finding.causes for cause in repeat.causes)
+    return (is_same_place or shares_line) and kind_of_fix(repeat) == kind_of_fix(finding)
+
+
+def kind_of_fix(finding: ReportedFinding) -> tuple[str, str]:
+    """Return the rule and its first advice without names. Unlike `general_fix`, it omits what the gate adds."""
+    advice = finding.alternatives[0].text if finding.alternatives else finding.remedy
+    return finding.selector, _without_names(advice, finding)
+
+
+def separate_repeats(findings: Sequence[ReportedFinding]) -> list[ReportedFinding]:
+    """Return the repeats that may need a fix of their own, the most severe first.
+
+    Within a severity, each new kind of fix comes first, so that a shortened list still has it.
+    """
+    repeats = [repeat for finding in findings for repeat in finding.repeats if not one_fix_resolves(finding, repeat)]
+    if not repeats:
+        return []
+    seen = {kind_of_fix(findings[0])}
+    different: list[ReportedFinding] = []
+    similar: list[ReportedFinding] = []
+    for repeat in repeats:
+        kind = kind_of_fix(repeat)
+        (similar if kind in seen else different).append(repeat)
+        seen.add(kind)
+    return sorted([*different, *similar], key=lambda repeat: -repeat.severity)
 
 
 def _should_fold(group: list[ReportedFinding]) -> bool:

@@ -21,6 +21,7 @@ from archlint.report.findings.changed_files import not_judged_lines, unused_line
 from archlint.report.findings.changes import accepted_by_change, change_counts, revealed_findings
 from archlint.report.findings.comment_findings import Findings
 from archlint.report.findings.comment_text import Writer, cut, first_that_fit, size_of, titled_list
+from archlint.report.findings.core_risks import worst_core_risks
 from archlint.report.findings.edits import summary_line
 from archlint.report.findings.folding import Fold, fold_similar
 from archlint.report.findings.not_checked import HEADING, missing_field_lines, not_checked_line
@@ -67,6 +68,7 @@ class _Comment:
         open_groups = [group for group in self.groups if not self._is_only_information(group)]
         self.finding_blocks, self.mentioned = self.findings.blocks(open_groups, _ROOM_FOR_FINDINGS)
         folded_groups = [group for group in self.groups if self._is_only_information(group)]
+        self.finding_blocks += self._core_risks(folded_groups)
         folded_blocks, self.mentioned_in_fold = self.findings.blocks(folded_groups, _ROOM_FOR_A_LIST)
         self.information = _Part(counted(len(folded_groups), "info finding"), folded_blocks)
         self.outcome = closing.outcome(report, options.fail_on)
@@ -76,6 +78,12 @@ class _Comment:
         finding = group.finding
         is_urgent = fails_run(finding, self.options.fail_on) or self.findings.is_about_change(finding)
         return finding.severity == INFO and not is_urgent
+
+    def _core_risks(self, folded_groups: Sequence[Fold]) -> list[str]:
+        """Return a line for each of the worst `info` findings on the core risks. Their details stay in the fold."""
+        risks = set(map(id, worst_core_risks(group.finding for group in folded_groups)))
+        lines = [self.findings.summary(group) for group in folded_groups if id(group.finding) in risks]
+        return titled_list("Good to know", lines, _ROOM_FOR_A_SHORT_LIST)
 
     def framed(self, counts: str, lead: str, shown: Sequence[str], parts: Sequence[_Part], footer: str) -> list[str]:
         """Return the whole comment: the heading, its `lead`, what is shown, the fold and the footer."""

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.plugin import Severity
-from archlint.report.findings.folding import place_of
+from archlint.plugin import INFO, Severity
+from archlint.report.findings.folding import place_of, separate_repeats, subject_of
 from archlint.report.style import paint, wrapped
 
 if TYPE_CHECKING:
@@ -18,15 +18,39 @@ MOST_LISTED = 20
 """How many findings get a line of their own."""
 UNKNOWN_TECHNOLOGY = "MAN015"
 _INDENT = "  "
+_MOST_REPEAT_LINES = 10
+_FEWEST_REPEAT_LINES = 3
+"""The limit below an `info` finding, and in a crowded list."""
 
 
 def short_lines(findings: Sequence[ReportedFinding], options: RenderOptions) -> Iterator[str]:
     """Yield the lines of these findings, which are ranked. The gate adds how to accept each."""
+    is_crowded = sum(1 + len(finding.repeats) for finding in findings if finding.severity > INFO) > MOST_LISTED
     for first, *others in _groups(findings):
         yield from _entry(first, len(others), options)
+        limit = _FEWEST_REPEAT_LINES if is_crowded or first.severity == INFO else _MOST_REPEAT_LINES
+        yield from repeat_lines([first, *others], _INDENT * 2, options, limit)
         for hint in filter(None, dict.fromkeys(finding.how_to_accept for finding in (first, *others))):
             lines = wrapped(hint, options.columns, _INDENT * 2, _INDENT * 2)
             yield from (paint(line, "help", options.color) for line in lines)
+
+
+def repeat_lines(
+    findings: Sequence[ReportedFinding], indent: str, options: RenderOptions, limit: int = _MOST_REPEAT_LINES
+) -> Iterator[str]:
+    """Yield a line for each repeat that may need its own fix. Above the limit, the last line counts the rest."""
+    repeats = separate_repeats(findings)
+    shown = repeats if len(repeats) <= limit else repeats[: limit - 1]
+    summaries = Counter(map(_in_short, (findings[0], *shown)))
+    for repeat in shown:
+        summary = _in_short(repeat)
+        if summaries[summary] > 1 and (subject := subject_of(repeat)):
+            summary += f" ({subject})"
+        severity = "" if repeat.severity == findings[0].severity else f"{repeat.severity.label} "
+        text = f"Also {severity}{repeat.selector} at {repeat.file}:{repeat.place.line}: {summary}"
+        yield from wrapped(text, options.columns, indent, indent + _INDENT)
+    if rest := len(repeats) - len(shown):
+        yield f"{indent}Also {rest:,} more (--format json lists all)"
 
 
 def _groups(findings: Sequence[ReportedFinding]) -> Iterator[list[ReportedFinding]]:

@@ -16,7 +16,9 @@ from archlint.plugin import INFO
 from archlint.records import replace
 from archlint.report.closing import closing
 from archlint.report.findings.block import block, unproven_lines
+from archlint.report.findings.core_risks import worst_core_risks
 from archlint.report.findings.excerpt import Sources
+from archlint.report.findings.folding import one_fix_resolves
 from archlint.report.findings.ranking import rank_findings, worst_of_each_check
 from archlint.report.findings.short_list import MOST_LISTED, UNKNOWN_TECHNOLOGY, short_lines
 from archlint.report.findings.verdict import first_lines, last_lines
@@ -33,7 +35,7 @@ _ERRORS_SHOWN = 200
 
 
 def render(report: Report, options: RenderOptions) -> str:
-    errors, findings = _split_errors(distinct_findings(report.findings))
+    errors, findings = _split_errors(distinct_findings(report.findings, one_fix_resolves))
     sources = Sources(report.sources)
     corrections = [line for error in errors for line in block(error, sources, options)]
     unproven = unproven_lines([finding for finding in findings if finding.unproven], options)
@@ -73,7 +75,7 @@ def _finding_lines(
     information = [
         finding for finding in findings if not _is_urgent(finding, options) and finding.code not in of_changes
     ]
-    listed += [finding for finding in information if _is_worth_a_line(finding, report, has_urgent=bool(urgent))]
+    listed += _listed_information(information, report, has_urgent=bool(urgent))
     lines = [line for finding in whole for line in block(finding, sources, options)]
     is_gate = report.since is not None
     if listed and not options.quiet:
@@ -95,12 +97,15 @@ def _is_urgent(finding: ReportedFinding, options: RenderOptions) -> bool:
     return finding.severity > INFO or fails_run(finding, options.fail_on)
 
 
-def _is_worth_a_line(information: ReportedFinding, report: Report, *, has_urgent: bool) -> bool:
-    """Return whether an `info` finding is listed. The verdict counts the others."""
+def _listed_information(
+    information: Sequence[ReportedFinding], report: Report, *, has_urgent: bool
+) -> list[ReportedFinding]:
+    """Return the `info` findings that get a line. The verdict counts the others."""
+    listed = worst_core_risks(information) if has_urgent else [finding for finding in information if finding.harm]
     # All limits and defaults depend on the technology. A draft guesses it, and nobody can correct that here.
-    if information.code == UNKNOWN_TECHNOLOGY:
-        return not report.drafted
-    return bool(information.harm) and not has_urgent
+    if not report.drafted:
+        listed += [finding for finding in information if finding.code == UNKNOWN_TECHNOLOGY]
+    return listed
 
 
 def _split_errors(findings: Sequence[ReportedFinding]) -> tuple[list[ReportedFinding], list[ReportedFinding]]:

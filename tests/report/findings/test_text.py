@@ -110,7 +110,7 @@ def test_a_warning_about_the_manifest_stands_after_risks(make_finding, make_repo
     ("others", "options", "expected"),
     [((), {}, ["ABC001"]), ((WARNING,), {}, ["ABC002"]), ((WARNING,), {"fail_on": "info"}, ["ABC002", "ABC001"])],
 )
-def test_information_gets_a_line_only_where_there_is_no_warning_or_it_fails_the_run(
+def test_other_information_gets_a_line_only_where_there_is_no_warning_or_it_fails_the_run(
     make_finding, make_report, others, options, expected
 ):
     warnings = (make_finding(code="ABC002", severity=severity, harm=2) for severity in others)
