@@ -105,7 +105,7 @@ def _statement_of_guess(spot: HotSpot) -> Remedy:
     key = spot.key
     if may_be_hashed(key):
         statement = quoted_edit("hashed: true", spot.component, under=key.field)
-        return "If the key is a hash, state that (" + statement + f" in `{key.field}`)"
+        return "If the key is a hash, state that (" + statement + f" in `{key.field}`). Otherwise, hash the key"
     part = unproven_part(key)
     if part is None or part.kind == "salt":  # the figure of a salt is a split
         return ""

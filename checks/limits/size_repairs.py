@@ -89,7 +89,11 @@ def _bucket_of_time(store: Component, load: Load, key: Key, most: float) -> Reme
     rate = inflow.rate * inflow.share
     if key.may_rise and key.period_in_name and rate * key.period_in_name <= most:
         statement = quoted_edit("partition_key.grows: each-period", store)
-        return f"If {key.name} has new values with each period, state that (" + statement + ")"
+        return (
+            f"If {key.name} has new values with each period, state that ("
+            + statement
+            + "). Otherwise, add a time bucket to the key"
+        )
     period = next((word for word, seconds in PERIODS.items() if rate * seconds <= most), None)
     if period is None:
         return ""
