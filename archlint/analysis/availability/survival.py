@@ -8,6 +8,7 @@ from __future__ import annotations
 import math
 
 from archlint.analysis.availability.domains import SOFTWARE, Domain, Share, Topologies, primary_stands_in
+from archlint.analysis.orchestration import HOSTS
 from archlint.analysis.replication.counts import least_instances
 from archlint.analysis.replication.failover import has_two_failovers, provider_fails_over
 from archlint.analysis.replication.redundancy import Redundancy, redundancy
@@ -85,7 +86,10 @@ def _loses_too_many(component: Component, domain: Domain, topologies: Topologies
 
 def reach_of(domain: Domain) -> int:
     """Return the size of the domain's loss, in REACH."""
-    return REACH.get(domain.kind, 0 if domain.kind in SOFTWARE else REACH["zone"])
+    # To a failover, a lost host or rack is a lost instance: a copy in the same zone can take over.
+    if domain.kind in HOSTS or domain.kind in SOFTWARE:
+        return REACH["instance"]
+    return REACH.get(domain.kind, REACH["zone"])
 
 
 def _copies_in(size: Redundancy, share: Share) -> int:

@@ -42,7 +42,7 @@ if TYPE_CHECKING:
     from archlint.manifest.models.common import StandInSpec
 
 REACH = {"instance": 0, "host": 1, "zone": 2, "region": 3, "provider": 4}
-"""Scopes of a failover by size. Racks, power feeds and buildings count as parts of a zone."""
+"""Scopes of a failover by size. Power feeds and buildings count as parts of a zone."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -72,7 +72,9 @@ class FailoverSpec(Control):
     """How another node takes over."""
 
     automatic: Flag | None = stated("Whether it happens without manual steps.")
-    scope: Scope | None = stated("Largest loss that it covers.")
+    scope: Scope | None = stated(
+        "Largest loss that it covers. `instance` includes its host or rack, if enough copies run elsewhere."
+    )
     fencing: Flag | None = stated("Whether the old leader is kept from writing.")
     time: Duration | None = stated("Time from the loss to the first accepted write, detection included.")
     to: Reference | None = stated("Component that takes over, where it is not a node of this one.")
