@@ -91,14 +91,16 @@ class CountOrShare(Quantity):
 
 @dataclass(frozen=True, slots=True)
 class OrUnbounded(Quantity):
-    """Annotation: an amount, or `unbounded`, which is read as infinity."""
+    """Annotation: a quantity, or a `word` that is read as infinity."""
+
+    word: str = "unbounded"
 
     def read(self, value: object) -> float:
-        return readings.bound(value, self.worst)
+        return readings.bound(value, self.dimensions, self.worst, self.word)
 
     def __get_pydantic_json_schema__(self, schema: CoreSchema, handler: GetJsonSchemaHandler) -> JsonSchema:
         arms = Quantity.__get_pydantic_json_schema__(self, schema, handler)
-        return {**arms, "anyOf": [*arms["anyOf"], {"const": "unbounded"}]}
+        return {**arms, "anyOf": [*arms["anyOf"], {"const": self.word}]}
 
 
 def _json_schema_alternatives(dimension: Dimension, least: float) -> list[JsonSchema]:
@@ -112,6 +114,7 @@ def _json_schema_alternatives(dimension: Dimension, least: float) -> list[JsonSc
 
 Duration = Annotated[float, Quantity(("duration",))]
 DurationFloor = Annotated[float, Quantity(("duration",), "low")]
+Lifetime = Annotated[float, OrUnbounded(("duration",), "low", word="unlimited")]
 Rate = Annotated[float, Quantity(("rate",))]
 RateFloor = Annotated[float, Quantity(("rate",), "low")]
 Bytes = Annotated[float, Quantity(("bytes",))]

@@ -41,9 +41,9 @@ def quantity(value: object, dimensions: tuple[Dimension, ...], worst: Worst, lea
     return number
 
 
-def bound(value: object, worst: Worst) -> float:
-    """Return an amount, or infinity for `unbounded`."""
-    return math.inf if value == "unbounded" else parse_quantity(value, "amount", worst)
+def bound(value: object, dimensions: tuple[Dimension, ...], worst: Worst, word: str) -> float:
+    """Return a quantity, or infinity for the word that means "no limit"."""
+    return math.inf if value == word else parse_quantity(value, dimensions[0], worst)
 
 
 def whole(value: object, least: float) -> int:

@@ -128,6 +128,8 @@ def _writes_by_own_keys(consume: Consume) -> bool:
 
 def _may_outlast(edge: Call | Consume | Publish, window: KeyWindow) -> bool:
     """Return whether repeats of unknown duration may outlast the key."""
+    if math.isinf(window.seconds):
+        return False
     # Only messages wait as long as a provider keeps a key.
     return window.limit is None or not isinstance(edge, Call) or bool(consumes_causing(edge))
 

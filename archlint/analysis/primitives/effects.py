@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 
 from archlint.analysis.memo import once
@@ -117,3 +118,9 @@ def may_do_harm(call: Call) -> bool:
         return word == "harmful"
     technologies = map(known_technology, call.targets)
     return not all(technology and technology.duplicates == "harmless" for technology in technologies)
+
+
+def saves_expiring_key(call: Call) -> bool:
+    """Return whether the call declares a finite `idempotency.ttl`."""
+    ttl = stated(call.spec, "idempotency.ttl")
+    return isinstance(ttl, float) and math.isfinite(ttl)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.primitives.commits import shortfall_of_commit
+from archlint.analysis.primitives.effects import saves_expiring_key
 from archlint.analysis.requests.units import accompanies, are_apart, restriction_of
 from archlint.analysis.technology import OBJECT_STORES, does, reached_by, runs
 from archlint.analysis.technology import keeps_objects as keeps_objects
@@ -128,7 +129,7 @@ def may_keep_only_keys(call: Call) -> bool:
     if is_kept or any(edge.call is None for edge in store.incoming):
         return False
     calls = (call, *store.incoming_calls)
-    return all(isinstance(stated(other.spec, "idempotency.ttl"), float) for other in calls)
+    return all(map(saves_expiring_key, calls))
 
 
 def _writes_store_of_record(call: Call) -> bool:

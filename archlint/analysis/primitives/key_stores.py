@@ -6,7 +6,13 @@ from collections.abc import Sequence
 from itertools import combinations
 
 from archlint.analysis.modes import word_in
-from archlint.analysis.primitives.effects import commits_with_write, effects_of, servers_of, stays_in_a_store
+from archlint.analysis.primitives.effects import (
+    commits_with_write,
+    effects_of,
+    saves_expiring_key,
+    servers_of,
+    stays_in_a_store,
+)
 from archlint.analysis.protections.duplicates import (
     GUARD_IN_SEVERAL_STORES,
     KEYS_ARE_EVICTED,
@@ -89,7 +95,7 @@ def _is_lost_with_key(write: Call | Publish, store: Component) -> bool:
 
 def _is_evicted(record: Call) -> bool:
     """Return whether the key can be evicted: by the store that the call names, or by the server that this runs on."""
-    expires = isinstance(stated(record.spec, "idempotency.ttl"), float)
+    expires = saves_expiring_key(record)
     named = (_behind_write_through(target) for target in reached_by(record))
     if any(_is_known_to_evict(store, expires=expires) for store in named if isinstance(store, Datastore | Cache)):
         return True

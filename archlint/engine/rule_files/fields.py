@@ -129,7 +129,7 @@ def _units(plans: Plans) -> Iterator[str]:
     for plan in plans:
         if plan[0] == "by kind":
             yield from _units(tuple(arm for _, arm in plan[1]))
-        elif plan[0] == "quantity":
+        elif plan[0] in ("quantity", "bound"):
             yield _UNITS.get(plan[1][0], "") if len(plan[1]) == 1 else ""
         elif plan[0] in ("whole", "count or share"):
             yield ""

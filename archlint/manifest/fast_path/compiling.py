@@ -129,7 +129,7 @@ def _scalar_plan(annotation: Any, metadata: tuple[Any, ...]) -> Plan:
         case [fields.CountOrShare() as note]:
             return ("count or share", note.worst, note.dimensions[1])
         case [fields.OrUnbounded() as note]:
-            return ("bound", note.worst)
+            return ("bound", note.dimensions, note.worst, note.word)
         case [fields.Whole() as note]:
             return ("whole", note.least)
         case [fields.Quantity() as note]:

@@ -282,7 +282,7 @@ def _union_reader(arms: tuple[tuple[str, Plan], ...], takes_text: bool) -> Reade
 _READER_FACTORIES: dict[str, Callable[..., Reader]] = {
     "model": _model_reader,
     "quantity": _quantity_reader,
-    "bound": lambda worst: partial(readings.bound, worst=worst),
+    "bound": lambda dimensions, worst, word: partial(readings.bound, dimensions=dimensions, worst=worst, word=word),
     "whole": lambda least: lambda value: readings.whole(value, least),
     "count or share": lambda worst, dimension: partial(readings.count_or_share, worst=worst, dimension=dimension),
     "text": _text_reader,

@@ -20,6 +20,7 @@ from archlint.manifest.fields import (
     Fraction,
     FractionFloor,
     Label,
+    Lifetime,
     MoneyFloor,
     Name,
     OriginText,
@@ -245,7 +246,7 @@ class IdempotencySpec(Control):
     """How a repeated request is recognised."""
 
     key: Label = needed("What identifies a request.")
-    ttl: DurationFloor | None = stated("How long a key is remembered.")
+    ttl: Lifetime | None = stated("How long a key is remembered; `unlimited` if it never expires.")
 
 
 class ConnectionsSpec(Spec):

@@ -26,6 +26,7 @@ _NOUNS = {
     "Fraction": "a percentage",
     "Growth": "a growth",
     "InstancesOrShare": "a number of instances or a percentage",
+    "Lifetime": "a duration or `unlimited`",
     "Money": "money per time",
     "Multiple": "a multiple",
     "Name": "a name",

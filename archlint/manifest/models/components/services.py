@@ -19,6 +19,7 @@ from archlint.manifest.fields import (
     Flag,
     Fraction,
     Label,
+    Lifetime,
     Name,
     OrNone,
     Percentage,
@@ -175,7 +176,7 @@ class DedupeSpec(Control):
     """How a consumer recognises a message that it has seen."""
 
     by: Label = needed("Field that identifies a message.")
-    ttl: DurationFloor | None = stated("How long it is remembered.")
+    ttl: Lifetime | None = stated("How long it is remembered; `unlimited` if it never expires.")
 
 
 class BatchSpec(Spec):
