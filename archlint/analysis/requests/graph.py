@@ -344,5 +344,14 @@ def _healthy_targets(edge: Dependency) -> Iterable[Component]:
     options, served_by = alternatives(edge), edge.served_by
     if options is served_by:
         return options
-    cached = [target.backed_by for target in served_by if isinstance(target, Cache)]
+    cached = [store for target in served_by for store in _stores_behind(target)]
     return [target for target in options if target in served_by or (target in edge.fallbacks and target not in cached)]
+
+
+def _stores_behind(component: Component) -> list[Component]:
+    """Return the chain of components that a cache's misses reach; nothing for other components."""
+    stores: list[Component] = []
+    while isinstance(component, Cache) and component.backed_by is not None and component.backed_by not in stores:
+        component = component.backed_by
+        stores.append(component)
+    return stores
