@@ -177,8 +177,7 @@ def _is_a_recorded_step(call: Call) -> bool:
 
 def _late_record(call: Call) -> LateRecord | None:
     """Return the first write of a store after the call in one request; None without one, or after an earlier record."""
-    for calls, all_writes in _requests_with_records(call.caller):
-        writes = [write for write in all_writes if write.spec.every == call.spec.every]  # a timer is work of its own
+    for calls, writes in _requests_with_records(call.caller):
         later = [write for write in writes if ends_before(call, write)] if call in calls else []
         if not later:
             continue

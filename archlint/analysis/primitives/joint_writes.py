@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.primitives.commits import shortfall_of_commit
 from archlint.analysis.primitives.effects import saves_expiring_key
-from archlint.analysis.requests.units import accompanies, are_apart, restriction_of
+from archlint.analysis.requests.units import are_apart, is_made_with
 from archlint.analysis.technology import OBJECT_STORES, does, reached_by, runs
 from archlint.analysis.technology import keeps_objects as keeps_objects
 from archlint.analysis.timing.retry_policy import is_retried
@@ -209,8 +209,7 @@ def _same_request_makes(call: Call, other: Call | Publish) -> bool | None:
         return True if cause in (call.name, reached_by(call)[0].name) else None
     if are_apart(call, other):
         return None
-    shares_a_name = not set(restriction_of(call)).isdisjoint(restriction_of(other))
-    return call.spec.share == 1 and (shares_a_name or accompanies(call, other))
+    return call.spec.share == 1 and is_made_with(call, other)
 
 
 def _gets_requests(caller: Caller) -> bool:

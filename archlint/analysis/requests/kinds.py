@@ -10,6 +10,7 @@ from archlint.analysis.requests.units import (
     ANY_ORIGIN,
     NO_FLOW,
     causes_of,
+    group_by_work,
     is_only_for_users,
     may_be_for,
     request_makes,
@@ -26,21 +27,16 @@ ROUNDING = 1e-6
 def made_together(calls: Iterable[Call], certain: Sequence[str] = ()) -> Iterator[list[Call]]:
     """Yield each set of calls that one request can make: those of all requests plus one operation's or flow's.
 
-    `certain` has the names of the request's own operation and flow.
+    The calls on one timer are a set of their own. `certain` has the names of the request's own operation and flow.
     """
-    for_all, for_some = list[Call](), dict[str, list[Call]]()
+    by_timer: dict[float | None, list[Call]] = {}
     for call in calls:
-        names = restriction_of(call)
-        if names and any(name in certain for name in names):
-            names = ()
-        for name in names:
-            for_some.setdefault(name, []).append(call)
-        if not names:
-            for_all.append(call)
-    if not for_some:
-        yield from _with_one_route(for_all)
-    for specific_calls in for_some.values():
-        yield from _with_one_route([*for_all, *specific_calls])
+        by_timer.setdefault(call.spec.every, []).append(call)
+    if not by_timer:
+        yield []
+    for same_timer in by_timer.values():
+        for group in group_by_work(same_timer, certain):
+            yield from _with_one_route(group)
 
 
 def _with_one_route(calls: list[Call]) -> Iterator[list[Call]]:

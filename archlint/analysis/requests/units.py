@@ -448,8 +448,62 @@ def are_apart(first: Send, second: Send) -> bool:
     """Return whether no request or message makes both calls or publishes of one owner."""
     if not restriction_of(first) or not restriction_of(second) or set(first.made_for) & set(second.made_for):
         return False
-    names = {*first.made_for, *second.made_for}
-    if names <= first.owner.operations.keys() or names <= first.system.flows.keys():
-        return True  # a request is of one operation and of one flow, even where it is not known of which
+    if _name_different_work({*first.made_for, *second.made_for}, first.owner):
+        return True
     theirs = causes_of(second).possible
     return not any(origins & theirs.get(via, 0) for via, origins in causes_of(first).possible.items())
+
+
+def _name_different_work(names: set[str], owner: Component) -> bool:
+    """Return whether the names are all operations of the owner or all flows, so that no two mean the same work."""
+    # A request is of one operation and of one flow, even where it is not known of which.
+    return names <= owner.operations.keys() or names <= owner.system.flows.keys()
+
+
+def is_made_with(other: Send, send: Send) -> bool:
+    """Return whether the other accompanies the send, or `in` names some of the same work for both."""
+    if accompanies(other, send):
+        return True
+    if not restriction_of(send):
+        return False
+    if not set(send.made_for).isdisjoint(other.made_for):
+        return True
+    theirs = causes_of(other).sure
+    return any(origins & theirs.get(via, 0) for via, origins in causes_of(send).sure.items())
+
+
+def group_by_work(calls: Sequence[Call], certain: Sequence[str] = ()) -> list[list[Call]]:
+    """Return one caller's calls for each kind of work that `in` tells apart. Calls for all work are in each group.
+
+    `certain` has names that are known to apply to the work.
+    """
+    for_all: list[Call] = []
+    by_name: dict[str, list[Call]] = defaultdict(list)
+    for call in calls:
+        names = restriction_of(call)
+        if not names or any(name in certain for name in names):
+            for_all.append(call)
+            continue
+        for name in names:
+            by_name[name].append(call)
+    groups = list(by_name.values())
+    if len(groups) > 1 and not _name_different_work(set(by_name), calls[0].owner):
+        # A flow, its operation and its topic may be three names for the same work.
+        restricted = [call for call in calls if call not in for_all]
+        groups = _without_subsets([*groups, *_group_by_origin(restricted)])
+    return [[*for_all, *group] for group in groups] or [for_all]
+
+
+def _group_by_origin(calls: Iterable[Call]) -> Iterable[list[Call]]:
+    """Return the calls that each flow surely makes, separately for its requests and for each consume."""
+    groups: dict[tuple[Consume | None, Flow], list[Call]] = defaultdict(list)
+    for call in calls:
+        for via, origins in causes_of(call).sure.items():
+            for flow in units_of(call.system).flows_in(origins):
+                groups[via, flow].append(call)
+    return groups.values()
+
+
+def _without_subsets(groups: Iterable[list[Call]]) -> list[list[Call]]:
+    distinct = {frozenset(group): group for group in groups}
+    return [group for members, group in distinct.items() if not any(members < other for other in distinct)]

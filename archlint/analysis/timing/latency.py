@@ -8,7 +8,7 @@ from functools import cached_property
 
 from archlint.analysis.formulas.tail import NAMES, Quantiles, leaves, one_of, quantiles_of, slow_share
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.requests.units import restriction_of
+from archlint.analysis.requests.units import is_made_with
 from archlint.analysis.timing.critical_path import Path, Paths
 from archlint.analysis.timing.retries import Retries
 from archlint.analysis.timing.retry_policy import try_limit
@@ -113,8 +113,7 @@ class Latencies:
         total = 0.0
         for sibling in call.caller.calls:
             in_parallel = call.spec.stage is not None and sibling.spec.stage == call.spec.stage
-            in_other_flows = restriction_of(sibling) and set(restriction_of(sibling)).isdisjoint(restriction_of(call))
-            if sibling is not call and not in_parallel and not in_other_flows and sibling.follows_request:
+            if sibling is not call and not in_parallel and sibling.follows_request and is_made_with(sibling, call):
                 total += float(sibling.spec.share) * rounds(sibling) * self.seen_by_caller(sibling).mean
         return total
 
