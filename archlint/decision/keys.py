@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, Literal
 
 from archlint.decision.clouds import CLOUDS
-from archlint.decision.regions import known_regions, region_of
 from archlint.knowledge.blocks.names import CAPABILITIES
+from archlint.knowledge.planning.places import known_regions, region_of
 from archlint.knowledge.planning.regions import provider_at
 from archlint.manifest.readings import quantity
 from archlint.manifest.text import slips

@@ -7,11 +7,11 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from archlint.decision.clouds import CLOUDS
-from archlint.decision.regions import round_trip
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.planning.building import planning_data
 from archlint.knowledge.planning.capacity import Capacity
 from archlint.knowledge.planning.latency import Latency, key_of
+from archlint.knowledge.planning.places import round_trip
 from archlint.knowledge.planning.price import Price, word_of
 from archlint.knowledge.planning.rates import Cluster, End, Rates, rates_of
 from archlint.knowledge.planning.regions import factor_of

@@ -9,7 +9,7 @@ from typing import Any
 from archlint.decision.clouds import CLOUDS, Store
 from archlint.decision.keys import FIELDS, figure_in, problems_in, values_of
 from archlint.decision.latencies import MAX_QUERIES
-from archlint.decision.regions import region_of
+from archlint.knowledge.planning.places import region_of
 from archlint.knowledge.planning.regions import provider_at
 from archlint.manifest.text import slips
 from archlint.manifest.text.problems import Problem

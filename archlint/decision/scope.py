@@ -9,9 +9,9 @@ from archlint.decision.choices import MAX_FUNCTIONS_RATE, is_small_enough_for_fu
 from archlint.decision.offers import Offers
 from archlint.decision.plan import Plan
 from archlint.decision.quantities import exact, written
-from archlint.decision.regions import region_of
 from archlint.decision.requirements import Requirements
 from archlint.decision.workload import Workload
+from archlint.knowledge.planning.places import region_of
 
 
 def primitives_of(plan: Plan) -> list[str]:

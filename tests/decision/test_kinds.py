@@ -10,10 +10,10 @@ import pytest
 import yaml
 
 from archlint.decision.answer import Design, design
-from archlint.decision.regions import known_regions, region_of, round_trip, zones_in
 from archlint.decision.requirements import requirements_of
 from archlint.engine.request import Request
 from archlint.knowledge.catalogue import Catalogue
+from archlint.knowledge.planning.places import known_regions, region_of, round_trip, zones_in
 from archlint.knowledge.planning.regions import provider_at
 from archlint.report.answers.design_text import design_text
 

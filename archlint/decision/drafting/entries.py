@@ -23,7 +23,7 @@ from archlint.decision.drafting.fields import (
 )
 from archlint.decision.plan import RECONNECT, REROUTING, Plan
 from archlint.decision.quantities import amount, exact, rounded_up, written
-from archlint.decision.regions import zones_in
+from archlint.knowledge.planning.places import zones_in
 
 CONNECTION_LIFETIME = 1800.0
 """Seconds that a connection stays open: an estimate."""

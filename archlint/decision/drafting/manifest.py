@@ -31,9 +31,9 @@ from archlint.decision.drafting.services import services
 from archlint.decision.drafting.stores import caches, datastores
 from archlint.decision.plan import Plan
 from archlint.decision.quantities import amount, exact, written, written_share
-from archlint.decision.regions import region_of
 from archlint.decision.requirements import External
 from archlint.decision.workload import objective_of
+from archlint.knowledge.planning.places import region_of
 
 
 def manifest_of(plan: Plan) -> Fields:
