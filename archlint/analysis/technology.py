@@ -352,6 +352,17 @@ def is_log(topic: Component) -> bool:
     return bool(does(topic, "keeps-partitions") or does(topic, "is-read-by-partition"))
 
 
+def is_table_queue(topic: Component) -> bool:
+    """Return whether the topic's broker is a table in the database that it `runs_on`."""
+    hosts = (host for edge in topic.host.outgoing if edge.kind == "runs_on" for host in edge.targets)
+    return any(is_home_made(topic) or runs(host, slug_of(topic)) for host in hosts if _is_database(host))
+
+
+def _is_database(component: Component) -> bool:
+    technology = known_technology(component)
+    return isinstance(component, Datastore) and (technology is None or "cache" not in technology.kinds)
+
+
 def dead_letters_at(topic: Component) -> DeadLetters | None:
     """Return where the topic's broker puts a message that it gives up, or None if that is not known."""
     technology = known_technology(topic)

@@ -29,7 +29,7 @@ from archlint.analysis.protections.model import Shortfall
 from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.settings.configuration import flag, named_setting
 from archlint.analysis.settings.protocols import HasMeasures
-from archlint.analysis.technology import does, mode_of, runs, slug_of
+from archlint.analysis.technology import does, is_table_queue, mode_of, runs, slug_of
 from archlint.analysis.values import Known, Unknown
 from archlint.manifest.absent import NotApplicable
 from archlint.system.elements import NONE, Call, Consume, Publish, Topic
@@ -80,10 +80,19 @@ def redelivering_technology(topic: Topic | None, delivery: str | None) -> str:
         raise NotApplicable
     if topic is None or not redelivers_by_default(topic):
         raise Unknown(DELIVERY)
-    return slug_of(topic)
+    return _kind_of_broker(topic)
+
+
+def _kind_of_broker(topic: Topic) -> str:
+    return "a database-backed queue" if is_table_queue(topic) else slug_of(topic)
 
 
 def redelivers_by_default(topic: Topic) -> bool:
+    # A job stays in its table until a worker marks it as done.
+    return _technology_redelivers(topic) or is_table_queue(topic)
+
+
+def _technology_redelivers(topic: Topic) -> bool:
     # What only passes messages on retries a delivery that got no answer.
     return bool(does(topic, "delivers-again") or (does(topic, "passes-on") and mode_of(topic) != "fifo"))
 
@@ -145,13 +154,14 @@ def _impossible_delivery(topic: Topic) -> Shortfall | None:
 
 def _unstated_redelivery(consume: Consume, topic: Topic, analyses: HasMeasures) -> Redelivery | None:
     """Return the redelivery that follows from the broker or the consumer, or None if the queue forgets what it sent."""
-    if not redelivers_by_default(topic) and consume.spec.max_deliveries not in (None, 1):
+    if not _technology_redelivers(topic) and consume.spec.max_deliveries not in (None, 1):
         return Redelivery()
     answer = answer_of(topic, "AtLeastOnceDelivery", "messages", analyses, consume.consumer)
     if _forgets_sent_messages(topic, answer):
         return None
     if redelivers_by_default(topic):
-        return Redelivery(f"the default delivery of {slug_of(topic)} (at least once)", _impossible_delivery(topic))
+        default = f"the default delivery of {_kind_of_broker(topic)} (at least once)"
+        return Redelivery(default, _impossible_delivery(topic))
     if answer.given or acknowledges_late(consume):
         return Redelivery(f"{topic.broker.label} delivers a message again until it is acknowledged")
     # A draft of job queues states `delivery` where the source retries the jobs.

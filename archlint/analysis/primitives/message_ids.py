@@ -17,7 +17,7 @@ from archlint.analysis.protections.duplicates import (
 from archlint.analysis.protections.model import Protection, Shortfall
 from archlint.analysis.requests.kinds import consumes_causing, may_follow_a_message
 from archlint.analysis.settings.configuration import named_setting
-from archlint.analysis.technology import does, known_technology, runs
+from archlint.analysis.technology import does, is_table_queue, known_technology, runs
 from archlint.system.elements import NONE, Consume, Job, Publish, Topic, present, stated, works
 
 ACKNOWLEDGED_BY_CHOICE = ("rabbitmq", "mosquitto", "nats")
@@ -103,4 +103,6 @@ def _is_surely_redelivered(consume: Consume) -> bool:
     if topic.spec.delivery is not None:
         return bool(topic.spec.delivery == "at-least-once")
     is_acknowledged = spec.commit == "after-work" or not runs(topic, *ACKNOWLEDGED_BY_CHOICE)
-    return spec.max_deliveries is not None or (is_acknowledged and bool(does(topic, "delivers-again")))
+    return spec.max_deliveries is not None or (
+        is_acknowledged and (does(topic, "delivers-again") or is_table_queue(topic))
+    )
