@@ -9,6 +9,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.harm import Harm, harm_of_message
 from archlint.analysis.duplicates.redelivery import ACKS_LATE, acknowledges_late, runs_jobs
 from archlint.analysis.duplicates.timers import shortfall_between_runs
+from archlint.analysis.formulas.tail import quantiles_of
 from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds, round_down, round_up
 from archlint.analysis.limits.measures.consumers import batch_of
 from archlint.analysis.limits.run_limits import run_limit
@@ -51,12 +52,11 @@ from archlint.plugin import (
     edit,
     either,
     given,
-    implied_edit,
     quoted_edit,
     show,
     stated,
 )
-from archlint.records import NamedTuple
+from archlint.records import NamedTuple, replace
 from archlint.system.elements import Caller
 from archlint.system.schedules import shortest_gap
 
@@ -70,7 +70,7 @@ MARGIN = 6
 TAIL_MARGIN = 3
 """The multiple of a mean or a percentile that is advised as a lease. The slowest messages take longer than either."""
 
-_TAILS = (("p99", "1%"), ("p95", "5%"), ("p90", "10%"), ("p50", "half"))
+_TAILS = (("p999", "0.1%"), ("p99", "1%"), ("p95", "5%"), ("p90", "10%"), ("p50", "half"))
 _VISIBILITY = ("visibility_timeout", "broker_transport_options.visibility_timeout")
 _REDELIVERED = "the message is delivered again while the first is still being handled"
 
@@ -136,11 +136,11 @@ def work_outlives_its_lease(claim: Consume | Job | Lock | Service, analyses: Ana
 
     What it finds: a consumer that needs more time than its `lease`: the visibility timeout of a queue, the longest time
     between two polls of Kafka, an acknowledgement timeout. If it is not stated, the default of the broker counts. One
-    message (`processing.p99`) above the lease is an error. A full batch (`processing.mean` x `batch`), the time of its
-    calls, or the `timeout` of a function or worker above it is a warning, and so is a consumer that recognises
-    duplicates (`dedupe`). A Lambda function whose timeout equals the lease is reported too, unless it states
-    `processing` or `dedupe`: the lease starts before the function does. That is a warning if an objective needs it,
-    else information.
+    message (the highest percentile of `processing`) above the lease is an error. A full batch (`processing.mean` x
+    `batch`), the time of its calls, or the `timeout` of a function or worker above it is a warning, and so is a
+    consumer that recognises duplicates (`dedupe`). A Lambda function whose timeout equals the lease is reported too,
+    unless it states `processing` or `dedupe`: the lease starts before the function does. That is a warning if an
+    objective needs it, else information.
 
     The check also finds a job whose `duration_max` is above `every` (or the period of `at`), unless `overlap` is false,
     or `concurrencyPolicy` or a lock keeps its runs apart, and a lock that is held (`hold`, or the run of a job) for
@@ -159,7 +159,9 @@ def work_outlives_its_lease(claim: Consume | Job | Lock | Service, analyses: Ana
     How to fix: set the lease to three times the p99, or take fewer messages at once. AWS advises six times the
     timeout of the function. For work without a known end, renew the lease while it runs.
 
-    When it is wrong: the worker renews its lease. State the time until which it does as `lease`.
+    When it is wrong: the worker renews its lease. State the time until which it does as `lease`; on Pub/Sub as
+    `MaxExtension`, and on Service Bus as `MaxAutoLockRenewalDuration`. Without that setting, their `lease` counts for a
+    consumer that is serverless or has `dedupe: none`.
 
     Sources: AWS Lambda developer guide, "Using Lambda with Amazon SQS" (six times the timeout).
     Amazon Web Services, "AWS Lambda developer guide: Creating and configuring an Amazon SQS event source
@@ -207,14 +209,30 @@ def _consumer_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding
     work = list(_work_times(consume, lease, analyses))
     if worst := _worst_beyond(lease, work):
         yield _redelivery_finding(consume, lease, worst, analyses)
+    elif (initial := _lease_without_renewal(consume, lease, analyses)) and (worst := _worst_beyond(initial, work)):
+        finding = _redelivery_finding(consume, initial, worst, analyses)
+        assumes = f"'{consume.consumer.label}' doesn't extend the lease (if it does, set `{lease.key}`)"
+        yield replace(finding, assumes=assumes)
     elif not work and _time_limit_of_task(consume, analyses) == "none":
         yield _endless_task_finding(consume, lease)
     elif _has_no_margin(consume, lease, analyses):
         yield _no_margin_finding(consume, lease, WARNING if analyses.promises.concern(consume.consumer) else INFO)
     elif stated(consume.spec, "processing.mean") is None and (
-        stated(consume.spec, "processing.p99") is None or (lease.of_batch and _batch_size(consume, analyses) != 1)
+        not _declares_tail(consume) or (lease.of_batch and _batch_size(consume, analyses) != 1)
     ):
         raise Unknown("processing.mean")
+
+
+def _declares_tail(consume: Consume) -> bool:
+    return math.isfinite(quantiles_of(consume, "processing").stated_most(0.99))
+
+
+def _lease_without_renewal(consume: Consume, lease: _Lease, analyses: Analyses) -> _Lease | None:
+    """Return the declared `lease` if only a client library's default renewal prevents duplicates, or None."""
+    relies_on_default = lease.by_default and lease.key is not None and lease.key == _renewal_key(consume, analyses)
+    if relies_on_default and consume.spec.lease is not None and consume.spec.dedupe == "none":
+        return _Lease(float(consume.spec.lease), of_batch=False)
+    return None
 
 
 def _worst_beyond(lease: _Lease, work: Iterable[_Work]) -> _Work | None:
@@ -391,8 +409,9 @@ def _documented_leases(consume: Consume, topic: Topic, analyses: Analyses) -> It
         for bound in analyses.measures.limits_on(topic, measure, consume.owner, consume):
             limit = bound.limit
             settable = fields.get(limit.key or "") == "lease"
-            if polled_for and not settable:  # the platform of a function keeps its place while that works
-                continue
+            is_declared_renewal = bool(bound.said) and limit.key == _renewal_key(consume, analyses)
+            if polled_for and not settable and not is_declared_renewal:
+                continue  # the platform of a function keeps its place while that works
             yield _Lease(
                 bound.amount,
                 of_batch=measure == BATCH,
@@ -569,9 +588,10 @@ def _advised_lease(work: _Work, longest_lease: float, *, is_function: bool) -> _
 
 def _remedy(consume: Consume, lease: _Lease, work: _Work, analyses: Analyses) -> Remedy:
     """Return the Fix for work that outlasts its lease."""
-    if key := _renewal_key(consume, analyses):
-        return _renewal_remedy(consume, key, work)
     advised = _advised_lease(work, _longest_lease(consume, analyses), is_function=_is_known_by_timeout(consume))
+    if key := _renewal_key(consume, analyses):
+        longer_lease = _set_lease(consume, advised.seconds) + advised.reason if lease.settable and advised else ""
+        return either(longer_lease, _advise_renewal(consume, key, work))
     fitting_batch = math.floor(lease.time / TAIL_MARGIN / work.per_message) if work.per_message else 0
     batch_field = "batch" if isinstance(consume.spec.batch, int) else "batch.size"
     smaller_batch = f"Set `{batch_field}` to " + edit(batch_field, fitting_batch) if fitting_batch else ""
@@ -608,16 +628,11 @@ def _wait_longer(consume: Consume, lease: _Lease, advised: _AdvisedLease | None)
     return f"Let the broker wait longer{advised.reason}: " + change + f"{unit_note}."
 
 
-def _renewal_remedy(consume: Consume, key: str, work: _Work) -> Remedy:
-    consumer = consume.consumer.label
+def _advise_renewal(consume: Consume, key: str, work: _Work) -> Remedy:
+    """Return the instruction to extend the lease during the work, with no final period."""
     duration = round_up(work.time * TAIL_MARGIN, "s").text
-    remove_lease = "" if consume.spec.lease is None else ", and remove `lease`" + implied_edit("lease", "")
-    return (
-        f"Let {consumer} renew the lease while it works, long enough for the slowest messages: "
-        + set_settings(consume.consumer, {key: duration})
-        + remove_lease
-        + "."
-    )
+    # A consumer that has messages pushed to it can't extend their lease.
+    return "Pull messages with a client that extends the lease: " + set_settings(consume.consumer, {key: duration})
 
 
 def _longer_lease(consume: Consume, lease: _Lease, advised: _AdvisedLease) -> Remedy:
