@@ -176,7 +176,7 @@ _ROWS: tuple[tuple[str, Subject, Dimension, str], ...] = (
     ("batch_bytes", "consume", "bytes", "batch_size x message_size: what is handed over at once"),
     ("batch_processing_time", "consume", "seconds",
      "`processing.mean` x `batch`; the technology's default batch where none is stated"),
-    ("message_processing_time", "consume", "seconds", "`processing.p99`, or else `processing.mean`"),
+    ("message_processing_time", "consume", "seconds", "the longest time under `processing`"),
     ("lease_time", "consume", "seconds", "`lease` of the consumer: visibility timeout, ack deadline"),
     ("deliveries", "consume", "count", "`max_deliveries` of the consumer"),
     # Datastores and caches

@@ -127,7 +127,7 @@ SENTENCES: Mapping[str, str] = {
     "instance_concurrency": "Each instance of {0} works on {figure} at once",
     "instance_request_rate": "Each instance of {0} must serve {figure:requests}",
     "instance_resources": "{0} gives each instance {figure}",
-    "latency": "The p99 latency of {0} is {figure}",
+    "latency": "The {percentile} latency of {0} is {figure}",
     "memory_share": "An instance of {0} uses {figure} of its memory",
     "memory_use": "An instance of {0} needs {figure} of memory",
     "ports": "Each instance of {0} opens {2} connections a second to {1} and uses {figure}, closed ones included",
@@ -147,7 +147,7 @@ SENTENCES: Mapping[str, str] = {
     "requests_in_flight_per_node": "Each node of {0} has {figure} in flight at peak",
     "server_connections": "{0} opens up to {figure} from each node",
     "targets": "{0} has {figure} behind it",
-    "upstream_wait": "{0} waits for {1}, whose p99 latency is {figure}",
+    "upstream_wait": "{0} waits for {1}, whose {percentile} latency is {figure}",
     # Providers
     "answer_time": "{0} states no timeout for {1}, which takes {figure} for a slow answer",
     "input_per_minute": "{0} gets {figure} of input a minute at peak",
@@ -187,7 +187,9 @@ class _Amount(str):
 def sentence(figure: Figure, amount: str) -> str:
     """Return the sentence that states the figure, with `amount` as its value."""
     names = [_display_name(part) for part in (*figure.of, figure.at)]
-    return SENTENCES[figure.means].format(*names, figure=_Amount(amount))
+    # Any lower statistic is shown as a lower bound of the p99.
+    percentile = "p999" if (figure.field or "").endswith("p999") else "p99"
+    return SENTENCES[figure.means].format(*names, figure=_Amount(amount), percentile=percentile)
 
 
 def _display_name(part: object) -> str:

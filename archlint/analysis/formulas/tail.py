@@ -202,6 +202,18 @@ def quantiles_of(element: Element, field: str = "latency") -> Quantiles:
     return Quantiles(tuple(sorted(known.items())), mean=mean)
 
 
+def slowest_statistic(times: object) -> tuple[str, float] | None:
+    """Return the name and seconds of the longest percentile or mean in a latency spec, or None if it has none."""
+    values = ((name, stated(times, name)) for name in (*reversed(NAMES), "mean"))
+    declared = ((name, float(value)) for name, value in values if value is not None)
+    return max(declared, key=lambda statistic: statistic[1], default=None)
+
+
+def covers_p99(field: str) -> bool:
+    """Return whether a field, such as "latency.p999", is the p99 or a higher percentile."""
+    return field.endswith(("p99", "p999"))
+
+
 def field_of(q: float) -> str:
     """Return the field for the lowest quantile of at least q, such as "latency.p99", or else the highest field."""
     return next((f"latency.{name}" for name, p in NAMES.items() if p >= q - ROUNDING), "latency.p999")

@@ -9,8 +9,8 @@ from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.timing.proxies import passes_on
 from archlint.system.elements import Call, Component, Flow, Service, stated
 
-_QUANTILE_FIELDS = ("latency.p99", "measured.latency_p99", "latency.p95", "latency.p90", "latency.p50")
-"""The fields of the 99th percentile, then those of lower percentiles, which are lower bounds for it."""
+_QUANTILE_FIELDS = ("latency.p999", "latency.p99", "measured.latency_p99", "latency.p95", "latency.p90", "latency.p50")
+"""The percentile fields, highest first."""
 
 _MEAN_FIELDS = ("latency.mean", "capacity.service_time")
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from archlint.analysis.formulas.tail import covers_p99, slowest_statistic
 from archlint.analysis.limits.figures import (
     Figure,
     Found,
@@ -62,21 +63,21 @@ def batch_bytes(subject: Subject) -> Found:
 
 
 def message_processing_time(subject: Subject) -> Found:
-    """Yield for each consumer the seconds to process one message: the p99, or else the mean."""
+    """Yield for each consumer the seconds to process one message: the longest that `processing` declares."""
     if waits_forever_for_consumers(as_topic(subject)):
         return
     for consume in as_topic(subject).consumers:
         if "runtime" in subject.technology.kinds and runs(consume.consumer, subject.technology.slug):
             continue  # the worker names the same job library, and has this limit as its own
-        p99, mean = stated(consume.spec, "processing.p99"), stated(consume.spec, "processing.mean")
-        seconds = mean if p99 is None else p99
-        if seconds is None:
+        slowest = slowest_statistic(consume.spec.processing)
+        if slowest is None:
             yield Unknown("services.*.consumes.processing.p99")
             continue
+        statistic, seconds = slowest
         yield Figure(
-            seconds, consume, "processing.mean" if p99 is None else "processing.p99",
+            seconds, consume, f"processing.{statistic}",
             "message_processing_time", of=(consume.consumer, as_topic(subject)),
-            missing=missing_if(p99 is None, "services.*.consumes.processing.p99"),
+            missing=missing_if(not covers_p99(statistic), "services.*.consumes.processing.p99"),
             relation=Relation(unit="s"), owners=(consume.owner, consume),
         )  # fmt: skip
 

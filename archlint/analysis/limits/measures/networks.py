@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 
+from archlint.analysis.formulas.tail import covers_p99
 from archlint.analysis.limits.figures import (
     Figure,
     Found,
@@ -33,7 +34,7 @@ def upstream_wait(subject: Subject) -> Found:
         time, field = slowest
         yield Figure(
             time, target, field, "upstream_wait", of=(network,),
-            missing=missing_if(not field.endswith("p99"), "services.*.latency.p99"),
+            missing=missing_if(not covers_p99(field), "services.*.latency.p99"),
             relation=Relation(unit="s"), owners=(network,),
         )  # fmt: skip
 

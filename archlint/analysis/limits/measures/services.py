@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from archlint.analysis.formulas.tail import covers_p99, slowest_statistic
 from archlint.analysis.limits.figures import (
     Figure,
     Found,
@@ -132,7 +133,7 @@ def execution_time(subject: Subject) -> Found:
     slowest = slowest_answer(component)
     if slowest is not None:
         time, field = slowest
-        yield Figure(time, component, field, "latency", missing=missing_if(not field.endswith("p99"), "latency.p99"),
+        yield Figure(time, component, field, "latency", missing=missing_if(not covers_p99(field), "latency.p99"),
                      relation=Relation(unit="s"))  # fmt: skip
     elif not consumes:
         # LIM180 compares the calls that have a timeout.
@@ -165,16 +166,24 @@ def longest_wait(calls: Iterable[Call]) -> Figure | None:
 
 
 def batch_time(consume: Consume) -> Figure | Unknown:
-    """Return the seconds that a consumer takes for a batch: the p99 for one message, else mean x batch size."""
-    p99, mean = stated(consume.spec, "processing.p99"), stated(consume.spec, "processing.mean")
-    batch = stated_batch(consume) or 1
-    time = p99 if batch == 1 and p99 is not None else mean
-    if time is None:
+    """Return the seconds that a consumer takes for a batch: mean x batch size, or its slowest message if longer."""
+    slowest = slowest_statistic(consume.spec.processing)
+    if slowest is None:
         return Unknown("consumes.processing.mean")
+    statistic, time = slowest
+    mean = stated(consume.spec, "processing.mean")
+    batch = stated_batch(consume) or 1
+    is_single = batch == 1
+    is_lower_bound = mean is None and not (is_single and covers_p99(statistic))
+    if mean is not None and mean * batch > time:
+        time = mean
+    else:
+        batch = 1
     return Figure(
         time * batch, consume, "processing", "batch_processing_time", of=(consume.consumer, consume.name),
         terms=(Term("time of one message", time, "s"), Term("messages in a batch", batch)) if batch > 1 else (),
-        formula="processing time x batch" if batch > 1 else "", certain=batch == 1, owners=(consume.consumer,),
+        formula="processing time x batch" if batch > 1 else "", certain=is_single, owners=(consume.consumer,),
+        missing=missing_if(is_lower_bound, "consumes.processing.mean"),
     )  # fmt: skip
 
 
