@@ -9,7 +9,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.harm import Harm, harm_of_message
 from archlint.analysis.duplicates.redelivery import ACKS_LATE, acknowledges_late, runs_jobs
 from archlint.analysis.duplicates.timers import shortfall_between_runs
-from archlint.analysis.formulas.tail import quantiles_of
+from archlint.analysis.formulas.tail import quantiles_of, slowest_statistic
 from archlint.analysis.formulas.thresholds import NEAR, at_least, exceeds, round_down, round_up
 from archlint.analysis.limits.measures.consumers import batch_of
 from archlint.analysis.limits.run_limits import run_limit
@@ -70,7 +70,7 @@ MARGIN = 6
 TAIL_MARGIN = 3
 """The multiple of a mean or a percentile that is advised as a lease. The slowest messages take longer than either."""
 
-_TAILS = (("p999", "0.1%"), ("p99", "1%"), ("p95", "5%"), ("p90", "10%"), ("p50", "half"))
+_SLOWER_SHARES = {"p999": "0.1%", "p99": "1%", "p95": "5%", "p90": "10%", "p50": "half"}
 _VISIBILITY = ("visibility_timeout", "broker_transport_options.visibility_timeout")
 _REDELIVERED = "the message is delivered again while the first is still being handled"
 
@@ -410,7 +410,9 @@ def _documented_leases(consume: Consume, topic: Topic, analyses: Analyses) -> It
             limit = bound.limit
             settable = fields.get(limit.key or "") == "lease"
             is_declared_renewal = bool(bound.said) and limit.key == _renewal_key(consume, analyses)
-            if polled_for and not settable and not is_declared_renewal:
+            # 0 or -1 can switch the renewal off.
+            extends_lease = is_declared_renewal and (consume.spec.lease or 0) < bound.amount < math.inf
+            if polled_for and not settable and not extends_lease:
                 continue  # the platform of a function keeps its place while that works
             yield _Lease(
                 bound.amount,
@@ -433,11 +435,11 @@ def _work_times(consume: Consume, lease: _Lease, analyses: Analyses) -> Iterator
     if consume.spec.processing is None and _only_consumes(consume, analyses):
         times = stated(consume.consumer.spec, "latency")
         mean = stated(consume.consumer.spec, "capacity.service_time") or stated(consume.consumer.spec, "latency.mean")
-    statistic, share = next((tail for tail in _TAILS if stated(times, tail[0]) is not None), ("mean", ""))
-    slow = stated(times, statistic) if share else None
+    statistic, slow = slowest_statistic(times) or ("mean", None)
+    share = _SLOWER_SHARES.get(statistic)
     one_message = max((float(time) for time in (mean, slow) if time is not None), default=None)
     if one_message is not None:
-        words = "needs {} for a message" if slow is None else f"needs {{}} for {share} of the messages"
+        words = "needs {} for a message" if share is None else f"needs {{}} for {share} of the messages"
         is_certain = consume.spec.processing is not None or _is_only_source(consume)
         evidence = Evidence("time of one message", one_message, "s")
         yield _Work(one_message, words, is_certain, (evidence,), statistic=statistic if one_message == slow else "mean")
@@ -485,11 +487,11 @@ def _slow_answer(call: Call) -> _Work | None:
     is_always_made = call.follows_request and spec.share == 1 and spec.per_request >= 1 and not call.operation
     if target is None or not is_always_made or spec.asynchronous:
         return None
-    times = (stated(target.spec, f"latency.{name}") for name in (*dict(_TAILS), "mean"))
-    slow, limit = next(filter(None, times), None), try_limit(call)
-    if slow is None:
+    slowest = slowest_statistic(stated(target.spec, "latency"))
+    if slowest is None:
         return None
-    waited = min(float(slow), limit.value if isinstance(limit, Known) else math.inf)
+    limit = try_limit(call)
+    waited = min(slowest[1], limit.value if isinstance(limit, Known) else math.inf)
     words = f"may wait {{}} for {target.label} while it handles a message"
     return _Work(waited, words, certain=False, terms=(Evidence("time of one call", waited, "s"),))
 

@@ -9,10 +9,11 @@ from archlint.analysis.replication.failover import spreads_itself
 from archlint.analysis.timing.proxies import passes_on
 from archlint.system.elements import Call, Component, Flow, Service, stated
 
-_QUANTILE_FIELDS = ("latency.p999", "latency.p99", "measured.latency_p99", "latency.p95", "latency.p90", "latency.p50")
-"""The percentile fields, highest first."""
+_QUANTILE_FIELDS = ("latency.p99", "measured.latency_p99", "latency.p95", "latency.p90", "latency.p50")
+"""The fields of the 99th percentile, then those of lower percentiles, which are lower bounds for it."""
 
-_MEAN_FIELDS = ("latency.mean", "capacity.service_time")
+_OTHER_FIELDS = ("latency.p999", "latency.mean", "capacity.service_time")
+"""The fields that count if they are longer than that percentile."""
 
 
 def slowest_answer(component: Component, asked: Container[str | None] = (None,)) -> tuple[float, str] | None:
@@ -33,11 +34,11 @@ def slowest_answer(component: Component, asked: Container[str | None] = (None,))
 def _stated_latency(spec: object) -> tuple[float, str] | None:
     """Return the highest stated quantile of latency, or a mean above it, in seconds and with its field; or None."""
     times = {
-        field: value for field in (*_QUANTILE_FIELDS, *_MEAN_FIELDS) if isinstance(value := stated(spec, field), float)
+        field: value for field in (*_QUANTILE_FIELDS, *_OTHER_FIELDS) if isinstance(value := stated(spec, field), float)
     }
     fields = [
         *[field for field in _QUANTILE_FIELDS if field in times][:1],
-        *(field for field in _MEAN_FIELDS if field in times),
+        *(field for field in _OTHER_FIELDS if field in times),
     ]
     # Some requests take at least as long as the mean.
     return max(((times[field], field) for field in fields), key=lambda pair: pair[0], default=None)

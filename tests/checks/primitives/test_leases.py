@@ -42,3 +42,11 @@ def test_a_declared_renewal_replaces_the_lease(broker, key, platform):
     assert not found("PRM074", worker(broker, service=f"settings: {{{key}: 2m}}, {platform}"))
     (finding,) = found("PRM074", worker(broker, service=f"settings: {{{key}: 20s}}, {platform}"))
     assert (finding.severity, finding.exposure) == (ERROR, 2)
+
+
+@pytest.mark.parametrize("value", [0, -1])
+def test_a_renewal_that_is_switched_off_leaves_the_lease(value):
+    (finding,) = found(
+        "PRM074", worker("pubsub", service=f"technology: cloud-run, settings: {{MaxExtension: {value}}}")
+    )
+    assert finding.exposure == 4

@@ -98,8 +98,6 @@ def test_a_setting_that_holds_a_message_for_longer_ends_the_finding(technology, 
     manifest = {"services": {"api": components["api"]}, "brokers": {"bus": components["bus"]}}
     (finding,) = findings(manifest, "PRM074")
     components[re.search(r"` on (\w+)", finding.remedy)[1]] |= quoted_fields(finding.remedy)
-    if "remove `lease`" in finding.remedy:
-        del consume["lease"]
     assert findings(manifest, "PRM074", "LIM001", "LIM002", "LIM003") == ()
 
 
