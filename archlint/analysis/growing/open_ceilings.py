@@ -20,9 +20,9 @@ from archlint.analysis.load.consumer_demand import must_handle
 from archlint.analysis.load.consumers import (
     active_consumers,
     group_without,
+    least_rate_in_group,
     may_batch,
     parallelism,
-    rate_in_group,
     slots_of_consumer,
 )
 from archlint.analysis.load.hot_keys import (
@@ -164,7 +164,7 @@ class OpenCeilings:
         count = active_consumers(consume)
         max_parallelism = parallelism(consume)
         active = count.value if isinstance(count, Known) else max_parallelism and max_parallelism.consumers
-        if not active or isinstance(rate_in_group(consume), Known):
+        if not active or isinstance(least_rate_in_group(consume), Known):
             return None
         # Consumers that catch up after the peak do not have to handle all of it.
         rate = must_handle(consume, self._load) or self._load.at_least(topic)

@@ -31,8 +31,9 @@ from archlint.analysis.settings.meanings import counts_for, switch_for
 from archlint.analysis.technology import behaves, is_home_made, is_log, mode_of
 from archlint.analysis.timing.usual_times import time_in_calls, usual_time
 from archlint.analysis.values import Derived, Known, Unknown, combine
+from archlint.manifest.units import format_quantity
 from archlint.records import NamedTuple, dataclass, replace
-from archlint.system.elements import Component, Consume, Topic, stated
+from archlint.system.elements import Component, Consume, Element, Topic, stated
 
 MOST_RUNS_PER_SHARD = 10
 """The highest `ParallelizationFactor` of AWS Lambda."""
@@ -200,14 +201,34 @@ def consumers_for(consume: Consume, busy: float) -> float:
 class Pace:
     """The messages per second of one consumer.
 
-    Unless it `is_exact`, the rate is an upper bound or rests on what it `assumes`. It can then show that consumers are
-    too slow, but never that they keep up. `shortfall` says why a higher rate that is stated does not count.
+    Unless it `is_exact`, the rate is a bound or rests on what it `assumes`. It can then show that consumers are too
+    slow, but only one that `is_lower_bound` shows that they keep up. `shortfall` says why a higher rate that is stated
+    does not count.
+
+    A batch has two readings. This pace is then that of one message after the other, and `parallel` that of the whole
+    batch at once, whose rate is infinite if the batch has no size.
     """
 
     rate: float
     is_exact: bool = True
     assumes: str = ""
     shortfall: Shortfall | None = None
+    is_lower_bound: bool = False
+    parallel: Pace | None = None
+
+    @property
+    def fastest(self) -> Pace:
+        return self.parallel or self
+
+    @property
+    def readings(self) -> list[Pace]:
+        """Return the paces to compare with a load, fastest first. The first one that is too slow gives the finding."""
+        return [pace for pace in (self.parallel, self) if pace is not None and pace.rate < math.inf]
+
+    @property
+    def proves_room(self) -> bool:
+        """Return whether a load below this rate is known to fit."""
+        return self.is_exact or self.is_lower_bound
 
 
 def rate_of_consumer(consume: Consume) -> Derived[float]:
@@ -225,8 +246,39 @@ def pace_in_group(consume: Consume) -> Pace | None:
     """Return the messages per second of one consumer of the group, even if only a bound is known; else None."""
     if len(sharing(consume)) == 1:
         return _pace_as_member(consume)
-    rate = rate_in_group(consume)
-    return Pace(rate.value) if isinstance(rate, Known) else None
+    members = []
+    for member in sharing(consume):
+        count = consumers(member)
+        pace = _pace_as_member(member)
+        if isinstance(count, Unknown) or pace is None or not pace.proves_room:
+            return None
+        if count.value:
+            members.append((count.value, pace))
+    mean = _mean_pace(members)
+    if mean.is_exact:
+        return mean
+    return replace(mean, is_lower_bound=True, parallel=_mean_pace([(size, each.fastest) for size, each in members]))
+
+
+def _mean_pace(members: list[tuple[int, Pace]]) -> Pace:
+    """Return the mean pace of a group, from the consumer count and pace of each service."""
+    return Pace(
+        sum(count * pace.rate for count, pace in members) / max(1, sum(count for count, _ in members)),
+        is_exact=all(pace.is_exact for _, pace in members),
+        assumes="; ".join(pace.assumes for _, pace in members if pace.assumes),
+    )
+
+
+def least_rate_in_group(consume: Consume) -> Derived[float]:
+    """Return the messages per second that one consumer of the group handles in any reading."""
+    pace = pace_in_group(consume)
+    return Known(pace.rate, "derived") if pace is not None and pace.proves_room else rate_in_group(consume)
+
+
+def assumed_of_pace(element: Element) -> str:
+    """Return what the pace of a consumer group assumes; "" if nothing, or for another element."""
+    pace = pace_in_group(element) if isinstance(element, Consume) else None
+    return "" if pace is None else pace.assumes
 
 
 def _pace_as_member(consume: Consume) -> Pace | None:
@@ -239,12 +291,18 @@ def _pace_as_member(consume: Consume) -> Pace | None:
     count = active_consumers(consume) if len(sharing(consume)) == 1 else consumers(consume)
     if isinstance(count, Unknown) or not count.value:
         return pace
-    believed = believe(ConsumerGroup(service.label, math.inf if pace is None else pace.rate * count.value, limit))
-    if believed.shortfall is None:
+    return _throttled(pace, service, count.value)
+
+
+def _throttled(pace: Pace | None, service: Component, count: int) -> Pace | None:
+    """Return the pace of each of `count` consumers under the rate limit of their service."""
+    believed = believe(ConsumerGroup(service.label, math.inf if pace is None else pace.rate * count, admitted(service)))
+    if believed.shortfall is not None:
+        is_exact = pace is not None and pace.proves_room
+        return Pace(believed.figure / count, is_exact=is_exact, shortfall=believed.shortfall)
+    if pace is None or pace.parallel is None:
         return pace
-    return Pace(
-        believed.figure / count.value, is_exact=pace is not None and pace.is_exact, shortfall=believed.shortfall
-    )
+    return replace(pace, parallel=_throttled(pace.parallel, service, count))
 
 
 @once
@@ -299,10 +357,10 @@ def pace_of_key(consume: Consume) -> Pace | None:
     if not time or (in_batches and consume.spec.per_instance is not None):
         return None  # a measured rate shows that a batch is faster than its messages in sequence
     pace = pace_of(consume)
-    believed = believe(ParallelWork(math.inf if pace is None else pace.rate, time, in_batches))
+    believed = believe(ParallelWork(math.inf if pace is None else pace.fastest.rate, time, in_batches))
     if believed.shortfall is None:
         return None
-    assumes = f"{consume.consumer.label} handles a batch in sequence" if in_batches else ""
+    assumes = _serial_batch_assumption(consume) if in_batches else ""
     return Pace(believed.figure, is_exact=not in_batches, assumes=assumes, shortfall=believed.shortfall)
 
 
@@ -322,10 +380,11 @@ def _stated_pace(consume: Consume) -> Pace | None:
     service = consume.consumer
     mean = stated(consume.spec, "processing.mean")
     median = stated(consume.spec, "processing.p50")
-    if is_function(service) and may_batch(consume) and mean and stated(service.spec, "capacity.concurrency") is None:
-        return Pace(1 / mean, is_exact=False, assumes=f"{service.label} handles a batch in sequence")
     if _is_worker(service):
-        pace = _pace_from_time(consume, mean) or _pace_from_capacity(consume) or _pace_from_time(consume, median)
+        pace = _pace_from_time(consume, mean)
+        has_measured_rate = stated(service.spec, "capacity.per_replica") is not None
+        if pace is None or (pace.parallel is not None and has_measured_rate):
+            pace = _pace_from_capacity(consume) or pace or _pace_from_time(consume, median)
         if pace is not None:
             return pace
         if len(service.consumes) == 1:
@@ -336,7 +395,10 @@ def _stated_pace(consume: Consume) -> Pace | None:
     if pace is None:
         return None
     assumes = f"a message costs {service.label} as much as its other work"
-    return Pace(pace.rate, is_exact=False, assumes=assumes)
+    if pace.parallel is None:
+        return Pace(pace.rate, is_exact=False, assumes=assumes)
+    parallel = replace(pace.parallel, assumes=assumes)
+    return Pace(pace.rate, is_exact=False, assumes=f"{assumes}, and {pace.assumes}", parallel=parallel)
 
 
 def _is_worker(service: Component) -> bool:
@@ -425,9 +487,21 @@ def _pace_from_time(consume: Consume, time: float | None) -> Pace | None:
         return None
     if not may_batch(consume) or stated(consume.consumer.spec, "capacity.concurrency") is not None:
         return Pace(slots / time)
-    # Without stated slots, a batch is at best handled all at once.
-    size = stated_batch(consume)
-    return Pace(size * slots / time, is_exact=False) if size else None
+    return _pace_of_batches(consume, slots / time)
+
+
+def _pace_of_batches(consume: Consume, serial_rate: float) -> Pace:
+    """Return both readings of a batch: its messages are handled in sequence, or all at once."""
+    parallel = Pace(serial_rate * (stated_batch(consume) or math.inf), is_exact=False)
+    note = "set `per_instance` to the measured rate"
+    if parallel.rate < math.inf:
+        note = f"in parallel, up to {format_quantity(parallel.rate, 'rate')} per consumer; {note}"
+    assumes = f"{_serial_batch_assumption(consume)} ({note})"
+    return Pace(serial_rate, is_exact=False, assumes=assumes, is_lower_bound=True, parallel=parallel)
+
+
+def _serial_batch_assumption(consume: Consume) -> str:
+    return f"{consume.consumer.label} handles a batch in sequence"
 
 
 def _pace_from_capacity(consume: Consume) -> Pace | None:
@@ -446,8 +520,10 @@ def _pace_from_service_time(consume: Consume) -> Pace | None:
     if not is_function(service):
         return _pace_from_time(consume, stated(service.spec, "capacity.service_time") or _time_of_calls(consume))
     pace = _pace_from_time(consume, usual_time(service) or _time_of_calls(consume))
-    if pace is None or consume.spec.batch:
-        return pace
+    if pace is None or pace.fastest.rate == math.inf:
+        return None
+    if consume.spec.batch:
+        return pace.fastest  # the time of a run is that of its whole batch
     return Pace(pace.rate, is_exact=False, assumes=f"a run of {service.label} takes one message")
 
 
@@ -468,9 +544,10 @@ def most_handled(consume: Consume) -> float:
     """
     pace, count, limit = pace_of(consume), consumers(consume), parallelism(consume)
     # What is assumed of the batches of a function is no upper bound.
-    if pace is None or isinstance(count, Unknown) or (pace.assumes and is_function(consume.consumer)):
+    if pace is None or isinstance(count, Unknown) or (pace.fastest.assumes and is_function(consume.consumer)):
         return math.inf
-    return pace.rate * min(count.value, limit.consumers if limit else math.inf) * copies_read(consume)
+    active = min(count.value, limit.consumers if limit else math.inf) * copies_read(consume)
+    return pace.fastest.rate * active if active else 0.0
 
 
 def group_without(consume: Consume, *lost: str) -> Group | None:
@@ -480,7 +557,7 @@ def group_without(consume: Consume, *lost: str) -> Group | None:
     """
     pace = pace_in_group(consume)
     partitions = limit.consumers if (limit := parallelism(consume)) else None
-    if pace is None or (lost and not pace.is_exact):
+    if pace is None or (lost and not pace.proves_room):
         return None
     active, rate = 0, 0.0
     for member in sharing(consume):

@@ -54,7 +54,7 @@ def sticky_runs(topic: Topic, load: Load) -> list[StickyRun]:
         for consume in topic.consumers:
             pace = pace_of(consume)
             if pace is not None and pace.rate:
-                found.append(StickyRun(publish, consume, messages, rate.value, pace.rate))
+                found.append(StickyRun(publish, consume, messages, rate.value, pace.readings[0].rate))
     return found
 
 

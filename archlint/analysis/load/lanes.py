@@ -137,8 +137,9 @@ def stated_throughput(topic: Topic, load: Load) -> Lane | None:
 def _consumer_lanes(consume: Consume, topic: Topic, load: Load) -> Iterator[Lane]:
     """Yield the limit of a consumer with a known pace on one partition, and a lower one on a key in order."""
     count = active_consumers(consume)
-    for pace, is_of_key in ((pace_of(consume), False), (pace_of_key(consume), True)):
-        if pace is not None:
+    # The key comes first: if both limits are equal, its order is the better explanation.
+    for slowest, is_of_key in ((pace_of_key(consume), True), (pace_of(consume), False)):
+        for pace in slowest.readings if slowest is not None else ():
             yield Lane(
                 what="messages",
                 load=peak_for_consumer(topic, load, seconds_of_allowed_lag(consume)),

@@ -255,8 +255,8 @@ FASTER_CONSUMER = Protection(
 )
 CONSUMER_BATCHES = Protection(
     "batches of a consumer",
-    "`batch`",
-    "at best a whole batch takes the time of one message, so `per_instance` is the question",
+    "`batch` with `per_instance`",
+    "at best a whole batch takes the time of one message; without `per_instance`, it may run in sequence",
     ("LAW080", "LAW133"),
     (BATCH_IN_ORDER,),
     facts=("consumes.batch.delay",),

@@ -10,7 +10,7 @@ from archlint.analysis.cascades.supplies import Supply
 from archlint.analysis.cascades.zone_capacity import ZoneLoss
 from archlint.analysis.formulas.thresholds import at_least, fewest
 from archlint.analysis.growing.supply_curves import SupplyCurve, supply_curves
-from archlint.analysis.load.consumers import in_zone, rate_in_group, sharing
+from archlint.analysis.load.consumers import assumed_of_pace, in_zone, least_rate_in_group, sharing
 from archlint.analysis.load.instances import zones
 from archlint.analysis.values import Known
 from archlint.engine.running.outcomes import Raised
@@ -64,8 +64,8 @@ def measured_lags(sweep: Sweep) -> Iterator[Raised]:
 
 
 def _proves_room(supply: Supply) -> bool:
-    """Return whether a supply is known well enough to show free room. A bound on a consumer's rate is not."""
-    return not isinstance(supply.element, Consume) or isinstance(rate_in_group(supply.element), Known)
+    """Return whether a supply is known well enough to show free room. An upper bound on a consumer's rate is not."""
+    return not isinstance(supply.element, Consume) or isinstance(least_rate_in_group(supply.element), Known)
 
 
 def _full_from(curve: SupplyCurve, code: str, component: Component, sweep: Sweep) -> Multiple | None:
@@ -110,6 +110,8 @@ def _supply_wall(curve: SupplyCurve, code: str, resource: str, start: Multiple, 
     else:
         field, enough = supply.field, supply.enough(without_a_zone=without_a_zone)
     wall = maker.wall(supply.element, field, resource, start, code)
+    if assumes := assumed_of_pace(supply.element):
+        wall = replace(wall, note=f"The limit for consumers assumes that {assumes}")
     return replace(
         wall,
         used=finite(used),

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.supplies import Supply, supplies
 from archlint.analysis.formulas.thresholds import NEAR, at_least
-from archlint.analysis.load.consumers import sharing
+from archlint.analysis.load.consumers import assumed_of_pace, sharing
 from archlint.analysis.load.instances import possible_zones
 from archlint.checks.laws.load.connections import Ports
 from archlint.checks.replica_counts import count_that_leaves, edit_instances, run_consumers
@@ -131,6 +131,7 @@ def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) 
         formula="capacity left = (instances at peak - instances in the fullest zone) x capacity of one",
         remedy=_shortage_remedy(component, replace(supply, demand=supply.demand / NEAR)),
         key=supply.resource,
+        assumes=assumed_of_pace(supply.element),
     )
 
 

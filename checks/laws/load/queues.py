@@ -18,6 +18,7 @@ from archlint.analysis.load.consumers import (
     active_consumers,
     consumers,
     consumers_for,
+    least_rate_in_group,
     may_batch,
     pace_in_group,
     parallelism,
@@ -293,7 +294,8 @@ def consumers_slower_than_producers(consume: Consume, analyses: Analyses) -> Ite
     with a single active consumer has one. Each handles `per_instance`, or the
     `capacity.per_replica` of a worker, or `capacity.concurrency` / the time of a message. That time is the mean or
     median of `processing`, else that of the worker's calls. A function, and a consumer of Kafka, Kinesis or Event
-    Hubs without `capacity.concurrency`, handles one message at a time, or at best one `batch`. Services of one `group`
+    Hubs without `capacity.concurrency`, handles one message at a time. Its `batch` may be handled in sequence or in
+    parallel: if only the first is too slow, that is a warning, and `per_instance` decides. Services of one `group`
     count together. Fewer than the 30-day mean is an error: the backlog never gets shorter. Fewer than the peak only is
     a warning if the lag passes `max_lag` or a flow's `completion` within one hour of peak, or if no mean shows that
     the consumers catch up. Whatever the rates, a measured `peak_lag`
@@ -384,25 +386,48 @@ def _slow_consumers_finding(consume: Consume, analyses: Analyses) -> Finding | N
         raise Unknown("instances")
     if not active:
         raise NotApplicable
-    capacity = active * rate_per_consumer
+    if finding := _slow_group_finding(consume, active, pace, analyses):
+        return finding
+    if isinstance(count, Known) and (uneven := _uneven_consumers_finding(consume, active, pace, analyses)):
+        return uneven
+    need(consume, count, analyses.load.of_topic(topic), least_rate_in_group(consume))
+    return None
+
+
+def _slow_group_finding(consume: Consume, active: int, pace: Pace, analyses: Analyses) -> Finding | None:
+    """Return the finding for the fastest reading of the pace that is too slow, or None."""
+    for reading in pace.readings:
+        try:
+            finding = _backlog_finding(consume, active, reading.rate, analyses)
+        except Unknown:
+            if reading is pace:
+                raise
+            continue  # the slower reading may fall behind whatever the missing field is
+        if finding is None:
+            continue
+        finding = with_shortfalls(replace(finding, assumes=reading.assumes), [reading.shortfall])
+        if reading.shortfall is not None and reading.shortfall.gap is CONSUMERS_THROTTLED:
+            peak = analyses.load.at_least(given(consume.topic))
+            return replace(finding, clears=(), remedy=_throttled_remedy(consume, peak))
+        # Advice that is sized for the faster reading would leave a warning.
+        clears = tuple(clear for clear in finding.clears if reading is pace or clear.severity > WARNING)
+        return replace(finding, clears=clears, remedy=_slow_consumers_remedy(consume, active, pace.rate, analyses))
+    return None
+
+
+def _backlog_finding(consume: Consume, active: int, per_consumer: float, analyses: Analyses) -> Finding | None:
+    """Return the finding that consumers with this rate fall behind on average or at peak, or None."""
+    topic = given(consume.topic)
+    capacity = active * per_consumer
     mean, peak = analyses.load.mean_of_topic(topic), analyses.load.of_topic(topic)
     mean_rate = mean.value if isinstance(mean, Known) else analyses.load.mean_of_topic_at_least(topic)
     peak_rate = peak.value if isinstance(peak, Known) else analyses.load.at_least(topic)
-    finding = None
     if exceeds(mean_rate, capacity):
-        finding = _growing_backlog_finding(
-            consume, topic, mean_rate, active, rate_per_consumer, ERROR, "it never catches up", mean_rate
+        return _growing_backlog_finding(
+            consume, topic, mean_rate, active, per_consumer, ERROR, "it never catches up", mean_rate
         )
-    elif exceeds(peak_rate, capacity):
-        finding = _finding_at_peak(consume, peak_rate, active, rate_per_consumer, analyses)
-    if finding is not None:
-        finding = with_shortfalls(replace(finding, assumes=pace.assumes), [pace.shortfall])
-        if pace.shortfall is not None and pace.shortfall.gap is CONSUMERS_THROTTLED:
-            return replace(finding, clears=(), remedy=_throttled_remedy(consume, peak_rate))
-        return replace(finding, remedy=_slow_consumers_remedy(consume, active, rate_per_consumer, analyses))
-    if isinstance(count, Known) and (uneven := _uneven_consumers_finding(consume, active, pace, analyses)):
-        return uneven
-    need(consume, count, peak, rate_in_group(consume))
+    if exceeds(peak_rate, capacity):
+        return _finding_at_peak(consume, peak_rate, active, per_consumer, analyses)
     return None
 
 
