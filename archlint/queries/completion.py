@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.formulas.tail import slowest_statistic
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.consumer_demand import rate_within_lag
-from archlint.analysis.load.consumers import group_of
+from archlint.analysis.load.consumers import active_consumers, pace_in_group
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.requests.started_work import work_started_by
 from archlint.analysis.values import Known
@@ -71,15 +72,18 @@ def _faults(consume: Consume, promised: float, analyses: Analyses) -> Iterator[_
 
 def _faults_of_pace(consume: Consume, topic: Topic, promised: float, analyses: Analyses) -> Iterator[_Fault]:
     name = consume.consumer.label
-    group = group_of(consume)
-    if not isinstance(group, Known):
+    count = active_consumers(consume)
+    each = pace_in_group(consume)
+    if not isinstance(count, Known) or each is None or not each.proves_room:
         yield _Fault(None, f"state `per_instance` and the instances of {name}", is_question=True)
         return
-    pace = group.value.rate
-    handles = f"{name} handles {show(pace, '/s')}"
+    pace = count.value * each.rate
+    fastest = count.value * each.fastest.rate
+    handles = f"{name} handles {show(pace, '/s')}" + (" if batches run in sequence" if each.parallel else "")
     mean = analyses.load.mean_of_topic_at_least(topic)
     if mean and not exceeds(pace, mean):
-        yield _Fault(False, f"{handles}, and never catches up with {show(mean, '/s')} on average")
+        met = None if exceeds(fastest, mean) else False
+        yield _Fault(met, f"{handles}, and never catches up with {show(mean, '/s')} on average")
     elif not isinstance(analyses.load.of_topic(topic), Known):
         yield _Fault(None, f"state the `rate` of each publish to {topic.label}", is_question=True)
     elif exceeds(needed := rate_within_lag(topic, analyses.load, promised), pace):
@@ -88,5 +92,5 @@ def _faults_of_pace(consume: Consume, topic: Topic, promised: float, analyses: A
 
 def _longest_step(consume: Consume) -> float:
     """Return the longest stated seconds from the arrival of a message to the end of its work; 0 without any."""
-    times = (stated(consume.spec, field) for field in ("peak_lag", "processing.p99", "processing.mean"))
-    return max((time for time in times if isinstance(time, float)), default=0.0)
+    _, processing = slowest_statistic(consume.spec.processing) or ("", 0.0)
+    return max(processing, float(consume.spec.peak_lag or 0.0))
