@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from archlint.analysis.geography.call_chains import CallChains
     from archlint.analysis.geography.gravity import Geography
     from archlint.analysis.geography.transfer import Transfers
+    from archlint.analysis.geography.typical_round_trips import TypicalGeography
     from archlint.analysis.limits.comparison import Measures
     from archlint.analysis.load.amplification import Amplification
     from archlint.analysis.load.capacity import Capacity
@@ -263,6 +264,17 @@ class Analyses:
         return Geography(self.systems)
 
     @cached_property
+    def _typical(self) -> tuple[Analyses, TypicalGeography]:
+        """Return these analyses with default round trips between cloud regions, and their geography."""
+        from archlint.analysis.geography.typical_round_trips import TypicalGeography
+
+        geography = TypicalGeography(self.geography.systems)
+        typical = Analyses(self.systems, self.knowledge, self.today, self.drafted)
+        typical.geography = geography
+        typical.load = self.load
+        return typical, geography
+
+    @cached_property
     def call_chains(self) -> CallChains:
         """Return the analysis of the time that a request spends between regions, over all services that it passes."""
         from archlint.analysis.geography.call_chains import CallChains
@@ -328,3 +340,17 @@ class Analyses:
         from archlint.analysis.load.coinciding_peaks import CoincidingPeaks
 
         return CoincidingPeaks(self.systems, self.load.stated_terms)
+
+
+def with_typical_round_trips(
+    analyses: Analyses, system: System
+) -> tuple[Analyses, dict[tuple[str, str], float]] | None:
+    """Return the analyses with default round trips between cloud regions, and those that concern the system.
+
+    Return None if the system needs no such default.
+    """
+    if system.manifest.topology is None or not analyses.geography.spans_regions(system):
+        return None
+    typical, geography = analyses._typical
+    defaults = geography.defaults_around(system)
+    return (typical, defaults) if defaults else None

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from functools import partial
 
-from archlint.analysis.analyses import Analyses
+from archlint.analysis.analyses import Analyses, with_typical_round_trips
 from archlint.analysis.formulas.tail import share_quantile
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.replication.strong_writes import waits_for_regions
@@ -47,14 +47,23 @@ class Latency:
     met: bool | None
     spenders: tuple[Waited, ...] = ()
     mean: float | None = None
+    _typical_network_time: float = 0.0
+
+    @property
+    def default_over_target(self) -> float | None:
+        """Return the seconds of default round trips between regions if they leave the verdict open, or None."""
+        is_in_doubt = self.met is None and exceeds(self._typical_network_time, self.promised)
+        return self._typical_network_time if is_in_doubt else None
 
 
 def latency(analyses: Analyses, flow: Flow, limit: LatencyLimit) -> Latency:
     """Return the bounds on a flow's latency at one quantile, and whether they meet the target."""
     bounds = analyses.latencies.bounds(flow, limit.q, limit.seconds)
-    waits = waits_for_regions(bounds.path, limit.q, analyses.geography, analyses.objectives)
-    least = max(bounds.least, analyses.time_between_regions(flow, limit.name), *waits)
-    most = max(bounds.most, least)
+    least = max(bounds.least, _time_between_regions(analyses, flow, bounds.path, limit))
+    reading = with_typical_round_trips(analyses, flow.system)
+    typical = _time_between_regions(reading[0], flow, bounds.path, limit) if reading else 0.0
+    # A default can put a target in doubt, but neither meets nor misses it.
+    most = max(bounds.most, least, typical)
     met = None if exceeds(most, limit.seconds) else True
     return Latency(
         quantile=limit.name,
@@ -64,7 +73,14 @@ def latency(analyses: Analyses, flow: Flow, limit: LatencyLimit) -> Latency:
         met=False if exceeds(least, limit.seconds) else met,
         spenders=_slowest_calls(bounds.path, limit.q, limit.seconds - bounds.in_networks, met=bool(met)),
         mean=bounds.mean if exceeds(bounds.mean, limit.seconds) else None,
+        _typical_network_time=typical,
     )
+
+
+def _time_between_regions(analyses: Analyses, flow: Flow, path: Path, limit: LatencyLimit) -> float:
+    """Return the least seconds that the flow's calls, or one of its replicated writes, spend between regions."""
+    waits = waits_for_regions(path, limit.q, analyses.geography, analyses.objectives)
+    return max([analyses.time_between_regions(flow, limit.name), *waits])
 
 
 def _slowest_calls(path: Path, q: float, promised: float, *, met: bool) -> tuple[Waited, ...]:

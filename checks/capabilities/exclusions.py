@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.capabilities.journeys import Journey, journey
 from archlint.analysis.capabilities.requirements import Requirement, entrances, requires_anything, stated_labels
+from archlint.checks.default_round_trips import with_default_round_trips
 from archlint.plugin import ERROR, Component, Datastore, Evidence, Finding, Related, System, check, either, show, stated
 
 MILLISECOND = 1e-3
@@ -15,6 +16,7 @@ MILLISECOND = 1e-3
 @check(
     "CAP020", "mutually-exclusive", severity=ERROR, applies=requires_anything, mentions=("requires",), harm=2, when=4
 )
+@with_default_round_trips
 def mutually_exclusive(system: System, analyses: Analyses) -> Iterator[Finding]:
     """Two required capabilities conflict because of network latency.
 

@@ -14,6 +14,7 @@ from archlint.analysis.requests.graph import RequestGraph
 from archlint.analysis.requests.objectives import limits_of
 from archlint.analysis.requests.paths import only_provider
 from archlint.analysis.technology import behaves
+from archlint.checks.default_round_trips import with_default_round_trips
 from archlint.checks.replica_counts import edit_instances
 from archlint.checks.summaries import fitted
 from archlint.plugin import (
@@ -446,6 +447,7 @@ def _expiring_events_findings(system: System, index: int, analyses: Analyses) ->
         )
 
 
+@with_default_round_trips
 def _distant_client_findings(system: System, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding for each client whose round trip to a target is longer than a flow there may take."""
     geography, position = analyses.geography, patterns_of(system).index("edge")

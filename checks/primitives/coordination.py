@@ -12,6 +12,7 @@ from archlint.analysis.primitives.messages import is_spread_at_random, sequences
 from archlint.analysis.settings.configuration import time
 from archlint.analysis.technology import runs
 from archlint.checks.alternatives import quoted_on_each, with_alternative
+from archlint.checks.default_round_trips import with_default_round_trips
 from archlint.checks.summaries import fitted
 from archlint.plugin import (
     ERROR,
@@ -108,6 +109,7 @@ _EXPIRE_AND_FENCE = (
     harm=3,
     when=1,
 )
+@with_default_round_trips
 def election_timeout_against_rtt(store: Datastore | Broker, analyses: Analyses) -> Iterator[Finding]:
     """Leaders are replaced although they are alive: the timeout is too short for the distance.
 

@@ -322,6 +322,9 @@ def _latency_text(latency: Latency, flow: Promised) -> str:
     """Return the verdict on a latency target, with the expected figure and what the flow waits for."""
     if flow.saturated:
         return f"No figure while {flow.saturated[0].component} is full."
+    if typical := latency.default_over_target:
+        network = f"round trips between its regions typically take {show(typical, 's')}"
+        return f"{VERDICTS[None]}: {network}. Set `topology.links` to use your own times."
     if latency.most is None and not latency.least:
         if latency.mean is None and latency.met is None:
             return f"{VERDICTS[None]}: state the `latency` of its components."

@@ -9,6 +9,7 @@ from archlint.analysis.replication.partitions import STRONG
 from archlint.analysis.replication.strong_writes import StrongWrite, StrongWrites
 from archlint.analysis.replication.writes import waits_for_copies
 from archlint.checks.alternatives import quoted_on_each
+from archlint.checks.default_round_trips import with_default_round_trips
 from archlint.checks.later_calls import answer_is_needed
 from archlint.plugin import (
     ERROR,
@@ -31,6 +32,7 @@ from archlint.plugin import (
 
 
 @check("LAW012", "cross-region-strong-consistency-budget", severity=ERROR, mentions=("topology",), harm=2, when=4)
+@with_default_round_trips
 def cross_region_strong_consistency_budget(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """A strongly consistent write across regions takes longer than allowed.
 

@@ -8,6 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
 from archlint.analysis.geography.round_trips import Request, promises_a_latency, requests_of, trips_of
 from archlint.analysis.geography.transfer import Moved, Transfer
+from archlint.checks.default_round_trips import with_default_round_trips
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -212,6 +213,7 @@ def _smaller_size_clears(
 
 
 @check("LAW071", "chatty-across-regions", severity=ERROR, mentions=("topology",), harm=2, when=4)
+@with_default_round_trips
 def chatty_across_regions(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Round trips between regions alone take longer than the objective.
 
@@ -220,7 +222,8 @@ def chatty_across_regions(service: Service, analyses: Analyses) -> Iterator[Find
     parallel. The round trips of the services that it calls are added. It is an error if that exceeds the latency
     objective of the service, or of a flow that waits for these calls. Async and periodic calls do not count, nor do
     calls that too few requests make to change the promised quantile, nor regions with less than 1% of the replicas. The
-    target's own work is not included.
+    target's own work is not included. Known regions of AWS, Google Cloud and Azure without an `rtt` in `topology.links`
+    get their typical round trip, which raises at most a warning.
 
     Why it matters: A loop of calls that takes no time in one region takes seconds across an ocean, and no faster
     machine changes that.

@@ -19,6 +19,7 @@ from archlint.analysis.requests.objectives import LATENCY_GOALS, LatencyLimit, l
 from archlint.analysis.requests.slo_scope import SloScope
 from archlint.analysis.timing.critical_path import Path
 from archlint.analysis.timing.proxies import sidecars
+from archlint.checks.default_round_trips import with_default_round_trips
 from archlint.checks.later_calls import answer_is_needed
 from archlint.fix import manual_step
 from archlint.plugin import (
@@ -247,6 +248,7 @@ def _latency_promises(component: Component) -> Iterator[tuple[Flow | Component, 
     harm=2,
     when=4,
 )
+@with_default_round_trips
 def flow_latency_over_budget(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """The calls of a flow take longer than the latency it promises.
 

@@ -1,0 +1,45 @@
+"""Fills in typical round-trip times between known cloud regions that no link describes.
+
+They are a default: they may raise a warning, but never show that a target is met. So `Analyses.geography` has only
+declared times, and these are a second reading.
+"""
+
+from __future__ import annotations
+
+from functools import cached_property
+from itertools import combinations
+
+from archlint.analysis.geography.gravity import Geography
+from archlint.knowledge.planning.places import known_regions, region_of, round_trip
+from archlint.system.elements import System
+
+
+class TypicalGeography(Geography):
+    """A geography in which cloud regions without a declared round trip have their typical one."""
+
+    def rtt(self, one: str, other: str) -> float | None:
+        declared = super().rtt(one, other)
+        return self._default_rtt(one, other) if declared is None else declared
+
+    def defaults_around(self, system: System) -> dict[tuple[str, str], float]:
+        """Return the typical seconds for each pair of the system's regions that has no declared round trip."""
+        defaults = {}
+        for one, other in combinations(sorted(self._regions_around(system)), 2):
+            if super().rtt(one, other) is None and (seconds := self._default_rtt(one, other)):
+                defaults[one, other] = seconds
+        return defaults
+
+    def _default_rtt(self, one: str, other: str) -> float | None:
+        if one in self._cloud_regions and other in self._cloud_regions:
+            return round_trip(self._cloud_regions[one], self._cloud_regions[other])
+        return None
+
+    @cached_property
+    def _cloud_regions(self) -> dict[str, str]:
+        """Return the provider's name for each region that its own name, or else one of its zones, identifies."""
+        regions: dict[str, str] = {}
+        for place, region in self._region_by_place.items():
+            name = region_of(place.lower())
+            if name in known_regions():
+                regions.setdefault(region, name)
+        return regions

@@ -1,0 +1,51 @@
+"""Gives checks on distance a second reading, with typical round trips between cloud regions that have no link."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
+from functools import wraps
+from typing import TypeVar
+
+from archlint.analysis.analyses import Analyses, with_typical_round_trips
+from archlint.plugin import Element, Finding, NotApplicable, Unknown, show
+from archlint.records import replace
+
+_Subject = TypeVar("_Subject", bound=Element)
+_Check = Callable[[_Subject, Analyses], Iterator[Finding]]
+
+
+def with_default_round_trips(function: _Check[_Subject]) -> _Check[_Subject]:
+    """Decorate a check so that it tries the default round trips if the declared ones give no finding."""
+
+    @wraps(function)
+    def check_both_readings(subject: _Subject, analyses: Analyses) -> Iterator[Finding]:
+        findings: list[Finding] = []
+        unknown = None
+        try:
+            findings.extend(function(subject, analyses))
+        except Unknown as missing:
+            unknown = missing
+        yield from findings or _findings_by_default(function, subject, analyses)
+        if unknown is not None:
+            raise unknown  # a default never shows that something fits
+
+    return check_both_readings
+
+
+def _findings_by_default(function: _Check[_Subject], subject: _Subject, analyses: Analyses) -> Iterator[Finding]:
+    reading = with_typical_round_trips(analyses, subject.system)
+    if reading is None:
+        return
+    typical, defaults = reading
+    with suppress(Unknown, NotApplicable):
+        for finding in function(subject, typical):
+            yield replace(finding, assumes="; ".join(filter(None, (finding.assumes, _describe(defaults)))))
+
+
+def _describe(defaults: Mapping[tuple[str, str], float]) -> str:
+    override = "set `topology.links` to use your own"
+    if len(defaults) > 1:
+        return f"typical round-trip times between cloud regions ({override})"
+    (one, other), seconds = next(iter(defaults.items()))
+    return f"a typical round trip of {show(seconds, 's')} between '{one}' and '{other}' ({override})"
