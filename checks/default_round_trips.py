@@ -21,14 +21,16 @@ def with_default_round_trips(function: _Check[_Subject]) -> _Check[_Subject]:
     @wraps(function)
     def check_both_readings(subject: _Subject, analyses: Analyses) -> Iterator[Finding]:
         findings: list[Finding] = []
-        unknown = None
+        undecided = None
         try:
             findings.extend(function(subject, analyses))
-        except Unknown as missing:
-            unknown = missing
-        yield from findings or _findings_by_default(function, subject, analyses)
-        if unknown is not None:
-            raise unknown  # a default never shows that something fits
+        except (Unknown, NotApplicable) as reason:
+            undecided = reason
+        findings = findings or list(_findings_by_default(function, subject, analyses))
+        yield from findings
+        # A default never shows that something fits.
+        if undecided is not None and (isinstance(undecided, Unknown) or not findings):
+            raise undecided
 
     return check_both_readings
 
@@ -44,6 +46,8 @@ def _findings_by_default(function: _Check[_Subject], subject: _Subject, analyses
 
 
 def _describe(defaults: Mapping[tuple[str, str], float]) -> str:
+    if not defaults:
+        return ""
     override = "set `topology.links` to use your own"
     if len(defaults) > 1:
         return f"typical round-trip times between cloud regions ({override})"

@@ -206,7 +206,7 @@ class Analyses:
         """Return the analysis of how long the calls of a flow take, when healthy and while something is slow."""
         from archlint.analysis.timing.latency import Latencies
 
-        if not any(system.manifest.topology for system in self.systems.values()):
+        if not self._has_regions:
             return Latencies(self.systems, self.retries)
         from archlint.analysis.geography.round_trips import longest_round_trip
 
@@ -264,13 +264,25 @@ class Analyses:
         return Geography(self.systems)
 
     @cached_property
-    def _typical(self) -> tuple[Analyses, TypicalGeography]:
-        """Return these analyses with default round trips between cloud regions, and their geography."""
+    def _has_regions(self) -> bool:
+        return any(system.manifest.topology for system in self.systems.values())
+
+    @cached_property
+    def _typical(self) -> tuple[Analyses, TypicalGeography] | None:
+        """Return these analyses with default round trips between cloud regions; None if all is in one region."""
+        losses = self.single_failures.losses
+        placed = {
+            component: [domain.name for domain in losses.shares(component) if domain.kind == "region"]
+            for component in losses.components
+        }
+        if not self._has_regions and len({name for names in placed.values() for name in names}) < 2:
+            return None
         from archlint.analysis.geography.typical_round_trips import TypicalGeography
 
-        geography = TypicalGeography(self.geography.systems)
+        geography = TypicalGeography(self.geography, placed)
         typical = Analyses(self.systems, self.knowledge, self.today, self.drafted)
         typical.geography = geography
+        typical._has_regions = True
         typical.load = self.load
         return typical, geography
 
@@ -286,7 +298,7 @@ class Analyses:
 
         Returns 0 without a topology, or if nothing spans regions.
         """
-        spans_regions = promiser.system.manifest.topology and self.geography.is_wide
+        spans_regions = self._has_regions and self.geography.spans_regions(promiser.system)
         return self.call_chains.least_time(promiser, quantile) if spans_regions else 0.0
 
     @cached_property
@@ -347,10 +359,12 @@ def with_typical_round_trips(
 ) -> tuple[Analyses, dict[tuple[str, str], float]] | None:
     """Return the analyses with default round trips between cloud regions, and those that concern the system.
 
-    Return None if the system needs no such default.
+    Return None if they add nothing to the declared topology.
     """
-    if system.manifest.topology is None or not analyses.geography.spans_regions(system):
+    if analyses._typical is None:
         return None
     typical, geography = analyses._typical
+    if not geography.spans_regions(system):
+        return None
     defaults = geography.defaults_around(system)
-    return (typical, defaults) if defaults else None
+    return (typical, defaults) if defaults or geography.adds_places else None

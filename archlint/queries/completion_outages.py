@@ -9,7 +9,7 @@ from archlint.analysis.availability.cuts import is_wide
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.losses import Instance
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.consumers import group_of, sharing
+from archlint.analysis.load.consumers import active_consumers, least_rate_in_group, sharing
 from archlint.analysis.replication.recovery import node_failover_time
 from archlint.analysis.requests.flow_reach import FlowReach
 from archlint.analysis.requests.started_work import background_steps
@@ -80,10 +80,14 @@ def _long_backlog(consume: Consume, flow: Flow, target: float, analyses: Analyse
     """Yield an outage of all consumers that leaves messages late for longer than the error budget allows."""
     if consume.topic is None:
         return
-    group = group_of(consume)
+    count = active_consumers(consume)
+    each = least_rate_in_group(consume)
     arriving = arrival_rate(consume.topic, analyses)
-    if not isinstance(group, Known) or not isinstance(arriving, Known) or group.value.rate <= arriving.value:
+    if not (isinstance(count, Known) and isinstance(each, Known) and isinstance(arriving, Known)):
         return
-    catch_up, _ = catch_up_after_outage(consume, group.value.rate, arriving.value, analyses)
+    pace = count.value * each.value
+    if pace <= arriving.value:
+        return
+    catch_up, _ = catch_up_after_outage(consume, pace, arriving.value, analyses)
     if exceeds(catch_up.later_than(target), tolerated_downtime(flow)):
         yield LongOutage(f"an outage of '{consume.consumer.label}' delays messages by {show(catch_up.outage, 's')}")

@@ -6,16 +6,47 @@ declared times, and these are a second reading.
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from functools import cached_property
 from itertools import combinations
 
-from archlint.analysis.geography.gravity import Geography
+from archlint.analysis.geography.gravity import Geography, Shares
 from archlint.knowledge.planning.places import known_regions, region_of, round_trip
-from archlint.system.elements import System
+from archlint.system.elements import Component, System
 
 
 class TypicalGeography(Geography):
-    """A geography in which cloud regions without a declared round trip have their typical one."""
+    """A geography in which cloud regions without a declared round trip have their typical one.
+
+    It also knows the regions that no topology lists. `placed` has the regions of each component, from its zone names,
+    `domains` or `region`.
+    """
+
+    def __init__(self, declared: Geography, placed: Mapping[Component, Sequence[str]]) -> None:
+        super().__init__(declared.systems)
+        self._declared = declared
+        self._placed = placed
+
+    @cached_property
+    def _region_by_place(self) -> dict[str, str]:
+        regions = dict(self._declared._region_by_place)
+        for component, names in self._placed.items():
+            for place in (*names, *self.zones(component)):
+                if region_of(place) in names:
+                    regions.setdefault(place, region_of(place))
+        return regions
+
+    @cached_property
+    def adds_places(self) -> bool:
+        """Return whether it knows where something runs, and the declared topology doesn't say."""
+        return any(names and not self._declared.regions(component) for component, names in self._placed.items())
+
+    def regions(self, component: Component) -> Shares:
+        names = self._placed.get(component, ())
+        return super().regions(component) or {name: 1 / len(names) for name in names}
+
+    def _regions_known_to(self, component: Component) -> list[str]:
+        return [*super()._regions_known_to(component), *self._placed.get(component, ())]
 
     def rtt(self, one: str, other: str) -> float | None:
         declared = super().rtt(one, other)

@@ -8,6 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds
 from archlint.analysis.geography.round_trips import Request, promises_a_latency, requests_of, trips_of
 from archlint.analysis.geography.transfer import Moved, Transfer
+from archlint.analysis.requests.objectives import LATENCY_GOALS
 from archlint.checks.default_round_trips import with_default_round_trips
 from archlint.plugin import (
     ERROR,
@@ -212,7 +213,7 @@ def _smaller_size_clears(
     yield Clear(costliest.field, size.value, size.text, severity)
 
 
-@check("LAW071", "chatty-across-regions", severity=ERROR, mentions=("topology",), harm=2, when=4)
+@check("LAW071", "chatty-across-regions", severity=ERROR, mentions=("topology", *LATENCY_GOALS), harm=2, when=4)
 @with_default_round_trips
 def chatty_across_regions(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Round trips between regions alone take longer than the objective.

@@ -61,3 +61,30 @@ def test_the_default_neither_meets_nor_misses_a_target(change, tmp_path, capsys)
     main(["slo", str(file), "--format", "json"])
     (latency,) = json.loads(capsys.readouterr().out)["flows"][0]["latencies"]
     assert latency["met"] is None
+
+
+@pytest.mark.parametrize(
+    "target",
+    [
+        "datastores: {db: {zones: [%sa]}}",
+        "datastores: {db: {technology: dynamodb, domains: {region: %s}}}",
+        "externals: {db: {region: %s}}",
+    ],
+)
+@pytest.mark.parametrize(
+    ("region", "topology", "severities"),
+    [
+        ("us-east-1", "", [WARNING]),
+        ("ap-southeast-2", "", []),
+        ("us-east-1", f"topology: {{links: [{LINK % 'rtt: 150ms'}]}}", [ERROR]),
+        ("us-east-1", f"topology: {{links: [{LINK % 'rtt: 50ms'}]}}", []),
+    ],
+)
+def test_cloud_regions_need_no_entry_in_the_topology(target, region, topology, severities):
+    manifest = f"""
+{topology}
+flows: {{buy: {{entry: api, slo: {{latency_p99: 100ms}}}}}}
+services: {{api: {{zones: [ap-southeast-2a], calls: [db]}}}}
+{target % region}
+"""
+    assert [finding.severity for finding in found("LAW071", manifest)] == severities
