@@ -747,7 +747,7 @@ class Dependency:
 def _elects_timer_runner(lock: Lock, holder: Component) -> bool:
     """Return whether the lock only chooses which instance of a service runs the periodic tasks."""
     # With a failover, the lock also chooses the instance that serves requests.
-    if lock.spec.scope != "leader" or not isinstance(holder, Service) or present(holder.spec.failover):
+    if lock.spec.scope != "leader" or not isinstance(holder, Service) or holder.spec.failover not in (None, NONE):
         return False
     return bool(holder.spec.singleton) or any(call.trigger == "timer" for call in holder.calls)
 
