@@ -125,6 +125,8 @@ class SystemChecker:
         """Run the checks in `codes` that the settings select. Do not apply the profile or configured severities."""
         checks = [check for check in settings.checks if check.code in codes]
         systems = [analyses.systems[system.name] for system in systems]  # the analyses may be those of a copy
+        # All readings of a load need the same subjects, or a harsher one would report existing findings as new.
+        is_in_scope = _both(self._is_affected, self._is_reached)
 
         def run(
             is_wanted: Callable[[Check], bool], used_analyses: Analyses, only: Callable[[Element], bool] | None = None
@@ -136,10 +138,10 @@ class SystemChecker:
                 settings.options,
                 timeout=self._timeout,
                 distributions=self._distributions,
-                only=_both(only, self._is_reached),
+                only=_both(only, is_in_scope),
             )
 
-        outcomes = run(lambda _: True, analyses, self._is_affected)
+        outcomes = run(lambda _: True, analyses)
         if any(map(grows_with_load, checks)):
             outcomes = with_partial_loads(outcomes, analyses, run, with_thresholds=not self._is_trial)
         return _hide_unselected_rules(outcomes, settings.left_out)

@@ -118,3 +118,30 @@ def test_a_second_change_is_tried_too() -> None:
     assert values["services.web.replicas"] == "6"  # 120/s at 80% of 50/s, in each of two zones
     assert 6 * int(values["services.web.calls[db].pool.size"]) <= 200
     assert "(LAW125). To stay within the connection limit" in finding.remedy
+
+
+FULL_DISKS = """
+archlint: 1
+system: {name: shop}
+services:
+  intake: {publishes: [{to: log/raw, rate: 5000/s, size: 1kB}]}
+  mapper: {consumes: [{from: log/raw}], publishes: [{to: log/mapped, size: 2kB}]}
+  loader: {consumes: [{from: log/mapped}], calls: [{to: db, access: write}]}
+datastores:
+  db: {nodes: 2, replication: async, failover: {automatic: true, time: 10s}}
+brokers:
+  log:
+    technology: kafka
+    nodes: 3
+    disk: 1TB
+    topics:
+      raw: {partitions: 12, retention: 7d, replication_factor: 3}
+      mapped: {partitions: 12, retention: 3d, replication_factor: 3}
+"""
+
+
+def test_an_existing_finding_with_an_assumed_load_is_no_second_change() -> None:
+    request = Request(today=TODAY, paths=("-",), stdin=FULL_DISKS.encode(), tries_fixes=True)
+    by_code = {finding.code: finding for finding in run(request, load_registry()).findings}
+    assert "LIM107" in by_code
+    assert all(value.path.startswith("datastores.db.") for value in by_code["LAW013"].advised)
