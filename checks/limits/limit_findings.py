@@ -598,7 +598,7 @@ def owner_of_setting(breach: Breach) -> Component:
 
 def _advised_limit(breach: Breach) -> str:
     """Return a round value of the limit that leaves headroom, with its unit."""
-    needed = _needed_limit(breach)
+    needed = max(_needed_limit(breach), breach.measured.least_advised)
     unit = _unit_symbol(breach)
     figure = _round_figure(breach, needed, unit, down=False)
     if breach.ceiling is not None and quantity(figure) > breach.ceiling.amount:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.limits.figures import Figure, Found, MeasureTable, Relation, Subject, missing_if
 from archlint.analysis.values import Unknown
-from archlint.system.elements import Broker, Cache, Datastore, Service, Transaction, given
+from archlint.system.elements import Broker, Cache, Datastore, Service, Transaction, given, stated
 
 
 def prepared_transactions(subject: Subject) -> Found:
@@ -28,7 +28,13 @@ def prepared_transactions(subject: Subject) -> Found:
             total, subject.component, None,
             "prepared_transactions", of=(", ".join(names),),
             formula="sum of rate x time in doubt, at least one",
+            least_advised=_max_sessions(subject),  # each session can have a prepared transaction pending
         )  # fmt: skip
+
+
+def _max_sessions(subject: Subject) -> float:
+    """Return the store's connection limit: as declared, or its technology's default, or 0 if neither is known."""
+    return float(stated(subject.component.spec, "connections.max") or subject.defaults.get("connections.max", 0))
 
 
 def transaction_participants(subject: Subject) -> Found:
