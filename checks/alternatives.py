@@ -10,6 +10,8 @@ from archlint.plugin import Element
 
 SHED_LOAD = "Reject the least important requests first (" + quoted_edit("load_shedding: {policy: priority}") + ")"
 """The alternative to more capacity."""
+ID_FROM_SENDER = "The ID must come from the original sender"
+"""Follows any advice to deduplicate by ID. An ID that a broker or a later hop generates differs for each duplicate."""
 
 
 def with_alternative(remedy: Remedy, instruction: Remedy) -> Fix:

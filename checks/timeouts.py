@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from collections import deque
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 
 from archlint.analysis.analyses import Analyses
@@ -10,14 +11,18 @@ from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, ro
 from archlint.analysis.memo import once
 from archlint.analysis.requests.kinds import first_with_same_causes, in_sequence, may_cause
 from archlint.analysis.requests.units import request_makes, restriction_of
-from archlint.analysis.technology import MODEL_TIMEOUT, asks_a_model
-from archlint.analysis.timing.retry_policy import first_to_give_up, longest_try, request_limit, total_wait, try_limit
-from archlint.analysis.timing.slow_targets import rounds, tries_of_slow
+from archlint.analysis.technology import MODEL_TIMEOUT, asks_a_model, may_have_limits
+from archlint.analysis.timing.retry_policy import has_deadline, longest_try, request_limit, total_wait, try_limit
+from archlint.analysis.timing.slow_targets import Work, rounds, tries_of_slow
 from archlint.checks.alternatives import listed_changes, with_edits_of
 from archlint.fix import joined
-from archlint.plugin import Call, Caller, Fix, Known, Remedy, edit
+from archlint.plugin import Call, Caller, Component, Fix, Known, Remedy, edit, stated
 from archlint.records import dataclass
 from archlint.system.implied_calls import ways_in
+
+EXECUTION = "execution_time"
+UPSTREAM = "upstream_wait"
+"""The measures of how long a function may run, and of how long a gateway waits."""
 
 _USUAL_TIMEOUT = 0.25
 """The shortest timeout to advise for a target whose latency is not stated, in seconds."""
@@ -69,8 +74,21 @@ class _Plan:
     timeouts: Mapping[Call, float]
     most_tries: int
 
-    def changes(self) -> _Changes:
-        return _Changes.of([*_shorter_timeouts(self.timeouts), *_fewer_tries(self.timeouts, self.most_tries)])
+
+@dataclass(frozen=True, slots=True)
+class NewTimeouts:
+    """An instruction to change timeouts. It has a `caveat` if it cuts one whose target has no known latency."""
+
+    instruction: Remedy
+    caveat: str
+
+    def explained(self, reason: str, if_too_short: str = "") -> Remedy:
+        """Return the instruction with its reason, its caveat, and what to do if healthy calls don't fit."""
+        advice = self.instruction + reason + self.caveat
+        if self.caveat and if_too_short:
+            # One alternative: whether healthy calls fit is not a choice.
+            advice += f". If they need longer, {if_too_short}"
+        return advice
 
 
 class TimeoutAdvice:
@@ -95,15 +113,44 @@ class TimeoutAdvice:
         return max(self.shortest(call), _USUAL_TIMEOUT if self._latency(call) else _AMPLE_TIMEOUT)
 
     @once  # all callers of one service ask the same
-    def shorten(self, calls: tuple[Call, ...], limit: float) -> Remedy:
-        """Return the changes with which all tries of the calls end within the limit, or "" if the targets need more."""
+    def shorten(self, calls: tuple[Call, ...], limit: float) -> NewTimeouts | None:
+        """Return the changes with which all tries of the calls end within the limit; None if the targets need more."""
         plan = self._plan_within(calls, limit)
-        return "" if plan is None else _set_sentence(plan.changes())
+        if plan is None:
+            return None
+        changes, caveat = self._changes_down_the_chain(plan)
+        return NewTimeouts(_set_sentence(changes), caveat) if changes.count else None
 
-    def fit(self, call: Call, limit: float) -> Remedy:
+    def caveat(self, shortened: Iterable[Call]) -> str:
+        """Return the text to append to an instruction that cuts these timeouts, or "" if all latencies are known."""
+        return healthy_calls_must_fit([call.called for call in shortened if not self._has_latency(call)])
+
+    def raise_outer(self, outer_calls: Sequence[Call], callee: Caller, wait: float) -> str:
+        """Return the alternative to a cut: all callers up the chain wait for a callee that needs `wait` seconds."""
+        if math.isinf(wait):
+            return ""
+        timeouts = _longer_timeouts(tuple(outer_calls), callee, _with_own_work(wait))
+        for waiter, seconds in timeouts.items():
+            if isinstance(waiter, Component) and (instead := self.beyond_hard_limit(waiter, seconds)):
+                return instead
+        # No edits: the right values depend on a latency that only the team can measure.
+        longer = _longer_waits(tuple(outer_calls), callee, _with_own_work(wait))
+        return f"{_set_sentence(longer, verb='raise')} instead" if longer.count else ""
+
+    def beyond_hard_limit(self, component: Component, seconds: float) -> str:
+        """Return what to do if no setting lets a gateway or function wait this long, or "" if one may."""
+        if not may_have_limits(component):
+            return ""
+        for measure in (EXECUTION, UPSTREAM):
+            for bound in self._analyses.measures.limits_on(component, measure):
+                if bound.limit.kind == "hard" and exceeds(seconds, bound.amount):
+                    return f"move the work behind a queue: you can't raise the timeout of '{component.label}' that far"
+        return ""
+
+    def fit(self, call: Call, limit: float) -> NewTimeouts | None:
         """Return the changes with which a request that makes the call ends within the limit, and before its callers'.
 
-        Return "" if the targets need more time.
+        Return None if the targets need more time.
         """
         calls = self._made_with(call)
         tightest = min(limit, self._time_left(call))
@@ -132,16 +179,16 @@ class TimeoutAdvice:
         seconds = next(fitting, self.shortest(call) or _USUAL_TIMEOUT)
         advice = "Set `timeout` to " + edit("timeout", at_least(seconds, "s").text, call)
         if of_callers := self.lengthen_callers(call, seconds):
-            return advice + ". " + of_callers + ", so that callers wait for it"
+            advice += ". " + of_callers + ", so that callers wait for it"
         return advice if latency else advice + f". Use more if good answers of {call.called} take longer"
 
-    def lengthen(self, outer_calls: Sequence[Call], calls: tuple[Call, ...]) -> Remedy:
+    def lengthen(self, outer_calls: Sequence[Call], calls: tuple[Call, ...]) -> NewTimeouts | None:
         """Return the changes with which the outer calls wait for the calls, which get only the time that they need."""
-        needed, inner_changes = self._tightest(calls)
+        needed, inner_changes, caveat = self._tightest(calls)
         longer = _longer_waits(tuple(outer_calls), calls[0].caller, needed)
         if not longer.count:
-            return ""
-        return _set_sentence(longer, inner_changes)
+            return None
+        return NewTimeouts(_set_sentence(longer, inner_changes), caveat)
 
     @once
     def slowest(self, calls: tuple[Call, ...]) -> Call:
@@ -159,7 +206,7 @@ class TimeoutAdvice:
         outer_calls = [outer for outer in calls_that_wait_for(call) if exceeds(total, _timeout_of(outer))]
         if not outer_calls and not exceeds(total, request_limit(call.caller)):
             return ""
-        needed = max([round_up(total / _SHARE_FOR_CALLS, "s").value, *map(self.shortest, outer_calls)])
+        needed = max([_with_own_work(total), *map(self.shortest, outer_calls)])
         return _set_sentence(_longer_waits(tuple(outer_calls), call.caller, needed))
 
     @once
@@ -184,10 +231,42 @@ class TimeoutAdvice:
         return _Plan(timeouts, _FEWEST_TRIES)
 
     @once
-    def _tightest(self, calls: tuple[Call, ...]) -> tuple[float, _Changes]:
-        """Return the least time that a caller must wait for the calls, and the changes of them that this takes."""
+    def _tightest(self, calls: tuple[Call, ...]) -> tuple[float, _Changes, str]:
+        """Return the least time that a caller must wait for the calls, the changes this takes, and their caveat."""
         plan = self._tightest_plan(calls)
-        return round_up(_total_time(plan.timeouts, plan.most_tries) / _SHARE_FOR_CALLS, "s").value, plan.changes()
+        changes, caveat = self._changes_down_the_chain(plan)
+        return _with_own_work(_total_time(plan.timeouts, plan.most_tries)), changes, caveat
+
+    def _changes_down_the_chain(self, first: _Plan) -> tuple[_Changes, str]:
+        """Return the changes of a plan and of all timeouts below it that would no longer fit, and their caveat."""
+        timeouts: dict[Call, float] = {}
+        tries: dict[Call, int] = {}
+        pending = deque([(first, _MOST_LAYERS)])
+        while pending:
+            plan, layers = pending.popleft()
+            for call, seconds in plan.timeouts.items():
+                tries[call] = min(plan.most_tries, tries.get(call, _MOST_TRIES))
+                if exceeds(timeouts.get(call, _timeout_of(call)), seconds):
+                    timeouts[call] = seconds
+                    if layers:
+                        pending.extend((inner, layers - 1) for inner in self._inner_plans(call, seconds))
+        return _Changes.of([*_shorter_timeouts(timeouts), *_fewer_tries(tries)]), self.caveat(timeouts)
+
+    def _inner_plans(self, call: Call, timeout: float) -> Iterator[_Plan]:
+        """Yield a plan for each kind of work of the call's targets that would outlast this timeout."""
+        if call.spec.cancellation is True:
+            return
+        for work in self._inner_work(call):
+            if work.over(timeout) and (plan := self._plan_within(work.calls, timeout)):
+                yield plan
+
+    def _inner_work(self, call: Call) -> list[Work]:
+        callees = [target for target in call.targets if isinstance(target, Caller)]
+        return [work for callee in callees for work in self._analyses.slow_work.of(callee, call)]
+
+    def _has_latency(self, call: Call) -> bool:
+        latencies = [self._analyses.latencies.quantiles(target) for target in call.targets]
+        return bool(latencies) and all(latency.mean or latency.points for latency in latencies)
 
     def _made_with(self, call: Call) -> tuple[Call, ...]:
         """Return the calls of a request that makes this call."""
@@ -200,10 +279,7 @@ class TimeoutAdvice:
             return math.inf
         kind = call.caller, restriction_of(call), layers
         if kind not in self._times_left:
-            from_flows = [
-                outer for flow, outer in ways_in(call.caller).items() if request_makes(call, flow) is not False
-            ]
-            outer_calls = [outer for outer in (*calls_that_wait_for(call), *from_flows) if outer.is_hard]
+            outer_calls = [outer for outer in waits_above(call) if outer.is_hard]
             limits = (self.planned(outer, layers - 1) for outer in outer_calls)
             self._times_left[kind] = min([request_limit(call.caller), *limits])
         return self._times_left[kind]
@@ -222,19 +298,16 @@ class TimeoutAdvice:
 
     def _longest_work(self, call: Call) -> float:
         """Return the timeout that covers the calls of the call's targets as they are stated, or 0."""
-        callees = [target for target in call.targets if isinstance(target, Caller)]
-        works = (work for callee in callees for work in self._analyses.slow_work.of(callee, call))
-        longest = max((step.seconds for work in works for step in work.steps), default=0.0)
-        return round_up(longest / _SHARE_FOR_CALLS, "s").value
+        longest = max((step.seconds for work in self._inner_work(call) for step in work.steps), default=0.0)
+        return _with_own_work(longest)
 
     def _time_for_inner_calls(self, call: Call, layers: int) -> float:
         """Return the time that the call's targets need for their own calls, if those are as short as they can be."""
         if not layers:
             return 0.0
-        callees = [target for target in call.targets if isinstance(target, Caller)]
-        works = [work for callee in callees for work in self._analyses.slow_work.of(callee, call) if work.calls]
+        works = [work for work in self._inner_work(call) if work.calls]
         totals = [self._shortest_total(tuple(work.calls), layers - 1) for work in works]
-        return round_up(max(totals) / _SHARE_FOR_CALLS, "s").value if totals else 0.0
+        return _with_own_work(max(totals)) if totals else 0.0
 
     def _shortest_total(self, calls: tuple[Call, ...], layers: int) -> float:
         """Return the time of all tries of the calls, if each has its shortest timeout."""
@@ -256,6 +329,26 @@ def timeout_advice(analyses: Analyses) -> TimeoutAdvice:
 def with_margin(latency: float) -> float:
     """Return the round timeout that cuts off almost no answer of a target with this p99."""
     return round_up(_MARGIN * latency, "s").value
+
+
+def healthy_calls_must_fit(targets: Sequence[str]) -> str:
+    """Return the text to append to an instruction that cuts the timeouts of targets with an unknown latency."""
+    if not targets:
+        return ""
+    if len(set(targets)) > 1:
+        return ". Healthy calls must fit in the new timeouts, so check their latency first"
+    return f". Healthy calls to '{targets[0]}' must fit in the new timeout, so check their latency first"
+
+
+def _with_own_work(seconds: float) -> float:
+    """Return the round timeout for a service whose calls take this long."""
+    return round_up(seconds / _SHARE_FOR_CALLS, "s").value
+
+
+def waits_above(call: Call) -> list[Call]:
+    """Return the calls that wait for this one, including those from a flow's users through its networks."""
+    from_flows = [outer for flow, outer in ways_in(call.caller).items() if request_makes(call, flow) is not False]
+    return [*calls_that_wait_for(call), *from_flows]
 
 
 def calls_that_wait_for(call: Call) -> list[Call]:
@@ -301,45 +394,63 @@ def _pauses(call: Call, tries: int) -> float:
 
 @once
 def _longer_waits(outer_calls: tuple[Call, ...], callee: Caller, seconds: float) -> _Changes:
-    """Return a change for each caller or network that gives up on the callee sooner, and for its own `timeout`."""
-    text = at_least(seconds, "s").text
-    changes = []
-    for outer in outer_calls:
-        limit = try_limit(outer)
-        if not isinstance(limit, Known) or not exceeds(seconds, limit.value):
-            continue
-        waiter = first_to_give_up(outer)
-        if waiter is outer.caller:
-            changes.append(f"`{outer.timeout_field}` of {outer.label} to " + edit(outer.timeout_field, text, outer))
-        else:
-            changes.append(f"`timeout` of {waiter.label} to " + edit("timeout", text, waiter))
-    if exceeds(seconds, request_limit(callee)):
-        changes.append(f"`timeout` of {callee.label} to " + edit("timeout", text, callee))
-    return _Changes.of(changes)
+    """Return the changes with which the outer calls, and all that wait for them, give the callee this long."""
+    timeouts = _longer_timeouts(outer_calls, callee, seconds)
+    return _Changes.of(_timeout_change(waiter, at_least(timeout, "s").text) for waiter, timeout in timeouts.items())
 
 
-def _shorter_timeouts(timeouts: Mapping[Call, float]) -> Iterator[Fix]:
-    for call, seconds in timeouts.items():
-        if exceeds(_timeout_of(call), seconds):
-            yield (
-                f"`{call.timeout_field}` of {call.label} to "
-                + edit(call.timeout_field, at_most(seconds, "s").text, call)
-            )
+@once
+def _longer_timeouts(outer_calls: tuple[Call, ...], callee: Caller, seconds: float) -> dict[Call | Component, float]:
+    """Return the new timeout of each call, network and service up the chain that gives up on the callee too soon."""
+    timeouts: dict[Call | Component, float] = {}
+    pending: deque[tuple[Sequence[Call], tuple[Caller, ...], float]] = deque([(outer_calls, (callee,), seconds)])
+    while pending:
+        calls, chain, wait = pending.popleft()
+        timeout = seconds if len(chain) == 1 else _with_own_work(wait)
+        for outer in calls:
+            if outer.caller in chain:  # no timeouts nest in a cycle
+                continue
+            early = [waiter for waiter, limit in _limits_on_path(outer) if exceeds(wait, timeouts.get(waiter, limit))]
+            timeouts.update(dict.fromkeys(early, timeout))
+            if early and outer.follows_request and not has_deadline(outer) and len(chain) < _MOST_LAYERS:
+                total = _total_time({outer: timeout}, _MOST_TRIES)
+                pending.append((waits_above(outer), (outer.caller, *chain), total))
+        if exceeds(wait, timeouts.get(chain[0], request_limit(chain[0]))):
+            timeouts[chain[0]] = timeout
+    return timeouts
 
 
-def _fewer_tries(calls: Iterable[Call], most_tries: int) -> list[Fix]:
+def _limits_on_path(call: Call) -> Iterator[tuple[Call | Component, float]]:
+    """Yield the call and each network that it passes, with their declared timeouts in seconds."""
+    if (own_timeout := call.timeout) is not None:
+        yield call, own_timeout
+    for network in call.through:
+        if isinstance(timeout := stated(network.spec, "timeout"), float | int):
+            yield network, timeout
+
+
+def _timeout_change(waiter: Call | Component, value: str) -> Fix:
+    field = waiter.timeout_field if isinstance(waiter, Call) else "timeout"
+    return f"`{field}` of {waiter.label} to " + edit(field, value, waiter)
+
+
+def _shorter_timeouts(timeouts: Mapping[Call, float]) -> list[Fix]:
+    return [_timeout_change(call, at_most(seconds, "s").text) for call, seconds in timeouts.items()]
+
+
+def _fewer_tries(most_tries: Mapping[Call, int]) -> list[Fix]:
     return [
-        f"`retries.attempts` of {call.label} to " + edit("retries.attempts", most_tries, call)
-        for call in calls
-        if _tries_of(call) > most_tries
+        f"`retries.attempts` of {call.label} to " + edit("retries.attempts", tries, call)
+        for call, tries in most_tries.items()
+        if _tries_of(call) > tries
     ]
 
 
-def _set_sentence(*groups: _Changes) -> Remedy:
+def _set_sentence(*groups: _Changes, verb: str = "Set") -> Remedy:
     """Return the instruction to make the changes of the groups, no two of which have the same change."""
     count = sum(group.count for group in groups)
     if count <= _MOST_NAMED + 1:
-        return "Set " + listed_changes([change for group in groups for change in group.first]) if count else ""
+        return f"{verb} " + listed_changes([change for group in groups for change in group.first]) if count else ""
     changes = [change for group in groups for change in (*group.first, group.later) if change.alternatives[0].edits]
     more = with_edits_of(f"{count - _MOST_NAMED:,} more", changes[_MOST_NAMED:])
-    return "Set " + joined(", ", changes[:_MOST_NAMED]) + ", and change " + more + " likewise"
+    return f"{verb} " + joined(", ", changes[:_MOST_NAMED]) + ", and change " + more + " likewise"

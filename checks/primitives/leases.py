@@ -387,9 +387,8 @@ def _worker_findings(worker: Service) -> Iterator[Finding]:
 def _remedy_of_worker(time_limit: float | str, lease: float) -> Remedy:
     """Return the advice to limit the time of a task if it has no limit, or else to raise the visibility timeout."""
     if isinstance(time_limit, str):
-        return (
-            "Set `timeout` (the time limit of a task) to " + edit("timeout", round_down(lease * NEAR, "s").text) + "."
-        )
+        timeout = edit("timeout", round_down(lease * NEAR, "s").text)
+        return "Set `timeout` (the time limit of a task) to " + timeout + ". Healthy tasks must fit in that time."
     seconds = math.ceil(round_up(time_limit / NEAR, "s").value)
     return (
         "Set `visibility_timeout` to "

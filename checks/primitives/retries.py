@@ -530,12 +530,12 @@ def _remedy_for_outlasting(
         )
     advice = timeout_advice(analyses)
     if shorter := advice.shorten((call,), limit):
-        return either(shorter + f", {reason}", propagate)
+        return either(shorter.explained(f", {reason}", "raise the callers' timeouts instead"), propagate)
     # Where a gateway in front gives up first, it does not help that the callers wait longer.
     of_callers = analyses.retries.deadline_of(call)
     is_limit_of_callers = isinstance(of_callers, Known) and of_callers.value == limit
     if is_limit_of_callers and (longer := advice.lengthen(outer_calls, (call,))):
-        return either(longer + ", so that callers wait for a second try", propagate)
+        return either(longer.explained(", so that callers wait for a second try"), propagate)
     return either(propagate)
 
 

@@ -252,7 +252,8 @@ def timeout_inversion(waiter: Call | Flow, analyses: Analyses) -> Iterator[Findi
     multiple of the outer one. Shorten the inner timeout and disable the outer retries.
 
     How to fix: Make the inner timeouts together, with all tries and waits, shorter than the outer one. Or propagate the
-    deadline. If the targets need more time than that, raise the outer timeout.
+    deadline. Healthy calls must still fit: if they need more time, raise the outer timeout. The Fix covers all
+    timeouts of the chain that have to change with it.
 
     When it is wrong: The target answers early and continues with useful work. Then the call is `async`.
 
@@ -376,10 +377,11 @@ def _remedy_for_inversion(call: Call, overrun: TooLong, outer_timeout: float, an
     # Another Fix on the screen may shorten the outer timeout.
     if shorter := advice.shorten(overrun.calls, advice.planned(call)) or advice.shorten(overrun.calls, outer_timeout):
         note = ", so that all tries end in time" if _any_retries_timeouts(overrun.calls) else ""
-        return either(shorter + f"{note}", propagate)
+        raise_outer = advice.raise_outer([call], overrun.calls[0].caller, overrun.steps[-1].seconds)
+        return either(shorter.explained(note, raise_outer), propagate)
     if longer := advice.lengthen([call], overrun.calls):
         slowest = advice.slowest(overrun.calls)
-        return either(longer + f". A shorter wait would abort good answers of {slowest.called}")
+        return either(longer.explained(f". A shorter wait would abort good answers of {slowest.called}"))
     return either(propagate)
 
 

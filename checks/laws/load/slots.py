@@ -23,7 +23,7 @@ from archlint.analysis.values import stated as value_of
 from archlint.checks.bulkhead_sizes import fewest_at_peak, limit_waiting
 from archlint.checks.counts import show_all
 from archlint.checks.outbox_advice import advise_outbox
-from archlint.checks.timeouts import timeout_advice
+from archlint.checks.timeouts import healthy_calls_must_fit, timeout_advice
 from archlint.fix import joined
 from archlint.plugin import (
     ERROR,
@@ -176,7 +176,7 @@ def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Fin
         formula="requests waiting = requests per second x longest wait; slots = instances x concurrency",
         clears=(Clear("timeout", limit.value, limit.text, WARNING if has_other_requests else INFO),),
         remedy=either(
-            "Set `timeout` to " + edit("timeout", shorter.text),
+            "Set `timeout` to " + edit("timeout", shorter.text) + healthy_calls_must_fit([publish.name]),
             advise_outbox(publish),
         ),
     )
@@ -345,7 +345,7 @@ def _advise_timeout(call: Call, clears: Iterable[Clear], analyses: Analyses) -> 
     is_set_by_another_fix = advice.planned(call) < (call.timeout or math.inf)
     if timeout.value < advice.safe_timeout(call) or is_set_by_another_fix:
         return ""
-    return f"Set `{call.timeout_field}` to " + edit(call.timeout_field, timeout.text, call)
+    return f"Set `{call.timeout_field}` to " + edit(call.timeout_field, timeout.text, call) + advice.caveat([call])
 
 
 def _wide_bulkhead_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:

@@ -16,6 +16,7 @@ from archlint.analysis.technology import behaves
 from archlint.analysis.timing.balancers import Balancer, Failure, as_balancer, assumed_of, balancer_of
 from archlint.analysis.timing.proxies import passes_on
 from archlint.analysis.timing.slow_targets import time_waited
+from archlint.checks.alternatives import ID_FROM_SENDER
 from archlint.checks.timeouts import timeout_advice
 from archlint.plugin import (
     ERROR,
@@ -232,7 +233,7 @@ def _repeated_write_finding(
             "Retry only refused connections (" + setting + ")",
             "Detect the duplicate ("
             + quoted_edit("idempotency: {key: request_id}", write)
-            + f" on the call to {write.called})",
+            + f" on the call to {write.called}). {ID_FROM_SENDER}",
         ),
         related=(Related(write, "the write", "idempotency"),),
         assumes=assumed_of(network, "retries.on"),
@@ -349,7 +350,8 @@ def _is_made_on(call: Call, route: Flow | Call) -> bool | None:
 def _ejection_remedy(balancer: Balancer, call: Call, analyses: Analyses) -> Remedy:
     no_ejection = f"Turn off `outlier_ejection` of {balancer.network.label}, and rely on health checks"
     if shorter := timeout_advice(analyses).fit(call, balancer.timeout):
-        return either(shorter + f", so that {call.caller.label} answers first", no_ejection)
+        longer = f"raise the timeout of '{balancer.network.label}' instead"
+        return either(shorter.explained(f", so that {call.caller.label} answers first", longer), no_ejection)
     return either(no_ejection)
 
 

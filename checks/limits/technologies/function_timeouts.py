@@ -26,7 +26,7 @@ from archlint.analysis.timing.slow_targets import SlowTargets, time_held
 from archlint.checks.alternatives import quoted_on_each, with_alternative
 from archlint.checks.later_calls import answer_is_needed
 from archlint.checks.summaries import fitting
-from archlint.checks.timeouts import timeout_advice
+from archlint.checks.timeouts import EXECUTION, UPSTREAM, NewTimeouts, healthy_calls_must_fit, timeout_advice
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -61,8 +61,6 @@ from archlint.records import NamedTuple, replace
 
 if TYPE_CHECKING:  # what computes is imported where a manifest names a technology
     from archlint.analysis.limits.stated_limits import Bound
-
-EXECUTION, UPSTREAM = "execution_time", "upstream_wait"
 
 
 def may_end_requests(component: Component) -> bool:
@@ -124,7 +122,8 @@ def function_timeout_below_its_work(component: Component, analyses: Analyses) ->
     request. They all end after the same round number of seconds.
 
     How to fix: let calls give up well before the function, and the function before the gateway. Put long work behind a
-    queue or job: answer at once, and let the client ask for the result.
+    queue or job: answer at once, and let the client ask for the result. Healthy calls must fit in a shorter timeout:
+    if they don't, raise the outer one instead.
 
     When it is wrong: the answer is streamed, and each part restarts the idle timeout.
 
@@ -321,9 +320,9 @@ def _late_timeout_findings(service: Caller, cutoff: _Cutoff, analyses: Analyses)
 
 def _advise_either_timeout(call: Call, wait: float, cutoff: _Cutoff, analyses: Analyses) -> Remedy:
     """Return the advice to shorten the call's wait, or to give the request more time: the call may need that wait."""
-    shorter = _advise_shorter_wait(call, cutoff, analyses)
     if math.isinf(wait):
-        return shorter
+        return _advise_shorter_wait(call, cutoff, f"raise the timeout of '{call.caller.label}' too", analyses)
+    shorter = _advise_shorter_wait(call, cutoff, "", analyses)
     longer = f"Raise `timeout` of {call.caller.label} above all waits of a request, if its callers wait that long"
     return with_alternative(shorter, manual_step(longer))
 
@@ -332,13 +331,22 @@ _SHARE_FOR_A_CALL = 0.8
 """The rest of a function's time is for its own work and its answer."""
 
 
-def _advise_shorter_wait(call: Call, cutoff: _Cutoff, analyses: Analyses) -> Remedy:
+def _advise_later_cutoff(component: Component, wait: float, analyses: Analyses) -> str:
+    """Return the alternative to a cut: the function or gateway, and its callers, allow `wait` seconds."""
+    if instead := timeout_advice(analyses).beyond_hard_limit(component, wait):
+        return instead
+    return f"raise the timeouts of '{component.label}' and its callers above {show(wait, 's')} instead"
+
+
+def _advise_shorter_wait(call: Call, cutoff: _Cutoff, if_too_short: str, analyses: Analyses) -> Remedy:
     """Return the advice to end the call before the cutoff, or to move it if its target needs longer."""
-    if shorter := timeout_advice(analyses).fit(call, cutoff.after):
-        return shorter + f", so that {call.caller.label} can still answer."
+    advice = timeout_advice(analyses)
+    if shorter := advice.fit(call, cutoff.after):
+        return either(shorter.explained(f", so that {call.caller.label} can still answer", if_too_short))
     slowest = max((answer[0] for target in call.targets if (answer := slowest_answer(target))), default=0.0)
     if slowest < _SHARE_FOR_A_CALL * cutoff.after:
-        return _advise_deadline(call, _SHARE_FOR_A_CALL * cutoff.after)
+        deadline = NewTimeouts(_advise_deadline(call, _SHARE_FOR_A_CALL * cutoff.after), advice.caveat([call]))
+        return either(deadline.explained("", if_too_short))
     reason = f"answers of {call.called} take up to {show(slowest, 's')}"
     if answer_is_needed(call) or not call.writes:
         return manual_step(
@@ -358,7 +366,7 @@ def _advise_deadline(call: Call, seconds: float) -> Remedy:
     count = tries.value if isinstance(tries, Known) and tries.value < math.inf else 1
     timeout = edit(call.timeout_field, round_down(seconds / count, "s").text, call)
     advice = (
-        f"Set `{call.timeout_field}` of {call.label} to " + timeout + f", so that {call.caller.label} can still answer."
+        f"Set `{call.timeout_field}` of {call.label} to " + timeout + f", so that {call.caller.label} can still answer"
     )
     inner_calls = [inner for target in call.targets if isinstance(target, Caller) for inner in target.calls]
     waiting = [inner for inner in inner_calls if inner.follows_request and not has_deadline(inner)]
@@ -366,9 +374,9 @@ def _advise_deadline(call: Call, seconds: float) -> Remedy:
         return advice
     return (
         advice
-        + f" Let {call.called} stop then too ("
+        + f". Let {call.called} stop then too ("
         + quoted_on_each("deadline: propagated", waiting)
-        + " on its calls)."
+        + " on its calls)"
     )
 
 
@@ -386,15 +394,16 @@ def _killed_function_findings(function: Caller, cutoff: _Cutoff, analyses: Analy
             slowest, longest, cutoff, function,
             f"{slowest.label} waits up to {show(longest, 's')} for an answer, but {function.label} is killed after "
             f"{show(cutoff.after, 's')}{' by default' if cutoff.basis == 'default' else ''}",
-            _advise_shorter_wait(slowest, cutoff, analyses),
+            _advise_shorter_wait(slowest, cutoff, _advise_later_cutoff(function, longest, analyses), analyses),
         )  # fmt: skip
     elif (slow := _slow_targets_past_cutoff(function, cutoff, analyses)) is not None:
         names = " and ".join(call.called for call in slow.calls)
+        longer = _advise_later_cutoff(function, slow.seconds, analyses)
         finding = _cutoff_finding(
             slow.calls[0], slow.seconds, cutoff, function,
             f"{function.label} waits up to {show(slow.seconds, 's')} for its calls to {names} in sequence, but is "
             f"killed after {show(cutoff.after, 's')}{' by default' if cutoff.basis == 'default' else ''}",
-            _advise_shorter_wait(slow.calls[0], cutoff, analyses),
+            _advise_shorter_wait(slow.calls[0], cutoff, longer, analyses),
         )  # fmt: skip
         yield replace(finding, clears=())
     else:
@@ -424,11 +433,12 @@ def _abandoned_work_findings(
     gives_up = f"but {network.label} gives up after {limit}"
     if outer_call is not None and slowest is not None and exceeds(longest, cutoff.after):
         propagate = "Pass the deadline on (" + quoted_edit("deadline: propagated") + ")"
+        longer = _advise_later_cutoff(network, longest, analyses)
         finding = _cutoff_finding(
             slowest, longest, cutoff, target,
             f"{slowest.label} continues for up to {show(longest, 's')}, {gives_up}; the rest is wasted, and clients "
             "try again",
-            with_alternative(_advise_shorter_wait(slowest, cutoff, analyses), propagate),
+            with_alternative(_advise_shorter_wait(slowest, cutoff, longer, analyses), propagate),
         )  # fmt: skip
         yield replace(finding, related=(Related(outer_call, f"comes through {network.label}"),), key=network.name)
     elif (function_cutoff := _earliest_cutoff(target, EXECUTION, analyses)) is not None and exceeds(
@@ -440,12 +450,16 @@ def _abandoned_work_findings(
             # A field next to the setting would state the fact twice.
             is_setting = function_cutoff.said.startswith("settings.") and not target.system.drafted
             field = function_cutoff.said if is_setting else "timeout"
+            shorter = NewTimeouts(
+                f"Set `{field}` of {target.label} to " + edit(field, limit),
+                "" if answer else healthy_calls_must_fit([target.label]),
+            )
+            longer = _advise_later_cutoff(network, function_cutoff.after, analyses)
             yield replace(
                 _cutoff_finding(target, function_cutoff.after, cutoff, target,
                          f"{target.label} can run for {show(function_cutoff.after, 's')}, {gives_up}: its caller gets "
                          "an error while the work continues",
-                         f"Set `{field}` of {target.label} to " + edit(field, limit)
-                                + ", and move longer work behind a queue."),
+                         either(shorter.explained(", and move longer work behind a queue", longer))),
                 field="settings", key=network.name, cause="runs longer than its gateway waits",
                 summary=fitting(f"{target.label} can run past the gateway's {limit}",
                                 f"{target.label} outlasts its gateway"),
