@@ -360,5 +360,5 @@ guarantees:
     default: "false"
     kept_by: ["true"]
     otherwise: "a standard queue can deliver a message again after it was deleted"
-    remedy: "Use a FIFO queue, and delete a message before its work: set `FifoQueue` to `true`, and state `delivery: at-most-once`."
+    remedy: "Use a FIFO queue, and delete a message before its work: set `FifoQueue` to `true`, and state `delivery: at-most-once`. This replaces the queue, so its data will be lost unless you drain it first."
     source: {title: "Amazon SQS developer guide: Standard queues", url: "https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/standard-queues.html", year: 2023}
