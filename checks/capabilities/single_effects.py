@@ -19,6 +19,7 @@ from archlint.analysis.primitives.messages import expiry_of
 from archlint.analysis.primitives.unsafe_writes import is_harmless_target, tolerates_duplicates
 from archlint.analysis.protections.model import assumed_by
 from archlint.analysis.requests.kinds import calls_of_message
+from archlint.checks.alternatives import ID_FROM_SENDER
 from archlint.checks.capabilities.breaches import Breach, Hop, Kept, Open, technology_breach
 from archlint.checks.capabilities.safe_writes import multi_leader_breach
 from archlint.plugin import (
@@ -99,7 +100,7 @@ def _judge_repeated_write(call: Call, analyses: Analyses) -> Iterator[Hop]:
         remedy=(
             f"Send a key that stays the same for every try, and let {call.called} skip a key that it has seen ("
             + quoted_edit("idempotency: {key: request_id}")
-            + ")."
+            + f"). {ID_FROM_SENDER}."
         ),
         severity=ERROR,
         explains=(call,),
@@ -185,7 +186,7 @@ def _judge_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Ho
         remedy=(
             "Save the ID of each message in the transaction of its work, and skip known IDs ("
             + quoted_edit("dedupe: {by: event_id}")
-            + ")."
+            + f"). {ID_FROM_SENDER}."
         ),
         severity=ERROR,
         explains=(consume,),
@@ -217,7 +218,7 @@ def _judge_writes_outside_broker(consume: Consume) -> Iterator[Hop]:
                 remedy=(
                     "Send the ID of the message as a key ("
                     + quoted_edit("idempotency: {key: event_id}")
-                    + f"), if {call.called} honours one."
+                    + f"), if {call.called} honours one. {ID_FROM_SENDER}."
                 ),
                 severity=ERROR,
                 related=(Related(topic, "covers only the broker", "delivery"),),

@@ -12,6 +12,7 @@ from archlint.analysis.requests.paths import only_provider
 from archlint.analysis.settings.meanings import switch_for
 from archlint.checks.assumed_harm import assume_outage_matters
 from archlint.checks.operations.probe_fields import field_of_probe
+from archlint.checks.scheduler_advice import lock_for_rolling_deploys
 from archlint.checks.setting_advice import in_manifest
 from archlint.checks.summaries import fitting
 from archlint.plugin import (
@@ -181,7 +182,7 @@ def recreate_behind_service(service: Service | Datastore | Cache | Broker, analy
     change = "`deploy.max_unavailable` to " + edit("deploy.max_unavailable", 0)
     if recreates:
         change = "`deploy.strategy` to " + implied_edit("deploy.strategy", "rolling") + "`rolling`"
-    remedy = "Set " + change + ", if old and new versions can run in parallel."
+    remedy = "Set " + change + ", if old and new versions can run in parallel." + lock_for_rolling_deploys(service)
     is_fronted = selected or bool(service.entered_by)
     is_redundant = isinstance(max_replicas, Known) and not is_single
     severity = WARNING if (is_fronted and is_redundant) or analyses.promises.concern(service) else INFO

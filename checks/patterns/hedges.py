@@ -7,6 +7,7 @@ from typing import Any
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.capabilities.places import unknown_at
 from archlint.analysis.primitives.unsafe_writes import causes_only_unsafe_writes, is_harmless_target
+from archlint.checks.alternatives import ID_FROM_SENDER
 from archlint.checks.summaries import fitted
 from archlint.plugin import (
     ERROR,
@@ -93,7 +94,9 @@ def hedged_write(call: Call, analyses: Analyses) -> Iterator[Finding]:
         summary=fitted(f"{call.called} does slow writes of {call.caller.label} twice"),
         remedy=either(
             "Do not hedge this write (" + quoted_edit("hedge: none") + ")",
-            "Send a key that both requests share (" + quoted_edit("idempotency: {key: request_id}") + ")",
+            "Send a key that both requests share ("
+            + quoted_edit("idempotency: {key: request_id}")
+            + f"). {ID_FROM_SENDER}",
         ),
     )
 

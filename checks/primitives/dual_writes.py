@@ -27,6 +27,7 @@ from archlint.analysis.requests.units import request_makes
 from archlint.analysis.settings.configuration import flag
 from archlint.analysis.technology import behaves, reached_by
 from archlint.analysis.timing.library_defaults import LibraryDefault, worker_default
+from archlint.checks.alternatives import ID_FROM_SENDER
 from archlint.checks.assumed_harm import assume_data_matters, assume_messages_matter, traits_for
 from archlint.checks.outbox_advice import change_log_of, place_of_outbox
 from archlint.checks.primitives.leases import advise_lease_for_late_commit
@@ -454,5 +455,6 @@ def _lost_job_finding(consume: Consume, early: LibraryDefault, analyses: Analyse
 def _commit_later_remedy(consume: Consume, analyses: Analyses) -> Remedy:
     remedy = "Commit after the work (" + quoted_edit("commit: after-work") + ")."
     if consume.spec.dedupe in (None, NONE):
-        remedy += " A crash then repeats a message, so skip known IDs (" + quoted_edit("dedupe: {by: event_id}") + ")."
+        dedupe = quoted_edit("dedupe: {by: event_id}")
+        remedy += " A crash then repeats a message, so skip known IDs (" + dedupe + f"). {ID_FROM_SENDER}."
     return remedy + advise_lease_for_late_commit(consume, analyses)

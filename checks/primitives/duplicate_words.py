@@ -42,8 +42,9 @@ from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import keeps_objects
 from archlint.analysis.timing.retries import key_of
-from archlint.checks.alternatives import quoted_on_each, with_alternative
+from archlint.checks.alternatives import ID_FROM_SENDER, quoted_on_each, with_alternative
 from archlint.checks.assumed_harm import assume_duplicate_matters
+from archlint.checks.scheduler_advice import advise_leader_lock, serves_requests
 from archlint.checks.summaries import fitting
 from archlint.fix import joined
 from archlint.phrases import listed
@@ -220,7 +221,11 @@ def _fix_of_shortfall(call: Call, shortfall: Shortfall | None) -> Remedy:
             "Make the write repeatable, as an upsert is (" + quoted_edit("idempotency: natural") + ")",
         )
     if gap in _OF_A_WRITE_BEHIND and (write := unsafe_write_behind(call)):
-        return f"Protect the write {write.label}. " + _use_a_key(write, _SAME_FOR_EVERY_TRY, "request_id")
+        return (
+            f"Protect the write {write.label}. "
+            + _use_a_key(write, _SAME_FOR_EVERY_TRY, "request_id")
+            + f" {ID_FROM_SENDER}."
+        )
     if gap is gaps.OTHER_PROVIDER and len(call.targets) > 1 and not resend_of(call) and not call.has_fallback:
         return _KEEP_THE_PROVIDER
     if gap is gaps.GUARD_IS_NOT_STATED and (guard := suggested_guard(call)):
@@ -274,13 +279,18 @@ def _has_no_transactions(write: Call) -> bool:
     return stays_in_a_store(write) and not any(map(has_transactions, write.targets))
 
 
-def _key_or_else(call: Call, key: str, name: str, other_way: Remedy) -> Remedy:
+def _key_or_else(call: Call, key: str, name: str, other_way: Remedy, *, has_sender: bool = True) -> Remedy:
     """Return the Fix that uses a key, followed by another way, which starts in lower case and has no period."""
     use_key = _use_a_key(call, key, name)
+    note = f" {ID_FROM_SENDER}." if has_sender else ""
     if _may_ignore_keys(call):
         # One alternative: whether a key helps is not a choice.
-        return use_key + " If not, " + other_way + "."
-    return with_alternative(use_key, other_way)
+        return use_key + " If not, " + other_way + "." + note
+    return with_alternative(use_key + note, other_way)
+
+
+def _fix_of_second_run(call: Call) -> Remedy:
+    return _key_or_else(call, "an ID that is the same in every run", "record_id", _RESUME, has_sender=False)
 
 
 def _look_up_first(target: str) -> str:
@@ -318,10 +328,11 @@ def _fix_of_resend(call: Call, resend: Resend) -> Remedy:
         )
     if isinstance(resend, Restart):
         # Without a restart, a person runs the failed job again, and the writes are repeated all the same.
-        return _key_or_else(call, "an ID that is the same in every run", "record_id", _RESUME)
+        return _fix_of_second_run(call)
     if saved_id := _saved_id(consumes_causing(call)):
         return _key_or_else(call, f"the {saved_id} of the message", saved_id, stop)
-    return _key_or_else(call, _SAME_FOR_EVERY_TRY, "request_id", stop)
+    is_scheduled = isinstance(call.caller, Job) or call.trigger == "timer"
+    return _key_or_else(call, _SAME_FOR_EVERY_TRY, "request_id", stop, has_sender=not is_scheduled)
 
 
 def _resend_phrase(call: Call, resend: Resend) -> str:
@@ -377,7 +388,7 @@ def _fallback_finding(call: Call, fallback: Fallback, shortfall: Shortfall | Non
         remedy = (
             f"Send {target} and {other} the same idempotency key ("
             + quoted_edit("idempotency: {key: request_id}")
-            + ")."
+            + f"). {ID_FROM_SENDER}."
         )
     else:
         providers = quoted_edit(f"any_of: [{target}, {other}]") + implied_edit("to", "") + implied_edit("fallback", "")
@@ -451,7 +462,7 @@ def _how_to_name_writers(call: Call) -> str:
 def _resent_request_finding(call: Call, request: ResentRequest, lack: str) -> Finding:
     flow = request.flow
     target = call.called
-    remedy = _use_a_key(call, "an ID that the sender repeats with the request", "request_id")
+    remedy = _use_a_key(call, "an ID that the original sender repeats with the request", "request_id")
     if _may_ignore_keys(call):
         remedy += f" If not, {_look_up_first(target)}."
     assumption = f"{flow.label} makes this write (else {_how_to_name_writers(call)})"
@@ -477,7 +488,7 @@ def _timer_finding(call: Call, timer: Timer, shortfall: Shortfall | None, lack: 
     if isinstance(caller, Job):
         one_runner = "Start the job on one machine only (" + quoted_edit("replicas: 1", caller) + ")."
     else:
-        one_runner = _lock_the_timer(call) + "."
+        one_runner = advise_leader_lock(caller) + "."
     times = show(timer.instances, "times") if shortfall is None else "more than once"
     runners = show(timer.instances, "processes" if timer.in_processes else "instances")
     when = "at each start" if timer.period is None else f"every {show(timer.period, 's')}"
@@ -501,12 +512,6 @@ def _timer_finding(call: Call, timer: Timer, shortfall: Shortfall | None, lack: 
     )
 
 
-def _lock_the_timer(call: Call) -> Remedy:
-    lock = f"{{timer: {{scope: leader, holders: [{call.caller.name}]}}}}"
-    statement = quoted_edit(f"locks: {lock}", from_top=True)
-    return "Let only the holder of a lock run the timer (" + statement + " at the top level)"
-
-
 def _deploy_finding(call: Call, timer: Timer, lack: str) -> Finding:
     """Return the finding for a write that the old and the new instance make on their timers during a deploy."""
     service = call.caller
@@ -523,7 +528,7 @@ def _deploy_finding(call: Call, timer: Timer, lack: str) -> Finding:
         ),
         assumes=assumes,
         summary=fitting(f"the timer of {service.label} runs twice in a deploy", "a timer runs twice in a deploy"),
-        remedy=either(_lock_the_timer(call), stop_first),
+        remedy=either(advise_leader_lock(service), "" if serves_requests(service) else stop_first),
         related=(Related(service, "runs twice during a deploy", "deploy"),),
     )
 
@@ -536,7 +541,7 @@ def _second_start_finding(call: Call, lack: str) -> Finding:
         message=f"If {job} is started twice, it writes to {call.called} again, and {lack}: {call.called} does it twice",
         assumes="an operator or the scheduler can start the job a second time",
         summary=fitting(f"a second start of {job} repeats a write", "a second start repeats a write"),
-        remedy=_key_or_else(call, "an ID that is the same in every run", "record_id", _RESUME),
+        remedy=_fix_of_second_run(call),
     )
 
 
@@ -618,7 +623,7 @@ def _fix_of_message(duplicate: RepeatedMessage) -> Remedy:
         return (
             f"Take the ID of what is written from the message, so that {_target_names(stored)} can keep it only once ("
             + quoted_edit("dedupe: natural")
-            + ")."
+            + f"). {ID_FROM_SENDER}."
         )
     if duplicate.needs_dedupe:
         moment = f"in the same transaction as the write to {atomic[0].called}" if atomic else "when its work is done"
@@ -627,7 +632,8 @@ def _fix_of_message(duplicate: RepeatedMessage) -> Remedy:
         )
     if duplicate.needs_key:
         steps.append(_keys_for_message(duplicate))
-    elif len(stored) == len(duplicate.writes):
+    steps.append(f"{ID_FROM_SENDER}.")
+    if not duplicate.needs_key and len(stored) == len(duplicate.writes):
         return with_alternative(
             joined(" ", steps), "Make the work repeatable, as an upsert is (" + quoted_edit("dedupe: natural") + ")"
         )

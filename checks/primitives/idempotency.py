@@ -180,6 +180,7 @@ def duplicate_delivery_unhandled(consume: Consume, analyses: Analyses) -> Iterat
     How to fix: for a store, save the ID of each message in the transaction of the write, for longer than it can be
     delivered again. For a provider or a service, send a key that is made from the message. If a provider takes none,
     ask it first whether the write is done. Or make the work itself idempotent, and state that.
+    The ID must come from the original sender: one that a broker or a relay generates is new for each resend.
 
     When it is wrong: the consumer only refreshes something, such as a cache. State `dedupe: natural`.
 

@@ -15,6 +15,7 @@ from archlint.analysis.primitives.repeats import consumes_behind
 from archlint.analysis.primitives.unsafe_writes import has_only_safe_effects
 from archlint.analysis.requests.kinds import calls_of_message, consumes_causing
 from archlint.analysis.timing.retries import time_of_deliveries
+from archlint.checks.alternatives import ID_FROM_SENDER
 from archlint.checks.summaries import fitted
 from archlint.fix import joined, manual_step
 from archlint.plugin import (
@@ -211,7 +212,10 @@ def _end_repeats_sooner(
     """Return the fix for a key that cannot be kept longer. It names the field that makes the repeats so late."""
     key_lifetime = show(window.seconds, "s")
     if isinstance(edge, Publish):
-        return f"Put the ID into the message, and let each consumer of {edge.name} skip known IDs (`dedupe` with `by`)."
+        return (
+            f"Put the ID into the message, and let each consumer of {edge.name} skip known IDs (`dedupe` with `by`). "
+            f"{ID_FROM_SENDER}."
+        )
     if repeats.flow is not None:
         return either(
             manual_step(f"End the retries of {repeats.flow.label} within {key_lifetime}"),

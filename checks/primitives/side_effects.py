@@ -10,6 +10,7 @@ from archlint.analysis.primitives.idempotency import shortfall_of_idempotency
 from archlint.analysis.protections.model import Protection, Shortfall, assumed_by
 from archlint.analysis.requests.kinds import made_together
 from archlint.analysis.technology import behind_pooler
+from archlint.checks.alternatives import ID_FROM_SENDER
 from archlint.checks.assumed_harm import assume_duplicate_matters
 from archlint.plugin import (
     ERROR,
@@ -141,7 +142,7 @@ def side_effect_before_durable_write(call: Call, analyses: Analyses) -> Iterator
             f'Write to {store} first, with an ID and the state "pending": {_reorder(call, record)}. '
             f"If {other} honours idempotency keys, also send that ID as the key ("
             + quoted_edit("idempotency: {key: request_id}")
-            + ")."
+            + f"). {ID_FROM_SENDER}."
         ),
         related=(Related(record, "records it too late", "to"),),
         assumes="; ".join(assumed_by(shortfall, late.shortfall)),

@@ -6,7 +6,7 @@ import math
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.duplicates.causes import Timer
-from archlint.analysis.load.instances import greatest, possible_zones
+from archlint.analysis.load.instances import greatest, possible_zones, scheduler_locks
 from archlint.analysis.operations.deploys import may_overlap, overlaps
 from archlint.analysis.primitives.key_stores import shortfall_of_lock_store
 from archlint.analysis.protections.duplicates import (
@@ -75,7 +75,7 @@ def verdict_of_locks(call: Call, timer: Timer, analyses: Analyses) -> Protection
     if is_counted or (singleton is False and call.spec.idempotency != NONE):
         return SINGLETON
     locks = [lock for lock in caller.system.locks.values() if caller.name in (lock.spec.holders or ())]
-    shortfalls = [_shortfall(lock, call, analyses) for lock in locks]
+    shortfalls = [_shortfall(lock, caller, call, analyses) for lock in locks]
     holding = [lock for lock, shortfall in zip(locks, shortfalls, strict=True) if shortfall is None]
     if holding and all(lock.spec.scope == "zone" for lock in holding) and not possible_zones(caller):
         raise Unknown("services.*.zones")
@@ -84,16 +84,31 @@ def verdict_of_locks(call: Call, timer: Timer, analyses: Analyses) -> Protection
     return next(iter(shortfalls), NO_LOCK_NAMED.shortfall() if singleton is False else None)
 
 
-def _shortfall(lock: Lock, call: Call, analyses: Analyses) -> Shortfall | None:
+def verdict_of_scheduler_locks(service: Service, analyses: Analyses) -> Protection | Shortfall | None:
+    """Return whether a lock lets only one instance start the service's periodic tasks; None if it declares none."""
+    shortfalls = [_scheduler_shortfall(lock, service, analyses) for lock in scheduler_locks(service)]
+    return LOCK if None in shortfalls else next(iter(shortfalls), None)
+
+
+def _scheduler_shortfall(lock: Lock, service: Service, analyses: Analyses) -> Shortfall | None:
+    if lock.spec.scope == "zone" and not possible_zones(service):
+        return LOCK_IN_EACH_PLACE.shortfall(lock=lock.name, place="zone")
+    writes = [call for call in service.calls if call.trigger == "timer" and call.may_write]
+    shortfalls = (_shortfall(lock, service, write, analyses) for write in (None, *writes))
+    return next(filter(None, shortfalls), None)
+
+
+def _shortfall(lock: Lock, holder: Caller, call: Call | None, analyses: Analyses) -> Shortfall | None:
+    """Return why the lock leaves several runners of the call's timer or, without a call, of any timer."""
     spec = lock.spec
     if spec.scope in ("row", "key"):
         return LOCK_OF_ONE_RECORD.shortfall(lock=lock.name, scope=spec.scope)
-    if place := _place_with_own_lock(lock, call.caller, analyses):
+    if place := _place_with_own_lock(lock, holder, analyses):
         return LOCK_IN_EACH_PLACE.shortfall(lock=lock.name, place=place)
     if not works(spec):
         return HAS_FAILED.shortfall(protection=f"the lock {lock.name}")
     # A leader renews its lock, and keeps it between two runs.
-    in_each_run = None if spec.scope == "leader" else _early_end(lock, call) or _taken_in_turn(lock, call)
+    in_each_run = None if spec.scope == "leader" else _early_end(lock, holder, call) or _taken_in_turn(lock, call)
     return in_each_run or _lost_by_store(lock, call)
 
 
@@ -104,18 +119,19 @@ def shortfall_between_runs(lock: Lock, job: Job) -> Shortfall | None:
     return next(filter(None, (_lost_by_store(lock, call) for call in job.calls if call.writes)), None)
 
 
-def _lost_by_store(lock: Lock, call: Call) -> Shortfall | None:
+def _lost_by_store(lock: Lock, call: Call | None) -> Shortfall | None:
     """Return the shortfall of a lock that its store can give to a second holder while the first still writes."""
     loss = None if lock.spec.fencing else shortfall_of_lock_store(lock, call)
     return None if loss is None else LOCK_IS_LOST.shortfall(lock=lock.name, reason=loss.reason)
 
 
-def _early_end(lock: Lock, call: Call) -> Shortfall | None:
+def _early_end(lock: Lock, holder: Caller, call: Call | None) -> Shortfall | None:
     """Return the shortfall of a lock that is free while its holder still works, or before the others have started."""
     ttl = present(lock.spec.ttl) or math.inf
     hold = lock.spec.hold
-    work = max(hold or 0.0, stated(call.caller.spec, "duration_max") or 0.0)
-    for lifetime, delay in ((ttl, work), (min(ttl, hold or math.inf), start_spread(call))):
+    work = max(hold or 0.0, stated(holder.spec, "duration_max") or 0.0)
+    spread = 0.0 if call is None else start_spread(call)
+    for lifetime, delay in ((ttl, work), (min(ttl, hold or math.inf), spread)):
         if lifetime < delay:
             return LOCK_ENDS_EARLY.shortfall(
                 lock=lock.name, lifetime=format_duration(lifetime), delay=format_duration(delay)
@@ -123,8 +139,10 @@ def _early_end(lock: Lock, call: Call) -> Shortfall | None:
     return None
 
 
-def _taken_in_turn(lock: Lock, call: Call) -> Shortfall | None:
+def _taken_in_turn(lock: Lock, call: Call | None) -> Shortfall | None:
     """Return the shortfall of a lock that only keeps apart the runs of timers which each have their own phase."""
+    if call is None:
+        return None
     hold, period = lock.spec.hold, call.spec.every
     # Without a stated `none`, each holder may first look whether the work is done.
     if hold is None or period is None or hold >= period or call.spec.idempotency != NONE:

@@ -20,6 +20,7 @@ from archlint.system.elements import (
     Component,
     Consume,
     Datastore,
+    Lock,
     Network,
     Service,
     present,
@@ -298,3 +299,21 @@ def shared_capacities(store: Component) -> tuple[tuple[str, ...], ...]:
 def capacities_shared_with(store: Component, field: str) -> tuple[str, ...]:
     """Return the fields of a store's capacity whose uses add up with that of `field`, and `field` itself."""
     return next(fields for fields in shared_capacities(store) if field in fields)
+
+
+def scheduler_locks(component: Component) -> list[Lock]:
+    """Return the component's locks that may guard its periodic tasks."""
+    held = (lock for lock in component.system.locks.values() if component.name in (lock.spec.holders or ()))
+    return [lock for lock in held if not _guards_data(lock)]
+
+
+def _guards_data(lock: Lock) -> bool:
+    if lock.spec.scope == "leader":
+        return False
+    is_taken_by_requests = (lock.spec.rate or 0.0) > 1  # no scheduler starts a task more than once a second
+    return is_taken_by_requests or lock.spec.scope in ("tenant", "table", "key", "row")
+
+
+def must_run_alone(component: Component) -> bool:
+    """Return whether the component is a `singleton` that declares no lock for its periodic tasks."""
+    return bool(stated(component.spec, "singleton")) and not scheduler_locks(component)

@@ -51,10 +51,11 @@ def shortfall_of_key_store(record: Call, write: Call | Publish) -> Shortfall | N
     return None
 
 
-def shortfall_of_lock_store(lock: Lock, write: Call) -> Shortfall | None:
+def shortfall_of_lock_store(lock: Lock, write: Call | None) -> Shortfall | None:
     """Return why the store of a lock can forget it while its holder makes the `write`.
 
     A lock is needed only for a short time, so a cache that states nothing is believed to keep it.
+    Without a known write, only eviction counts: a failure of the store may lose the work along with the lock.
     """
     named = lock.system.components.get(lock.spec.store or "")
     store = None if named is None else served_at(behind_pooler(named) or named)
@@ -62,7 +63,7 @@ def shortfall_of_lock_store(lock: Lock, write: Call) -> Shortfall | None:
         return None
     if _is_known_to_evict(store, expires=isinstance(lock.spec.ttl, float)):
         return KEYS_ARE_EVICTED.shortfall(store=store.label)
-    if _is_lost_with_key(write, store):
+    if write is None or _is_lost_with_key(write, store):
         return None
     if _is_stated_in_memory(store):
         return KEYS_IN_MEMORY.shortfall(store=store.label)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
-from archlint.analysis.load.instances import fewest, greatest, instances_field
+from archlint.analysis.load.instances import fewest, greatest, instances_field, must_run_alone
 from archlint.analysis.operations.probes import balancers_of, probes_of
 from archlint.analysis.orchestration import (
     PLATFORMS,
@@ -23,6 +23,7 @@ from archlint.analysis.orchestration import (
     unspread,
 )
 from archlint.analysis.replication.redundancy import redundancy
+from archlint.checks.scheduler_advice import lock_for_rolling_deploys
 from archlint.checks.summaries import fitting
 from archlint.fix import manual_step, quoted_item
 from archlint.plugin import (
@@ -215,7 +216,7 @@ def _pod_limit_findings(platform: Component, analyses: Analyses) -> Iterator[Fin
 def _workload_findings(component: Component) -> Iterator[Finding | Unknown]:
     """Yield the findings of all rules that apply to the workload, or `Unknown` for missing fields."""
     if isinstance(component, SERVING):
-        if not stated(component.spec, "singleton"):  # else it must run once, and no advice on replicas applies
+        if not must_run_alone(component):  # else it must run once, and no advice on replicas applies
             yield from _spread_findings(component)
             yield from _disruption_budget_findings(component)
             yield from _lax_budget_findings(component)
@@ -366,7 +367,7 @@ def _blocking_budget_finding(component: Component, blocked: Blocked) -> Finding:
             + quoted_edit("disruption_budget: {max_unavailable: 1}", under="scheduling", replaces=True)
             + " in place of the old one."
         )
-    if count == 1 and not stated(component.spec, "singleton"):
+    if count == 1 and not must_run_alone(component):
         key = " (`replicas.min` of its autoscaler)" if stated(component.spec, "replicas.min") else ""
         remedy += f" Add a second replica first{key}."
     return Finding(
@@ -467,7 +468,9 @@ def _recreate_findings(component: Component) -> Iterator[Finding]:
         severity=WARNING,
         message=f"{component.label} stops {all_instances} before new ones start, so each deploy is an outage",
         summary=f"{component.label} is down during deploys (Kubernetes)",
-        remedy="Set `deploy.strategy` to `rolling`, if old and new versions can run in parallel.",
+        remedy="Set `deploy.strategy` to `rolling`, if old and new versions can run in parallel."
+        + implied_edit("deploy.strategy", "rolling")
+        + lock_for_rolling_deploys(component),
         rule="recreate",
         traits=(Trait.PRACTICE,),
         key="deploy strategy",

@@ -10,9 +10,10 @@ from archlint.analysis.orchestration import is_scheduled
 from archlint.analysis.settings.configuration import flag, setting
 from archlint.analysis.timing.proxies import standbys
 from archlint.checks.assumed_harm import assume_data_matters
+from archlint.checks.scheduler_advice import advise_leader_lock, serves_requests
 from archlint.checks.setting_advice import in_manifest
 from archlint.checks.summaries import fitting
-from archlint.fix import named_edit
+from archlint.fix import manual_step, named_edit
 from archlint.plugin import (
     INFO,
     NONE,
@@ -29,6 +30,7 @@ from archlint.plugin import (
     Service,
     Trait,
     check,
+    either,
     implied_edit,
     need,
     show,
@@ -37,6 +39,7 @@ from archlint.plugin import (
 
 LONG_MIGRATION = 120.0
 """Seconds. A rule of thumb: an index on a large table takes longer."""
+_RECREATE = "`deploy.strategy` to `recreate`" + implied_edit("deploy.strategy", "recreate")
 
 
 @check(
@@ -55,15 +58,17 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
     What it finds: a service with `singleton: true` that may have more than one replica, or whose deploy starts the new
     instance before the old one has stopped (`deploy.max_surge`, `blue-green`, `canary`). Drafts state `singleton` for
     commands such as `celery beat`, `celery worker --beat`, `clockwork` and `supercronic`, and for a role or start
-    script called `beat`.
+    script called `beat`. No finding if the service is among the `holders` of a lock that covers all its instances.
+    A lock on data (a row, key, table or tenant), or one taken more than once a second, doesn't count.
 
     Why it matters: such a scheduler takes no lock. Each instance sends each periodic task, so mails, invoices and
     imports run twice.
 
-    At 3 AM: periodic tasks ran twice, always or around a deploy. Scale the scheduler to one instance.
+    At 3 AM: periodic tasks ran twice, always or around a deploy. Disable the scheduler on all but one instance.
 
-    How to fix: run the scheduler as a service of its own, with one replica and `strategy: recreate`. Or use a scheduler
-    that takes a lock, such as RedBeat.
+    How to fix: use a scheduler that takes a lock, such as RedBeat or ShedLock, and declare it under `locks`. Or run the
+    scheduler as a separate service, with one replica and `strategy: recreate`. Don't scale down a service that also
+    handles requests or messages.
 
     When it is wrong: the application configures a scheduler with a lock, or all tasks are idempotent. State
     `singleton: false`. With leader election, state `replicas: 1` and the others as `failover.standbys`.
@@ -84,6 +89,14 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
     """
     if not service.spec.singleton:
         return
+    # Imported late, because few systems have a singleton.
+    from archlint.analysis.duplicates.timers import verdict_of_scheduler_locks
+    from archlint.analysis.protections.model import Protection
+
+    verdict = verdict_of_scheduler_locks(service, analyses)
+    if isinstance(verdict, Protection):
+        return
+    lock_note = "" if verdict is None else f"; {verdict.reason}"
     max_replicas, name = need(service, greatest(service)), service.label
     if max_replicas > 1:
         yield Finding(
@@ -92,17 +105,12 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
             message=(
                 f"{name} is a scheduler that must run once, "
                 f"but has up to {show(max_replicas, 'replicas')}: each of them "
-                "starts every periodic task"
+                f"starts every periodic task{lock_note}"
             ),
             summary=fitting(f"{name} starts each task up to {max_replicas} times", f"{name} starts tasks twice"),
             mistake=True,
             exposure=max_replicas,
-            remedy=(
-                "Run the scheduler as a service of its own, and stop the old instance first in a deploy: set "
-                + named_edit("replicas", 1)
-                + " and `deploy.strategy` to `recreate`."
-                + implied_edit("deploy.strategy", "recreate")
-            ),
+            remedy=_remedy_for_replicas(service),
             related=(Related(service, "must run once", "singleton"),),
             when=4,
         )
@@ -112,17 +120,40 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
             field="deploy.strategy",
             message=(
                 f"{name} is a scheduler that must run once, but a deploy starts the new instance before the old one "
-                "stops: periodic tasks of that time start twice"
+                f"stops: periodic tasks of that time start twice{lock_note}"
             ),
             summary=fitting(f"{name} runs twice during each deploy", f"{name} runs twice in a deploy"),
             mistake=True,
-            remedy="Stop the old instance first: set `deploy.strategy` to `recreate`.",
+            remedy=_remedy_for_overlap(service),
             related=(Related(service, "must run once", "singleton"),),
             cause="scheduler that rolls",
             exposure=max_replicas,  # so that more replicas count as worse
             harm=3,
             when=2,
         )
+
+
+def _remedy_for_replicas(service: Service) -> Remedy:
+    if serves_requests(service) or service.consumes:
+        return _advise_lock_or_separate_scheduler(service)
+    one_replica = (
+        "Run the scheduler as a service of its own, and stop the old instance first in a deploy: set "
+        + named_edit("replicas", 1)
+        + " and "
+        + _RECREATE
+    )
+    return either(one_replica, advise_leader_lock(service))
+
+
+def _remedy_for_overlap(service: Service) -> Remedy:
+    if serves_requests(service):
+        return _advise_lock_or_separate_scheduler(service)
+    return either("Stop the old instance first: set " + _RECREATE)
+
+
+def _advise_lock_or_separate_scheduler(service: Service) -> Remedy:
+    separate = f"Move them to a separate single-instance scheduler, then set `singleton: false` for '{service.label}'"
+    return either(advise_leader_lock(service), manual_step(separate))
 
 
 @check(
