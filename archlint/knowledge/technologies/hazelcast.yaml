@@ -13,3 +13,6 @@ guarantees:
     otherwise: "both sides of a network partition accept writes, and updates are lost"
     remedy: "Use the structures of the CP subsystem, and set `cp-member-count` to `3` in `settings`."
     source: {title: "Jepsen: Hazelcast 3.8.3", url: "https://jepsen.io/analyses/hazelcast-3-8-3", year: 2017}
+
+behaviours:
+  - {does: forms-a-cluster, source: {title: "Hazelcast documentation: Data partitioning and replication", url: "https://docs.hazelcast.com/hazelcast/5.7/architecture/data-partitioning", year: 2026}}

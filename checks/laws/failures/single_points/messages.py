@@ -10,6 +10,7 @@ from archlint.analysis.availability.cuts import SinglePoint, is_wide
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.downtime import Failure, share_of_one_node
 from archlint.analysis.availability.measurements import availability_bound
+from archlint.analysis.load.instances import must_run_alone
 from archlint.analysis.load.lag import AllowedLag
 from archlint.analysis.other_instances import DespiteCopies
 from archlint.analysis.protections.single_points import TOO_LATE
@@ -352,7 +353,7 @@ def _all_shards_assumption(point: SinglePoint) -> tuple[str, ...]:
 def _second_instance_clears(component: Component, field: str, severity: Severity) -> tuple[Clear, ...]:
     """Return the fix of running two instances, for a service or network component that is no singleton."""
     # Whether a second node saves a store depends on its replication too.
-    if isinstance(component, Service | Network) and not stated(component.spec, "singleton"):
+    if isinstance(component, Service | Network) and not must_run_alone(component):
         return (Clear(field, 2, "2", min(severity, WARNING)),)
     return ()
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from archlint.analysis.availability.cuts import SinglePoint
 from archlint.analysis.availability.domains import HOST, Domain
@@ -11,21 +11,23 @@ from archlint.analysis.replication.counts import keeps_data, least_instances
 from archlint.analysis.replication.failover import provider_fails_over
 from archlint.analysis.replication.redundancy import redundancy
 from archlint.analysis.requests.standbys import failover_controllers
-from archlint.checks.alternatives import accept_risk, quoted_on_each, with_edits_of
+from archlint.checks.alternatives import accept_risk, quoted_on_each, with_alternative, with_edits_of
 from archlint.checks.laws.failures.single_points.causes import has_one_instance
 from archlint.checks.laws.failures.single_points.phrases import listed
 from archlint.checks.laws.failures.single_points.remedies import (
     AUTOMATIC_FAILOVER,
     Advice,
     advise_cluster,
+    advise_without_replication,
     hosts_to_state,
     in_brackets,
     in_zones,
     least_count_field,
+    needs_failover,
     remedy_for_instance,
 )
 from archlint.checks.laws.failures.single_points.zone_lists import names_in_brackets, zones_to_state
-from archlint.fix import joined, manual_step
+from archlint.fix import as_fix, joined, manual_step
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -214,21 +216,48 @@ def _leave_the_host(point: SinglePoint, host: str, severity: Severity) -> Remedy
         counts = [quoted_on_each(f"{field}: 2", singles) for field, singles in by_field.items()]
         two_hosts = quoted_on_each(hosts_to_state(host, 2), others)
         steps.append(
-            f"Run {_names_in_remedy(others)} on a second host too (" + joined(", ", [*counts, two_hosts]) + ")"
+            f"Run {_names_in_remedy(others)} on a second host too (" + joined(", ", [*counts, two_hosts]) + ")."
         )
-    if stores:
-        # With two hosts, neither can tell a lost peer from a lost network.
-        fields = ("nodes: 3", hosts_to_state(host, 3), AUTOMATIC_FAILOVER)
-        copies = f"Keep copies of {_names_in_remedy(stores)} on 3 hosts, so that a majority chooses the new leader"
-        steps.append(copies + in_brackets(fields, *stores))
-        steps += filter(None, map(advise_cluster, stores))
-    return either(joined(". ", steps), "" if severity is ERROR else accept_risk("LAW124"))
+    replicable, other_steps = _split_by_replication(stores)
+    steps += _replicate_over_three_hosts(replicable, host)
+    fix = _with_steps(joined(" ", steps), other_steps)
+    return fix if severity is ERROR else with_alternative(fix, accept_risk("LAW124"))
+
+
+def _split_by_replication(components: Sequence[Component]) -> tuple[list[Component], list[Remedy]]:
+    """Return the components that more instances help, and the advice for each of the others."""
+    advice = {component: advise_without_replication(component) for component in components}
+    return [component for component in components if not advice[component]], list(filter(None, advice.values()))
+
+
+def _with_steps(remedy: Remedy, steps: Sequence[Remedy]) -> Fix:
+    """Return the remedy followed by the steps. If one of them has no edits, the others alone don't help."""
+    fix = joined(" ", filter(None, (remedy, *steps)))
+    is_whole = all(as_fix(step).alternatives[0].edits for step in (remedy, *steps) if step)
+    return fix if is_whole else manual_step(str(fix))
+
+
+def _replicate_over_three_hosts(stores: Sequence[Component], host: str) -> Iterator[Remedy]:
+    # With two hosts, neither can tell a lost peer from a lost network.
+    fields = ("nodes: 3", hosts_to_state(host, 3))
+    with_leader = [store for store in stores if needs_failover(store)]
+    leaderless = [store for store in stores if not needs_failover(store)]
+    for group, group_fields in ((with_leader, (*fields, AUTOMATIC_FAILOVER)), (leaderless, fields)):
+        if group:
+            copies = f"Keep copies of {_names_in_remedy(group)} on 3 hosts, so that a majority is left when one fails"
+            yield copies + in_brackets(group_fields, *group) + "."
+    for step in filter(None, map(advise_cluster, stores)):
+        yield step + "."
 
 
 def _run_in_second_place(point: SinglePoint, place: Remedy) -> Remedy:
     """Return the advice to run each lost component in a second place too."""
-    instances = "a second instance" if any(map(has_one_instance, point.components)) else "half of the instances"
-    text = f"Run {instances} of {_names_in_remedy(point.components)} " + place + "."
-    if stores := [component for component in point.components if keeps_data(component)]:
-        text += f" Replicate the data of {_names_in_remedy(stores)} there, with a failover."
-    return text
+    replicable, other_steps = _split_by_replication(point.components)
+    if not replicable:
+        return _with_steps("", other_steps)
+    instances = "a second instance" if any(map(has_one_instance, replicable)) else "half of the instances"
+    text = f"Run {instances} of {_names_in_remedy(replicable)} " + place + "."
+    if stores := [component for component in replicable if keeps_data(component)]:
+        failover = ", with a failover" if any(map(needs_failover, stores)) else ""
+        text += f" Replicate the data of {_names_in_remedy(stores)} there{failover}."
+    return _with_steps(text, other_steps)

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from archlint.analysis.availability.domains import HOST
 from archlint.analysis.formulas.quorums import majority
-from archlint.analysis.load.instances import instances_field, zones
+from archlint.analysis.load.instances import instances_field, must_run_alone, zones
 from archlint.analysis.other_instances import DespiteCopies
 from archlint.analysis.protections.single_points import ALONE_IN_CELL, COMMON_CAUSE, STAYS_IN_ROTATION
 from archlint.analysis.replication.counts import keeps_data, least_instances, replication_of
@@ -293,19 +293,31 @@ def hosts_to_state(host: str, count: int) -> str:
 def _advice_without_count(component: Component) -> Remedy:
     """Return the advice for a component that more instances alone do not help, or "" for any other."""
     name = component.label
-    if stated(component.spec, "singleton"):
+    if must_run_alone(component):
         return either(
             f"Only one {name} may work at a time: let it take a lock first, then add a replica that waits for the lock",
             accept_risk("LAW120"),
         )
+    return advise_without_replication(component) or _advise_plan_with_standby(component)
+
+
+def advise_without_replication(component: Component) -> Remedy:
+    """Return the advice for a store whose technology can't replicate, or "" for any other component."""
     if keeps_data(component) and runs(component, "memcached"):
         return _advise_without_cache(component)
     if keeps_data(component) and behaves(component, "is-embedded"):
         return (
-            f"Move {name} to a database server with a standby that takes over (`technology`): "
+            f"Move {component.label} to a database server with a standby that takes over (`technology`): "
             "this one replicates nothing."
         )
-    return _advise_plan_with_standby(component)
+    return ""
+
+
+def needs_failover(store: Component) -> bool:
+    """Return whether a replicated store needs a failover, unlike a cluster of peers."""
+    if behaves(store, "writes-on-every-node") or behaves(store, "forms-a-cluster"):
+        return False
+    return bool(stated(store.spec, "replication.mode") != "multi-leader")
 
 
 def _advise_plan_with_standby(store: Component) -> Remedy:
