@@ -264,8 +264,8 @@ def _log_misses(plan: Plan) -> Iterator[Miss]:
 
 
 def staff_cost_remark(plan: Plan) -> str:
-    """Return a remark such as " (6,000 for people)", or an empty string if the plan needs no staff."""
-    return f" ({money(plan.people).removesuffix(' USD')} for people)" if plan.people else ""
+    """Return a remark such as " (6,000 for staff)", or an empty string if the plan needs no staff."""
+    return f" ({money(plan.people).removesuffix(' USD')} for staff)" if plan.people else ""
 
 
 def _objective_misses(plan: Plan) -> Iterator[Miss]:

@@ -406,21 +406,23 @@ class Planner:
         """Yield each kind of operating work that the design needs, with the number of engineers that it takes."""
         store = choice.store
         if not store.managed or is_sharded_by_hand(store, size):
-            work = ["operation"] * (not store.managed) + ["shards"] * is_sharded_by_hand(store, size)
-            yield ", ".join(work), store_staff(store, size, self.load)
+            tasks = [] if store.managed else ["operate the database"]
+            if is_sharded_by_hand(store, size):
+                tasks.append("route queries between shards in your code")
+            yield " and ".join(tasks), store_staff(store, size, self.load)
         if store.is_postgresql and not store.is_aurora and choice.layout.is_wide:
-            yield "failover", FAILOVER_STAFF
+            yield "build and test cross-region failover, which is not built in", FAILOVER_STAFF
         if store.model == "key-value" and not self.load.by_key and self.load.data > MAX_SCANNED_BYTES:
-            yield "indexes and joins", QUERIES_STAFF
+            yield "build indexes and joins, which a key-value store leaves to your code", QUERIES_STAFF
         if self.load.searches and (care := self.offers.cloud.search.care + index_staff(self._index(choice.layout))):
-            yield "search", care
+            yield "maintain the search index", care
         if choice.broker and choice.broker.care:
-            yield "Kafka", choice.broker.care
+            yield "maintain Kafka", choice.broker.care
         if choice.split > 1:
-            yield "split keys", SPLIT_STAFF
+            yield "split hot keys in your code", SPLIT_STAFF
         if choice.homed:
-            yield "home regions", HOMES_STAFF
+            yield "route users to their home regions", HOMES_STAFF
         if choice.layout.is_wide:
-            yield "regions", REGION_STAFF * (len(choice.layout.regions) - 1)
+            yield "operate multiple regions", REGION_STAFF * (len(choice.layout.regions) - 1)
         if choice.reads != "store":
-            yield "stale reads", CACHE_STAFF if choice.cached else CACHE_STAFF / 2
+            yield "handle stale reads in your code", CACHE_STAFF if choice.cached else CACHE_STAFF / 2

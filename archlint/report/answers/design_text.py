@@ -9,6 +9,7 @@ from archlint.decision.answer import Design, Proposal
 from archlint.decision.hot_keys import BusiestKey
 from archlint.decision.practices import ToBuild
 from archlint.decision.quantities import exact_share, format_availability, money, rounded_duration, two_digits
+from archlint.decision.storage import OPERATOR_COST
 from archlint.decision.validation import Verdict
 from archlint.phrases import listed
 from archlint.report.answers.words import columns, wrapped
@@ -32,6 +33,7 @@ def _proposal_lines(design: Design, proposal: Proposal) -> Iterator[str]:
         first, *rest = wrapped(f"{part.option}: {part.why}" if part.why else part.option, " " * 15, " " * 17)
         yield from (f"  {part.kind:<13}{first.lstrip()}", *rest)
     yield from _overview_lines(design)
+    yield from _staff_lines(proposal)
     yield "Asked (* on assumed figures)"
     yield from columns([_verdict_row(verdict) for verdict in design.validation])
     if design.kept is not None:
@@ -103,7 +105,7 @@ def _near_miss_lines(design: Design) -> Iterator[str]:
     chosen = {(part.kind, part.option) for part in design.proposal.parts} if design.proposal else set()
     changed = ", ".join(part.option for part in near_miss.proposal.parts if (part.kind, part.option) not in chosen)
     yield f"Only an assumption rules out {'a cheaper' if design.proposal else 'this'} design"
-    yield from wrapped(f"{money(near_miss.proposal.cost)} a month: {changed}", "  ", "    ")
+    yield from wrapped(f"{_cost_text(near_miss.proposal)}: {changed}", "  ", "    ")
     for miss, figure in zip(near_miss.misses, near_miss.measure, strict=True):
         yield from wrapped(f"{miss}. Measure {figure}.", "  ", "    ")
 
@@ -148,11 +150,27 @@ def _as_comments(lines: Sequence[str]) -> str:
 
 def _summary(proposal: Proposal) -> str:
     """Return a proposal's monthly cost, expected availability and p99 in one line."""
-    people = f" ({money(proposal.people).removesuffix(' USD')} for people)" if proposal.people else ""
     return (
-        f"{money(proposal.cost)} a month{people}, {format_availability(proposal.availability)} expected, "
+        f"{_cost_text(proposal)}, {format_availability(proposal.availability)} expected, "
         f"p99 {rounded_duration(proposal.latency_p99)}"
     )
+
+
+def _cost_text(proposal: Proposal) -> str:
+    """Return a proposal's monthly bill, followed by its staff cost if it has one."""
+    bill = f"{money(proposal.cost - proposal.people)} a month"
+    return f"{bill} plus {money(proposal.people)} for staff" if proposal.people else bill
+
+
+def _staff_lines(proposal: Proposal) -> Iterator[str]:
+    """Yield how the staff cost is estimated and where it counts, or nothing if there is none."""
+    if proposal.people:
+        yield from wrapped(
+            f"Staff cost is not on the bill. It estimates the work that the provider leaves to you, at "
+            f"{money(OPERATOR_COST)} a month per engineer. The budget and other designs are compared with the total "
+            f"of {money(proposal.cost)}.",
+            indent="  ",
+        )
 
 
 def _verdict_row(validation: Verdict) -> tuple[str, str, str]:
