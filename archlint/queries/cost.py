@@ -77,12 +77,14 @@ class FlowPrice:
     """The part of the cost that a flow causes: a month, and for a million requests where its mean rate is known.
 
     Both are lower bounds where `without` names components whose cost is not wholly known; None where nothing is.
+    Otherwise they are the upper end of a range. `least` is always the lower end for a month.
     """
 
     flow: str
     month: float | None
     million: float | None
     without: tuple[str, ...] = ()
+    least: float = 0.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,6 +119,16 @@ class SystemPrice:
     assumed: tuple[str, ...] = ()
     full: tuple[FullResource, ...] = ()
 
+    @property
+    def is_lower_bound(self) -> bool:
+        """Return whether the sum leaves out some costs, so that `most` is no upper bound."""
+        return bool(self.unpriced or self.usage or self.transfer_needs)
+
+    @property
+    def overloaded_flows(self) -> set[str]:
+        """Return the names of the flows that need a saturated resource."""
+        return {flow.rpartition("/")[2] for resource in self.full for flow in resource.flows}
+
 
 @dataclass(frozen=True, slots=True)
 class Cost:
@@ -145,9 +157,10 @@ def with_full_resources(answer: Cost, analyses: Analyses, limits: Headroom) -> C
 
 def _with_walls(system: SystemPrice, walls: list[CapacityLimit]) -> SystemPrice:
     full = tuple(FullResource(wall.component, wall.resource_name, wall.used, wall.flows) for wall in walls)
-    overloaded = {flow.rpartition("/")[2] for wall in walls for flow in wall.flows}
+    system = replace(system, full=full)
+    overloaded = system.overloaded_flows
     flows = (replace(flow, million=None) if flow.flow in overloaded else flow for flow in system.flows)
-    return replace(system, full=full, flows=tuple(flows))
+    return replace(system, flows=tuple(flows))
 
 
 def _system_price(analyses: Analyses, costs: SystemCost) -> SystemPrice:
@@ -195,7 +208,7 @@ def _flow_price(costs: FlowCost) -> FlowPrice:
     incomplete = tuple(component.label for component in costs.without)
     if incomplete and not costs.month:
         return FlowPrice(costs.flow.name, None, None, incomplete)
-    return FlowPrice(costs.flow.name, costs.month, costs.million, incomplete)
+    return FlowPrice(costs.flow.name, costs.month, costs.million, incomplete, costs.least)
 
 
 def _sum_charges(name: str, charges: tuple[Charge, ...], within: str | None) -> ComponentPrice:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from functools import cached_property
 from math import fsum
@@ -31,13 +32,15 @@ if TYPE_CHECKING:
 class FlowCost:
     """The cost of a flow in USD: for a `month`, and for a `million` requests (None without a mean rate).
 
-    Both leave out the unknown costs of the components in `without`.
+    Both leave out the unknown costs of the components in `without`, and are then lower bounds. Otherwise they are
+    the upper end of a range. `least` is always the lower end for a month.
     """
 
     flow: Flow
     month: float
     million: float | None
     without: tuple[Component, ...] = ()
+    least: float = 0.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -139,35 +142,38 @@ class Costs:
     def of_flows(self, cost: SystemCost) -> tuple[FlowCost, ...]:
         """Return the cost of each flow, the most expensive first.
 
-        A cost that several flows share is divided by the load that each causes. Of a range, the upper end counts.
+        A cost that several flows share is divided by the load that each causes.
         """
-        monthly_usd: dict[Flow, float] = {}
+        least: dict[Flow, float] = defaultdict(float)
+        most: dict[Flow, float] = defaultdict(float)
         without: dict[Flow, list[Component]] = {}
-        for usd, shares in self._charges_with_shares(cost):
+        for charge, shares in self._charges_with_shares(cost):
             for flow, share in shares.items():
-                monthly_usd[flow] = monthly_usd.get(flow, 0.0) + usd * share
+                least[flow] += charge.least * share
+                most[flow] += charge.most * share
         for component_cost in cost.components:
             for flow in (
                 self._shares.of(component_cost.component)
                 if component_cost.unpriced or component_cost.dependent or component_cost.within
                 else ()
             ):
-                monthly_usd.setdefault(flow, 0.0)
                 without.setdefault(flow, []).append(component_cost.component)
+        monthly_usd = most | {flow: least[flow] for flow in without}
         flow_costs = (
-            FlowCost(flow, usd, _cost_per_million_requests(flow, usd), tuple(without.get(flow, ())))
+            FlowCost(flow, usd, _cost_per_million_requests(flow, usd), tuple(without.get(flow, ())), least[flow])
             for flow, usd in monthly_usd.items()
         )
         return tuple(sorted(flow_costs, key=lambda flow_cost: (-flow_cost.month, flow_cost.flow.name)))
 
-    def _charges_with_shares(self, cost: SystemCost) -> Iterator[tuple[float, Mapping[Flow, float]]]:
-        """Yield the monthly USD of each charge and transfer, with each flow's share of that amount."""
+    def _charges_with_shares(self, cost: SystemCost) -> Iterator[tuple[Charge, Mapping[Flow, float]]]:
+        """Yield each charge and transfer, with each flow's share of it."""
         for component_cost in cost.components:
             for charge in component_cost.charges:
                 part = charge.what if charge.what in ("reads", "writes") else "total"
-                yield charge.most, self._shares.of(component_cost.component, part)
+                yield charge, self._shares.of(component_cost.component, part)
         for moved in cost.moved:
-            yield from ((transfer.cost, self._shares.of_item(transfer.at)) for transfer in moved.by_cause)
+            for transfer in moved.by_cause:
+                yield Charge(transfer.what, transfer.cost, transfer.cost), self._shares.of_item(transfer.at)
 
 
 def _cost_per_million_requests(flow: Flow, month: float) -> float | None:

@@ -70,7 +70,7 @@ def total_text(system: SystemPrice) -> str:
     # A sum that leaves out most of the system would mislead.
     if not (system.components or system.transfers) or 2 * len(unpriced) > count:
         text = f"cost not known, {missing}" if unpriced else "cost not known"
-    elif system.unpriced or system.usage or system.transfer_needs:
+    elif system.is_lower_bound:
         text = f"at least {usd(system.least)} {period}" + (f", {missing}" if unpriced else "")
     else:
         text = f"{usd(system.least, system.most)} {period}"
@@ -116,7 +116,7 @@ def _detail_lines(system: SystemPrice, most_rows: int) -> Iterator[str]:
     if system.flows:
         more = len(system.flows) - FLOWS
         yield "By flow" + (f" ({more} more with --format json)" if more > 0 else "")
-        yield from columns([_flow_row(flow) for flow in system.flows[:FLOWS]])
+        yield from columns([_flow_row(flow, system) for flow in system.flows[:FLOWS]])
     usage = [_usage_row(cost) for cost in system.usage]
     usage += [("transfer", "between zones or regions", f"state {field}") for field in system.transfer_needs[:1]]
     if usage:
@@ -183,12 +183,22 @@ def _transfers_text(transfers: tuple[PricedItem, ...]) -> str:
     return listed([part.what for part in transfers], most=2)
 
 
-def _flow_row(price: FlowPrice) -> tuple[str, str, str]:
+def _flow_row(price: FlowPrice, system: SystemPrice) -> tuple[str, str, str]:
     """Return the cells of a flow: its name, its monthly cost, and its cost for a million requests."""
     if price.month is None:
         return price.flow, "not known", ""
-    per_million = "mean rate not stated" if price.million is None else f"{usd(price.million)} a million requests"
-    return price.flow, f"{'at least ' if price.without else ''}{usd(price.month)} a month", per_million
+    # Flows use the same bound as the total, so that they add up to it.
+    if price.without or (system.is_lower_bound and price.least < price.month):
+        return price.flow, f"at least {usd(price.least)} a month", _per_million_text(price, price.least, system)
+    return price.flow, f"{usd(price.least, price.month)} a month", _per_million_text(price, price.month, system)
+
+
+def _per_million_text(price: FlowPrice, most: float, system: SystemPrice) -> str:
+    """Return the cost of a million requests at up to `most` USD a month, or why there is none."""
+    if price.million is None:
+        return "overloaded" if price.flow in system.overloaded_flows else "mean rate not stated"
+    months_per_million = price.million / price.month if price.month else 0.0
+    return f"{usd(price.least * months_per_million, most * months_per_million)} a million requests"
 
 
 def _usage_row(usage: Usage) -> tuple[str, str, str]:

@@ -28,7 +28,7 @@ def _cost_table(system: SystemPrice) -> Html:
         transfer = sum(part.least for part in system.transfers)
         rows.append((tag("th", "transfer", scope="row"), _money_cell(transfer, transfer)))
     is_over = system.budget is not None and system.least > system.budget
-    total_label = "At least" if system.unpriced or system.usage or system.transfer_needs else "Together"
+    total_label = "At least" if system.is_lower_bound else "Together"
     rows.append((tag("th", total_label, scope="row"), _money_cell(system.least, system.most, bad=is_over)))
     budget = "" if system.budget is None else f", of {system.budget:,.0f}"
     heads = (system.system, tag("th", f"USD a month{budget}", scope="col", class_="n"))

@@ -309,3 +309,28 @@ def test_environments_that_are_left_out_are_named(tmp_path: Path, source: str, f
         path.parent.mkdir(exist_ok=True)
         path.write_text(f'resource "aws_instance" "web_{name}" {{\n  instance_type = "m5.large"\n}}\n')
     assert "Environments that are left out: staging." in ask("--from", source, str(tmp_path)).stdout
+
+
+SCALING = """archlint: 1
+system: {name: a}
+flows: {view: {entry: web, peak: 200/s, mean: 50/s}}
+services:
+  web: {replicas: {min: 2, max: 40}, capacity: {per_replica: 200/s}, settings: {instance_type: m6g.large}%s}
+externals: {maps: {%s}}
+"""
+
+
+@pytest.mark.parametrize(
+    ("call", "price", "amount"),
+    [(", calls: [{to: maps}]", "", "at least 112"), ("", "", "at least 112"), ("", "cost: none", "112..2,248")],
+)
+def test_a_flow_uses_the_same_bound_as_the_total(tmp_path: Path, call: str, price: str, amount: str) -> None:
+    manifest = written(tmp_path, SCALING % (call, price))  # 2 to 40 machines x 0.077 USD x 730 hours
+    assert ask(manifest).stdout.count(f"{amount} USD a month") == 2
+    total = system(manifest)
+    (flow,) = total["flows"]
+    assert (flow["least"], flow["month"]) == pytest.approx((total["least"], total["least" if call else "most"]))
+
+
+def test_an_overloaded_flow_is_not_asked_for_its_mean(tmp_path: Path) -> None:
+    assert "overloaded" in ask(written(tmp_path, SCALING % ("", "")), "--scale-load", "50x").stdout
