@@ -256,16 +256,20 @@ class Evidence:
 
 @dataclass(frozen=True, slots=True)
 class Citation:
-    """The document that a limit is from. `limit` is the id of that limit in the catalogue, if it has one."""
+    """The document that a limit is from. `limit` is the id of that limit in the catalogue, if it has one.
+
+    `verified` is False if the value was not confirmed in that document. The finding is then at most a warning.
+    """
 
     title: str
     year: int
     limit: str = ""
+    verified: bool = True
 
     @property
     def text(self) -> str:
-        """Return the citation as "title (year)"."""
-        return f"{self.title} ({self.year})"
+        """Return the citation as "title (year)" or "title (unverified)"."""
+        return f"{self.title} ({self.year if self.verified else 'unverified'})"
 
 
 @dataclass(frozen=True, slots=True)

@@ -171,7 +171,7 @@ _LIMIT: Mapping[str, Schema] = {
     "kind": _enum_schema(LIMIT_KINDS, "Kind of limit"),
     "direction": _enum_schema(DIRECTIONS, "max unless it says that at least this much is needed"),
     "measure": _enum_schema(MEASURES, "Quantity of a manifest that it bounds"),
-    "key": _text_schema("Configuration key that sets it"),
+    "key": _text_schema("Configuration key that sets it, or whose value a hard limit caps"),
     "also": _list_schema({"type": "string"}, "Other keys that set it, such as a topic's own"),
     "key_unit": _enum_schema(UNITS, "Unit of a bare number at the key, where it is not bytes or a plain count"),
     "not_compared": _text_schema("Why no figure of a manifest can be compared with it"),
@@ -203,7 +203,9 @@ _LIMIT: Mapping[str, Schema] = {
     "breaks": _text_schema("What happens beyond it"),
     "error": _text_schema("What users or logs then see"),
     "note": _text_schema("What a reader must know to apply it"),
-    "confidence": _enum_schema(CONFIDENCES, "low: could not be verified, never makes an error"),
+    "confidence": _enum_schema(
+        CONFIDENCES, "high: read in the source; medium: derived or disputed; low: unverified, never an error"
+    ),
     "provenance": _enum_schema(
         PROVENANCES, "framework: shown next to the source, decides nothing where a source has a figure"
     ),

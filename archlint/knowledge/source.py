@@ -10,6 +10,7 @@ if TYPE_CHECKING:
     from archlint.knowledge.reading import Record
 
 Confidence = Literal["high", "medium", "low"]
+"""Read in the source; derived from it or disputed; unverified. docs/reference/findings.md has the definitions."""
 Provenance = Literal["source", "framework"]
 
 CONFIDENCES: tuple[str, ...] = get_args(Confidence)

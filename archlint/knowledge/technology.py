@@ -77,6 +77,7 @@ class Limit(NamedTuple):
     `key` and the keys in `also` set it in the technology's configuration. A bare number there is in `key_unit`
     (canonical where None), and the limit is `per_key` times it: 0.5 where two of what is set make one. A zero there
     means what `zero` says, nought where it is None; the text `lifted_by` takes the limit away.
+    A hard limit that nothing moves is the highest value that its key accepts.
     """
 
     technology: str
@@ -144,9 +145,14 @@ class Limit(NamedTuple):
         return self.kind == "quota" and self.value == float("inf")
 
     @property
+    def is_verified(self) -> bool:
+        """Return whether the value was confirmed in its source, rather than known second-hand or a rule of thumb."""
+        return self.confidence != "low" and self.provenance == "source"
+
+    @property
     def can_err(self) -> bool:
         """Return whether a finding on this limit may be an error. One on an unverified figure never is."""
-        return self.confidence != "low" and self.provenance == "source" and self.kind in ("hard", "quota", "default")
+        return self.is_verified and self.kind in ("hard", "quota", "default")
 
     def exposure(self, measured: float) -> float:
         """Return demand divided by the limit: 1 at the limit, larger is worse. `measured` is in the canonical unit."""

@@ -44,8 +44,10 @@ if TYPE_CHECKING:  # what computes is imported where a manifest names a technolo
 def hard_limit_exceeded(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A hard limit is exceeded: no setting can raise it.
 
-    What it finds: a figure of the manifest beyond a hard limit of the component's technology. It is an error, or a
-    warning where the figure of the limit could not be verified.
+    What it finds: a figure of the manifest beyond a hard limit of the component's technology. That includes a
+    configured value, such as a Lambda `timeout` of 2h, even if no request takes that long. It is an error, or a warning
+    if the limit is unverified or depends on a plan that is not set. A `timeout` longer than a platform's router waits
+    is a warning too.
 
     Why it matters: there is nothing to tune. The technology refuses the request, message or object, or it stops.
 
@@ -53,7 +55,7 @@ def hard_limit_exceeded(component: Component, analyses: Analyses) -> Iterator[Fi
     the input at the edge.
 
     How to fix: change the design. Split the payload, shard the data, or store large objects elsewhere and pass a
-    reference.
+    reference. Lower a configured value to the limit.
 
     When it is wrong: your version has another limit than the one in the source, or the data never reaches the
     technology in one piece.
@@ -282,6 +284,10 @@ def _limit_findings(component: Component, analyses: Analyses, level: Level) -> I
                 finding = replace(finding, severity=INFO, clears=clears)
             # The cause is a setting of each node, which has no line if it is a default. Raising it adds no node.
             yield replace(finding, stands_in=True) if level == "quota" and finding.field == "nodes" else finding
+    if level == "hard" and comparison.configured:
+        from archlint.checks.limits.configured_limits import configured_value_finding
+
+        yield from map(configured_value_finding, comparison.configured)
     if comparison.unknown[level]:
         raise Unknown(*comparison.unknown[level])
 

@@ -22,6 +22,7 @@ from archlint.checks.setting_advice import quote_settings, set_settings, setting
 from archlint.checks.split_keys import unless_split
 from archlint.checks.summaries import fitting
 from archlint.fix import capitalised, manual_step, named_edit
+from archlint.knowledge.measures import UNITS
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -233,9 +234,8 @@ def severity_of(breach: Breach) -> Severity:
 
 def _unit(breach: Breach) -> str:
     """Return the unit of the measure and its limit: a symbol such as "B", or the noun that the limit counts."""
-    measure = breach.bound.limit.bounds
-    dimension = "count" if measure is None else measure.dimension
-    return _UNITS.get(dimension, breach.bound.limit.unit)
+    unit = breach.bound.limit.unit
+    return _UNITS.get(UNITS[unit].dimension, unit)
 
 
 def figure_of(breach: Breach, value: float) -> str:
@@ -253,7 +253,7 @@ def bare_figure(breach: Breach, value: float) -> str:
 
 
 def source_of(bound: Bound) -> Citation:
-    return Citation(bound.limit.source.title, bound.limit.source.year, bound.limit.name)
+    return Citation(bound.limit.source.title, bound.limit.source.year, bound.limit.name, bound.is_verified)
 
 
 def field_of(breach: Breach) -> str:
@@ -674,6 +674,11 @@ def _unit_symbol(breach: Breach) -> str:
     """Return the limit's unit symbol, such as "B" or "/s", or "" for a count."""
     unit = _unit(breach)
     return unit if unit in _UNIT_SYMBOLS else ""
+
+
+def highest_allowed(breach: Breach) -> str:
+    """Return the limit as a value to write, rounded down."""
+    return _format_rounded(breach.bound.amount, _unit_symbol(breach), down=True)
 
 
 def written_size(value: float) -> str:

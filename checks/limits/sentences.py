@@ -167,6 +167,9 @@ SENTENCES: Mapping[str, str] = {
     "pods_per_cluster": "{0} runs up to {figure}",
     "pods_per_node": "Each node of {0} runs up to {figure}",
     "workloads_per_cluster": "{0} runs {figure}",
+    # Fields and settings
+    "configured": "`{0}` of '{1}' is set to {figure}",
+    "configured_option": "The `{0}` option of '{1}' is set to {figure}",
     # Transactions
     "transaction_duration": "{0} takes up to {figure}",
     "transaction_parts": "{0} has {figure}",

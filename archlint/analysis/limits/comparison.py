@@ -8,6 +8,7 @@ from itertools import chain, compress
 from typing import TYPE_CHECKING, Protocol
 
 from archlint.analysis.formulas.thresholds import NEAR, exceeds
+from archlint.analysis.limits.configured_values import configured_values
 from archlint.analysis.limits.figures import Figure, Peers, Subject
 from archlint.analysis.limits.growth import FIXED, GROWING
 from archlint.analysis.limits.measures.table import MEASURE_FUNCTIONS
@@ -16,6 +17,7 @@ from archlint.analysis.limits.stated_limits import Bound, bound
 from archlint.analysis.limits.technology_limits import (
     LEVELS,
     Alternatives,
+    Cap,
     Level,
     Rule,
     Rules,
@@ -137,7 +139,7 @@ class Comparison:
     """The figures of one component compared with the limits of its technology.
 
     `compared` has every figure with a limit that certainly applies, exceeded or not. `breaches` are the figures that
-    exceed a limit or are near it.
+    exceed a limit or are near it. `configured` are the fields and settings whose own value is above a hard limit.
     `unknown` has, by level, the fields without which some limit of that level cannot be judged. `missing` has the same
     fields by measure. `missing_of_growing` has the fields without which a growing figure is unknown.
     `mildest` has the figures whose limit depends on a mode or tier that is not stated, each with the mildest limit.
@@ -146,7 +148,7 @@ class Comparison:
     """
 
     __slots__ = (
-        "beyond_some_plan", "breaches", "compared", "in_some_tier", "levels", "mildest", "missing",
+        "beyond_some_plan", "breaches", "compared", "configured", "in_some_tier", "levels", "mildest", "missing",
         "missing_of_growing", "unknown",
     )  # fmt: skip
 
@@ -154,6 +156,7 @@ class Comparison:
         self.levels: set[Level] = set()
         self.breaches: list[Breach] = []
         self.compared: list[Breach] = []
+        self.configured: list[Breach] = []
         self.mildest: list[Breach] = []
         self.in_some_tier: list[Breach] = []
         self.beyond_some_plan: list[Breach] = []
@@ -212,6 +215,8 @@ class Measures:
         subjects = self._subjects(component)
         for subject, limits in subjects:
             _compare_all(subject, rules_for(limits, subject), comparison)
+            for cap in limits.caps:
+                _compare_configured(subject, cap, comparison)
         is_judged = bool(subjects) or self._compare_key_limits_of_server(component, comparison)
         return comparison if is_judged else None
 
@@ -374,7 +379,7 @@ def _limits_in_setup(
     from archlint.knowledge.conditions import Setting
 
     setup = Setting(running_as.mode, running_as.version, tier)
-    return TechnologyLimits(technology.with_keys_set(keys, setup) if keys else technology, setup)
+    return TechnologyLimits(technology.with_keys_set(keys, setup) if keys else technology, setup, keys)
 
 
 def _rules_of_rates(limits: TechnologyLimits, subject: Subject) -> list[Rules]:
@@ -406,6 +411,28 @@ def _compare_all(subject: Subject, all_rules: Iterable[Rules], comparison: Compa
             comparison.breaches[first_new:] = [
                 breach for breach in comparison.breaches[first_new:] if not breach.measured.assumes
             ]
+
+
+def _compare_configured(subject: Subject, cap: Cap, comparison: Comparison) -> None:
+    """Record in `comparison` each configured value of the subject that is above the cap."""
+    limit = cap.rule.limit
+    for figure in configured_values(subject, limit.measure, cap.capped):
+        highest = bound(subject, figure, limit, certain=not cap.rule.missing)
+        if isinstance(highest, Unknown):
+            continue
+        comparison.levels.add("hard")
+        breach = Breach("hard", highest, figure, subject)
+        if exceeds(breach.exposure, 1) and not _is_recorded(breach, comparison):
+            comparison.configured.append(breach)
+
+
+def _is_recorded(breach: Breach, comparison: Comparison) -> bool:
+    """Return whether a configured value already has a breach: under another name, or as a measure of its field."""
+    measured = (other for other in comparison.breaches if other.level == "hard" and other.bound.limit.measure in FIXED)
+    if any(other.measured.value == breach.measured.value and other.exposure == breach.exposure for other in measured):
+        return True
+    same_owner = (other for other in comparison.configured if other.measured.at is breach.measured.at)
+    return any(other.measured.field == breach.measured.field or other.bound == breach.bound for other in same_owner)
 
 
 def _is_proven(breach: Breach) -> bool:

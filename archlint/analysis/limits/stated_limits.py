@@ -46,6 +46,11 @@ class Bound(NamedTuple):
         return max(0.0, self.amount - self.reserved)
 
     @property
+    def is_verified(self) -> bool:
+        """Return whether the amount is confirmed: by the limit's source, or because the manifest sets it directly."""
+        return self.limit.is_verified or (bool(self.said) and self.limit.per_key is None)
+
+    @property
     def is_firm(self) -> bool:
         """Return whether the limit surely applies: a verified hard limit, or a quota or default that is set."""
         return self.limit.can_err and self.certain and (self.limit.kind == "hard" or bool(self.said))

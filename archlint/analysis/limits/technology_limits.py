@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Literal
 
+from archlint.analysis.limits.configured_values import ENDED_BY_TIMEOUT, capped_by
 from archlint.analysis.limits.figures import MeasureFunction, Subject
 from archlint.analysis.limits.growth import FIXED
 from archlint.analysis.limits.measures.calls import CALL_MEASURES
@@ -83,12 +84,22 @@ class Rules(NamedTuple):
         )
 
 
+class Cap(NamedTuple):
+    """A hard limit on configured values, and the limits whose keys set those values."""
+
+    rule: Rule
+    capped: tuple[Limit, ...]
+
+
 class TechnologyLimits:
-    """The limits, by measure, for all components that run one technology in the same setup."""
+    """The limits, by measure, for all components that run one technology in the same setup.
 
-    __slots__ = ("_by_kind", "_rules", "defaults", "fields", "of_parts", "technology")
+    `switches` are the keys that have switched an `if_set` limit on.
+    """
 
-    def __init__(self, technology: Technology, setting: Setting) -> None:
+    __slots__ = ("_by_kind", "_rules", "caps", "defaults", "fields", "of_parts", "technology")
+
+    def __init__(self, technology: Technology, setting: Setting, switches: frozenset[str] = frozenset()) -> None:
         self.technology = technology
         self.fields = {key.key: key.field for key in technology.settings if key.field}
         self.fields |= {default.key: default.field for default in technology.defaults if default.field}
@@ -97,11 +108,13 @@ class TechnologyLimits:
         applicable = technology.applicable(setting)
         self.of_parts = tuple(limit for limit in applicable.decided if _is_uncompared_rate(limit))
         rules: dict[str, list[Rule]] = {}
-        for limit, missing in (*((limit, ()) for limit in applicable.decided), *applicable.undecided):
+        candidates = (*((limit, ()) for limit in applicable.decided), *applicable.undecided)
+        for limit, missing in candidates:
             if limit.measure is not None and limit.kind in _LEVEL_OF_KIND:
                 rules.setdefault(limit.measure, []).append(Rule.of(limit, missing, technology.plans.field))
         setups = technology.ways(setting) if applicable.undecided else ()
         self._rules = tuple(Rules.of(measure, measure_rules, setups) for measure, measure_rules in rules.items())
+        self.caps = sorted(_caps(candidates, setups, switches), key=lambda cap: cap.rule.limit.amount)
 
     def rules_for(self, subject: Subject) -> tuple[Rules, ...]:
         """Return the rules for the measures that the subject has."""
@@ -109,6 +122,23 @@ class TechnologyLimits:
         if kind not in self._by_kind:
             self._by_kind[kind] = tuple(rules for rules in self._rules if has_measure(subject, rules.measure))
         return self._by_kind[kind]
+
+
+def _caps(
+    candidates: Sequence[tuple[Limit, tuple[str, ...]]], setups: Sequence[Setting], switches: frozenset[str]
+) -> Iterator[Cap]:
+    """Yield the hard limits that cap a configured value. If the plan or mode is unknown, the highest one counts."""
+    by_id: dict[str, list[Rule]] = {}
+    for limit, missing in candidates:
+        is_maximum = limit.kind == "hard" and limit.direction == "max"
+        if is_maximum and (limit.measure or limit.key) and not limit.not_compared and limit.key not in switches:
+            by_id.setdefault(limit.id, []).append(Rule.of(limit, missing))
+    with_keys = [limit for limit, _ in candidates if limit.key]
+    for rules in by_id.values():
+        highest = max(rules, key=lambda rule: rule.limit.amount)
+        capped = capped_by(highest.limit, with_keys)
+        if (capped or highest.limit.measure in ENDED_BY_TIMEOUT) and _one_applies_in_every_setup(rules, setups):
+            yield Cap(highest, capped)
 
 
 def _is_uncompared_rate(limit: Limit) -> bool:

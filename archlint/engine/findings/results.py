@@ -313,7 +313,8 @@ class ReportedFinding:
         text = self.message
         if self.source is not None:
             limit = f"{self.source.limit}; " if self.source.limit else ""
-            text += f" ({limit}{self.source.title}, {self.source.year})"
+            caveat = "" if self.source.verified else ", unverified"
+            text += f" ({limit}{self.source.title}, {self.source.year}{caveat})"
         text += "".join(f"; this assumes {assumption}" for assumption in self.assumptions)
         return ". ".join((text, *self.remarks))
 

@@ -60,9 +60,13 @@ def apply_profile(profile: str, outcomes: Outcomes, checks: dict[str, Check], an
 
 
 def cap_assumed_findings(outcomes: Outcomes) -> Outcomes:
-    """Return the outcomes with each finding that rests on a default or an estimate at most a warning."""
-    raised = [_cap_at_warning(raised) if raised.finding.assumes else raised for raised in outcomes.raised]
+    """Return the outcomes with at most a warning for what rests on a default, an estimate or an unverified limit."""
+    raised = [_cap_at_warning(raised) if _is_uncertain(raised.finding) else raised for raised in outcomes.raised]
     return replace(outcomes, raised=raised)
+
+
+def _is_uncertain(finding: Finding) -> bool:
+    return bool(finding.assumes) or (finding.source is not None and not finding.source.verified)
 
 
 def _cap_at_warning(raised: Raised) -> Raised:

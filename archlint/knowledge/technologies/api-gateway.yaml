@@ -144,6 +144,8 @@ limits:
     unit: s
     scope: cached response
     kind: hard
+    key: CacheTtlInSeconds
+    key_unit: s
     breaks: a longer time is refused
     error: BadRequestException
     confidence: high

@@ -65,7 +65,7 @@ limits:
     measure: request_rate
     breaks: requests become slow, and then fail
     note: an estimate for each unit, as others quote the source
-    confidence: medium
+    confidence: low
     source: *pricing
   - id: throughput
     by_plan: {basic: 2000}

@@ -38,5 +38,5 @@ limits:
     measure: response_size
     breaks: the request fails
     note: as others quote the source, which writes MB; a message to a subscriber has 240 KB
-    confidence: medium
+    confidence: low
     source: *quotas

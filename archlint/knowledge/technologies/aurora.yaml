@@ -161,6 +161,7 @@ limits:
     unit: units
     scope: instance
     kind: hard
+    key: max_capacity
     breaks: "capacity stops growing: queries queue, connections are refused"
     note: capacity units of about 2 GiB each; 128 in older versions
     confidence: high

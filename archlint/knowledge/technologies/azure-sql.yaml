@@ -196,6 +196,9 @@ limits:
     unit: d
     scope: database
     kind: hard
+    key: retentionDays
+    also: [short_term_retention_policy.retention_days]
+    key_unit: d
     breaks: a longer retention is refused
     note: use long-term retention, up to 10 years, in whole backups
     confidence: low

@@ -15,14 +15,27 @@ x-sources:
 
 limits:
   - id: duration
-    by_plan: {1st-gen: 540, 2nd-gen: 3600}
+    by_plan: {1st-gen: 540}
     unit: s
     scope: invocation
     kind: hard
+    key: timeoutSeconds
+    key_unit: s
     measure: execution_time
     breaks: the function is stopped
-    note: the second figure is that of HTTP functions, as others quote the source; those of events have less
     confidence: medium
+    source: *quotas
+  - id: duration
+    by_plan: {2nd-gen: 3600}
+    unit: s
+    scope: invocation
+    kind: hard
+    key: timeoutSeconds
+    key_unit: s
+    measure: execution_time
+    breaks: the function is stopped
+    note: for HTTP functions, as others quote the source; those of events have less
+    confidence: low
     source: *quotas
   - id: request_size
     by_plan: {1st-gen: 10, 2nd-gen: 32}

@@ -196,6 +196,7 @@ limits:
     unit: tasks
     scope: execution
     kind: hard
+    key: taskCount
     breaks: the execution is refused
     confidence: high
     source: *quotas
@@ -204,6 +205,7 @@ limits:
     unit: retries
     scope: task of a job
     kind: hard
+    key: maxRetries
     breaks: more cannot be configured; then the execution fails
     confidence: high
     source: *quotas

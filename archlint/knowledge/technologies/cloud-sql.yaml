@@ -155,6 +155,8 @@ limits:
     unit: d
     scope: instance
     kind: hard
+    key: transactionLogRetentionDays
+    key_unit: d
     condition: {tier: enterprise}
     breaks: no moment before it can be restored
     note: the log for recovery to a point in time
@@ -165,6 +167,8 @@ limits:
     unit: d
     scope: instance
     kind: hard
+    key: transactionLogRetentionDays
+    key_unit: d
     condition: {tier: enterprise-plus}
     breaks: no moment before it can be restored
     note: the log for recovery to a point in time

@@ -234,16 +234,6 @@ limits:
     error: "429 TooManyRequests (substatus 3200)"
     confidence: high
     source: *quotas
-  - id: serverless_storage
-    value: 1
-    unit: TB
-    scope: container
-    kind: hard
-    condition: {tier: serverless}
-    breaks: writes are refused
-    note: 50 GB in earlier editions; one region only
-    confidence: high
-    source: *quotas
   - id: sla
     value: 99.99
     unit: "%"

@@ -15,6 +15,7 @@ limits:
     unit: tasks
     scope: PostgreSQL connector
     kind: hard
+    not_compared: no field says which connector runs, and some connectors use several tasks
     key: tasks.max
     breaks: one reader of the log does all the work; more workers only stand by
     note: a larger value is ignored

@@ -87,6 +87,7 @@ limits:
     unit: replicas
     scope: shard
     kind: hard
+    key: ReplicasPerNodeGroup
     measure: replicas_per_shard
     condition: {mode: cluster}
     breaks: no replica can be added

@@ -197,6 +197,7 @@ limits:
     scope: member
     kind: hard
     key: election-timeout
+    key_unit: ms
     breaks: the server does not start with a larger value
     note: only for a cluster that spans the globe; failover takes at least as long
     confidence: high

@@ -50,7 +50,7 @@ limits:
     measure: write_throughput_per_shard
     breaks: further writes may be throttled
     note: as others quote the source
-    confidence: medium
+    confidence: low
     source: *limits
   - id: sdk_write_size
     value: 16
@@ -60,7 +60,7 @@ limits:
     measure: request_size
     breaks: only the REST API takes the write, and no SDK
     note: as others quote the source
-    confidence: medium
+    confidence: low
     source: *limits
   - id: write_size
     value: 256
@@ -70,7 +70,7 @@ limits:
     measure: request_size
     breaks: the write is refused
     note: as others quote the source
-    confidence: medium
+    confidence: low
     source: *limits
   - id: response_size
     value: 256
@@ -80,7 +80,7 @@ limits:
     measure: response_size
     breaks: the read fails
     note: as others quote the source
-    confidence: medium
+    confidence: low
     source: *limits
   - id: storage
     by_plan: {spark: 1}

@@ -38,5 +38,5 @@ limits:
     measure: request_size
     breaks: the execution fails
     note: arguments, events and variables together; as others quote the source, which writes KB
-    confidence: medium
+    confidence: low
     source: *quotas

@@ -232,6 +232,7 @@ limits:
     unit: requests
     scope: producer connection
     kind: hard
+    not_compared: it applies only to producers that enable idempotence explicitly
     key: max.in.flight.requests.per.connection
     breaks: an idempotent producer does not start with more, since it could not keep the order
     error: ConfigException

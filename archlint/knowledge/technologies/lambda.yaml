@@ -75,6 +75,39 @@ limits:
     breaks: the developer guide allows an ordinary function no more
     confidence: high
     source: {title: "AWS Lambda developer guide: Lambda quotas", url: "https://docs.aws.amazon.com/lambda/latest/dg/gettingstarted-limits.html", year: 2026}
+  - id: timeout
+    value: 90
+    unit: min
+    scope: invocation
+    kind: hard
+    measure: execution_time
+    condition: {tier: managed-instances}
+    breaks: the invocation times out
+    note: for asynchronous invocations and most event sources, by the service model of botocore 1.45.11
+    confidence: medium
+    source: *configuration
+  - id: usual_timeout
+    value: 90
+    unit: min
+    scope: invocation
+    kind: recommended
+    measure: execution_time
+    condition: {tier: managed-instances}
+    breaks: the invocation times out
+    note: the 15 minutes of an ordinary function do not apply
+    confidence: medium
+    source: *configuration
+  - id: synchronous_timeout
+    value: 30
+    unit: min
+    scope: invocation
+    kind: hard
+    measure: response_time
+    condition: {tier: managed-instances}
+    breaks: the caller gets an error
+    note: the 90 minutes do not apply when a caller waits
+    confidence: medium
+    source: *configuration
   - id: configured_timeout
     value: 3
     unit: s
@@ -138,12 +171,28 @@ limits:
     unit: MiB
     scope: function
     kind: hard
+    key: MemorySize
+    key_unit: MiB
     measure: instance_memory
     breaks: more cannot be configured
     error: ValidationException
-    note: 1,769 MB come with one processor
+    note: "1,769 MB come with one processor. For Lambda Managed Instances, set `settings: {tier: managed-instances}`"
     confidence: high
     source: *quotas
+  - id: memory
+    value: 32768
+    unit: MiB
+    scope: function
+    kind: hard
+    key: MemorySize
+    key_unit: MiB
+    measure: instance_memory
+    condition: {tier: managed-instances}
+    breaks: more cannot be configured
+    error: ValidationException
+    note: the maximum of `MemorySize` in the service model of botocore 1.45.11
+    confidence: medium
+    source: *configuration
   - id: environment_concurrency
     value: 1
     unit: requests
@@ -190,6 +239,8 @@ limits:
     unit: MiB
     scope: execution environment
     kind: hard
+    key: EphemeralStorage
+    key_unit: MiB
     breaks: more cannot be configured
     error: ValidationException
     confidence: high

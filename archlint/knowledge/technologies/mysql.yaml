@@ -153,6 +153,7 @@ limits:
     unit: servers
     scope: group
     kind: hard
+    measure: voters
     condition: {mode: group-replication}
     breaks: the tenth member's request to join is refused
     note: Group Replication and InnoDB Cluster

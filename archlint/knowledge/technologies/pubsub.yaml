@@ -133,6 +133,8 @@ limits:
     unit: s
     scope: subscription
     kind: hard
+    key: ackDeadlineSeconds
+    key_unit: s
     measure: lease_time
     breaks: a longer deadline is refused
     error: "INVALID_ARGUMENT"
@@ -165,6 +167,8 @@ limits:
     unit: d
     scope: topic and subscription
     kind: hard
+    key: messageRetentionDuration
+    key_unit: s
     measure: topic_retention
     breaks: a longer retention is refused; what is older cannot be replayed
     error: "INVALID_ARGUMENT"
@@ -176,6 +180,7 @@ limits:
     unit: deliveries
     scope: subscription
     kind: hard
+    key: maxDeliveryAttempts
     measure: deliveries
     breaks: a larger max_delivery_attempts is refused
     error: "INVALID_ARGUMENT"

@@ -29,7 +29,7 @@ limits:
     measure: connections
     breaks: further clients cannot connect
     note: as others quote the source
-    confidence: medium
+    confidence: low
     source: *pricing
   - id: messages_per_day
     by_plan: {sandbox: 200000, startup: 1000000, pro: 4000000, business: 10000000, premium: 20000000, growth: 40000000,
@@ -40,5 +40,5 @@ limits:
     measure: requests_per_day
     breaks: further messages may be refused
     note: each delivery counts too; as others quote the source
-    confidence: medium
+    confidence: low
     source: *pricing

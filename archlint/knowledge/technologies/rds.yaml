@@ -90,6 +90,9 @@ limits:
     unit: TiB
     scope: instance
     kind: hard
+    key: AllocatedStorage
+    also: [MaxAllocatedStorage]
+    key_unit: GiB
     measure: database_size
     condition: {mode: postgresql}
     breaks: storage cannot grow; a full instance stops taking writes
@@ -101,6 +104,9 @@ limits:
     unit: TiB
     scope: instance
     kind: hard
+    key: AllocatedStorage
+    also: [MaxAllocatedStorage]
+    key_unit: GiB
     measure: database_size
     condition: {mode: mysql}
     breaks: storage cannot grow; a full instance stops taking writes
@@ -112,6 +118,9 @@ limits:
     unit: TiB
     scope: instance
     kind: hard
+    key: AllocatedStorage
+    also: [MaxAllocatedStorage]
+    key_unit: GiB
     measure: database_size
     condition: {mode: mariadb}
     breaks: storage cannot grow; a full instance stops taking writes
@@ -123,6 +132,9 @@ limits:
     unit: TiB
     scope: instance
     kind: hard
+    key: AllocatedStorage
+    also: [MaxAllocatedStorage]
+    key_unit: GiB
     measure: database_size
     condition: {mode: oracle}
     breaks: storage cannot grow; a full instance stops taking writes
@@ -135,6 +147,9 @@ limits:
     unit: TiB
     scope: instance
     kind: hard
+    key: AllocatedStorage
+    also: [MaxAllocatedStorage]
+    key_unit: GiB
     measure: database_size
     condition: {mode: sqlserver}
     breaks: storage cannot grow; a full instance stops taking writes
@@ -179,6 +194,7 @@ limits:
     unit: operations/s
     scope: instance
     kind: hard
+    key: iops
     breaks: input and output wait, and commits with them
     note: io2 Block Express on large instances
     confidence: high
@@ -188,6 +204,8 @@ limits:
     unit: MiB/s
     scope: instance
     kind: hard
+    key: storage_throughput
+    key_unit: MiB/s
     breaks: input and output wait
     note: io2 Block Express
     confidence: high
@@ -218,6 +236,8 @@ limits:
     unit: d
     scope: automated backups
     kind: hard
+    key: BackupRetentionPeriod
+    key_unit: d
     breaks: a longer retention is refused
     note: >-
       also how far back a point in time can be restored; keep snapshots or copies elsewhere

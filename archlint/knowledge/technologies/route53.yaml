@@ -111,7 +111,7 @@ limits:
     kind: sla
     breaks: the provider pays service credits, nothing more
     note: answers to queries only, not the interface that changes records
-    confidence: medium
+    confidence: low
     source: *sla_quote
   - id: sla_resolver_multi_az
     value: 99.99

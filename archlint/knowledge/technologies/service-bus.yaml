@@ -90,6 +90,8 @@ limits:
     unit: min
     scope: queue or subscription
     kind: hard
+    key: LockDuration
+    key_unit: s
     measure: lease_time
     breaks: a longer lock is refused
     note: longer work must renew it

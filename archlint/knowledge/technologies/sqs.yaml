@@ -104,6 +104,8 @@ limits:
     unit: h
     scope: message
     kind: hard
+    key: VisibilityTimeout
+    key_unit: s
     measure: lease_time
     breaks: a longer timeout is refused, and longer work is delivered again
     error: InvalidParameterValue
@@ -137,6 +139,8 @@ limits:
     unit: min
     scope: message
     kind: hard
+    key: DelaySeconds
+    key_unit: s
     breaks: a longer delay is refused
     note: use a scheduler
     error: InvalidParameterValue
@@ -166,6 +170,8 @@ limits:
     unit: s
     scope: receive request
     kind: hard
+    key: ReceiveMessageWaitTimeSeconds
+    key_unit: s
     breaks: a longer wait is refused
     error: InvalidParameterValue
     confidence: high
@@ -186,6 +192,7 @@ limits:
     unit: deliveries
     scope: queue
     kind: hard
+    key: maxReceiveCount
     measure: deliveries
     breaks: a larger maxReceiveCount is refused
     error: InvalidParameterValue

@@ -183,7 +183,8 @@ def _limit_facts(limit: Limit) -> Iterator[str]:
     yield f"per: {limit.scope}"
     if limit.key:
         zero = f"; 0 means {_ZEROS[limit.zero]}" if limit.zero else ""
-        yield f"set by: {', '.join((limit.key, *limit.also))}{zero}"
+        is_cap = limit.kind == "hard" and not (limit.movable or limit.if_set)
+        yield f"{'caps' if is_cap else 'set by'}: {', '.join((limit.key, *limit.also))}{zero}"
     if limit.lifted_by:
         yield f"taken away by: {limit.key}: {limit.lifted_by}"
     yield f"beyond it: {limit.breaks}"
@@ -207,7 +208,7 @@ def _provenance(limit: Limit) -> str:
     """Return in words whether a limit is a rule of thumb, not verified, or stated by its source."""
     if limit.provenance == "framework":
         return "a rule of thumb without a primary source"
-    return "not verified, so no error rests on it" if limit.confidence == "low" else "stated by the source"
+    return "stated by the source" if limit.is_verified else "not verified, so no error rests on it"
 
 
 def _rule_of_thumb_note(limits: Sequence[Limit]) -> str:

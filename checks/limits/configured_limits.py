@@ -1,0 +1,56 @@
+"""Writes the finding about a field or setting whose value is above a hard limit."""
+
+from __future__ import annotations
+
+from archlint.analysis.limits.comparison import Breach
+from archlint.analysis.limits.configured_values import CONFIGURED_OPTION
+from archlint.checks.limits.limit_findings import (
+    advise_larger_plan,
+    allowed,
+    evidence_of,
+    field_of,
+    figure_of,
+    highest_allowed,
+    severity_of,
+    source_of,
+    use,
+)
+from archlint.checks.summaries import fitting
+from archlint.fix import manual_step
+from archlint.plugin import Finding, Remedy, edit, either, stated
+
+
+def configured_value_finding(breach: Breach) -> Finding:
+    owner = breach.measured.at
+    name = str(breach.measured.of[0])
+    return Finding(
+        at=owner,
+        field=field_of(breach),
+        severity=severity_of(breach),
+        message=f"{use(breach)}, but {allowed(breach)}, so the value is rejected or never reached",
+        source=source_of(breach.bound),
+        summary=fitting(
+            f"{owner.name} sets {name} above {figure_of(breach, breach.bound.amount)}",
+            f"{owner.name} has a setting above its limit",
+        ),
+        exposure=breach.exposure,
+        evidence=tuple(evidence_of(breach)),
+        remedy=either(_advise_lower_value(breach, name), advise_larger_plan(breach)),
+        key=breach.bound.limit.name,
+    )
+
+
+def _advise_lower_value(breach: Breach, name: str) -> Remedy:
+    value = _highest_value(breach, name)
+    if breach.measured.means == CONFIGURED_OPTION:  # an edit would replace the other options too
+        return manual_step(f"Lower `{name}` to {value} or less")
+    return f"Lower `{name}` to " + edit(field_of(breach), value, breach.measured.at) + " or less"
+
+
+def _highest_value(breach: Breach, name: str) -> str:
+    """Return the limit as a value of the field or setting: a bare number in the key's unit, if it is written as one."""
+    relation = breach.measured.relation
+    settings = stated(breach.measured.at.spec, "settings") or {}
+    if relation is not None and str(settings.get(name)).isdecimal():
+        return str(int(round(relation.at(breach.bound.amount), 3)))
+    return highest_allowed(breach)
