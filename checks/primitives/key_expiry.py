@@ -166,7 +166,9 @@ def _expired_key_finding(
         clears=clears,
         remedy=remedy,
         assumes=repeats.default or window.default,
-        source=None if limit is None else Citation(limit.source.title, limit.source.year, limit.name),
+        source=None
+        if limit is None
+        else Citation(limit.source.title, limit.source.year, limit.name, limit.is_verified),
     )
 
 

@@ -423,7 +423,7 @@ def _documented_leases(consume: Consume, topic: Topic, analyses: Analyses) -> It
                 key=limit.key,
                 key_unit=limit.key_unit,
                 stated_as=bound.said,
-                source=Citation(limit.source.title, limit.source.year, limit.name),
+                source=Citation(limit.source.title, limit.source.year, limit.name, bound.is_verified),
             )
 
 

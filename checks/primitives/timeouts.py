@@ -190,7 +190,7 @@ def _client_timeout_finding(call: Call, client: Bound, analyses: Analyses) -> Fi
         question=not is_too_long,
         remedy=_remedy(call, analyses),
         assumes="" if client.said else f"the default of its SDK for `{client.limit.key}`",
-        source=Citation(client.limit.source.title, client.limit.source.year, client.limit.name),
+        source=Citation(client.limit.source.title, client.limit.source.year, client.limit.name, client.is_verified),
     )
 
 

@@ -27,6 +27,7 @@ class ServiceLevel(NamedTuple):
     name: str
     title: str = ""
     year: int = 0
+    is_verified: bool = True
 
 
 @once
@@ -46,7 +47,9 @@ def service_level(component: Component, knowledge: Catalogue) -> ServiceLevel | 
         return None
     limit = max(slas, key=lambda limit: (str(limit.condition) != "", -limit.amount))
     title = f"SLA of {technology.name}{note}"
-    return ServiceLevel(limit.amount, f"{title}, {limit.source.year}", limit.name, title, limit.source.year)
+    return ServiceLevel(
+        limit.amount, f"{title}, {limit.source.year}", limit.name, title, limit.source.year, limit.is_verified
+    )
 
 
 def _is_serving_sla(limit: Limit) -> bool:

@@ -310,7 +310,7 @@ def _published_sla(limit: DependencyLimit) -> Citation | None:
     if limit.basis != "contract" or not limit.source:
         return None
     level = service_level(limit.dependency, catalogue_of(limit.dependency))
-    return None if level is None else Citation(level.title, level.year)
+    return None if level is None else Citation(level.title, level.year, verified=level.is_verified)
 
 
 def _finding_place(limit: DependencyLimit) -> tuple[Element, str]:
