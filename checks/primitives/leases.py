@@ -129,7 +129,10 @@ class _Work(NamedTuple):
     when=3,
     asks="every",
     purpose="So that a message is not delivered again meanwhile",
-    rises=(Rise(3, INFO, WARNING),),
+    rises=(
+        Rise(3, INFO, WARNING),
+        Rise(7, WARNING, ERROR),
+    ),
 )
 def work_outlives_its_lease(claim: Consume | Job | Lock | Service, analyses: Analyses) -> Iterator[Finding]:
     """Work takes longer than its lease, and is started a second time.

@@ -55,6 +55,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Remedy,
+    Rise,
     Service,
     Severity,
     Topic,
@@ -285,6 +286,7 @@ def _limits_by_default(topic: Topic, analyses: Analyses) -> bool:
     when=4,
     traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD, Trait.OVERLOAD),
     asks="consumes",
+    rises=(Rise(7, WARNING, ERROR),),
 )
 def consumers_slower_than_producers(consume: Consume, analyses: Analyses) -> Iterator[Finding]:
     """Consumers are slower than producers, so the backlog grows.

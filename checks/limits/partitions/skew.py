@@ -27,7 +27,7 @@ def may_have_hot_spot(component: Component) -> bool:
     harm=3,
     when=4,
     traits=(Trait.GROWS_WITH_LOAD, Trait.PARTITION_LOAD),
-    rises=(Rise(3, WARNING, ERROR), Rise(4, INFO, WARNING)),
+    rises=(Rise(3, WARNING, ERROR), Rise(4, INFO, WARNING), Rise(7, WARNING, ERROR)),
 )
 def hot_partition(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """One hot key overloads its partition.

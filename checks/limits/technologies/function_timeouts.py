@@ -47,6 +47,7 @@ from archlint.plugin import (
     NotApplicable,
     Related,
     Remedy,
+    Rise,
     Service,
     Unknown,
     check,
@@ -95,6 +96,7 @@ class _Cutoff(NamedTuple):
     when=4,
     causes=("call.timeout", "component.deadline"),
     purpose="So that no work continues after its caller has given up",
+    rises=(Rise(7, WARNING, ERROR),),
 )
 def function_timeout_below_its_work(component: Component, analyses: Analyses) -> Iterator[Finding]:
     """A function or gateway ends requests before their work is done.
