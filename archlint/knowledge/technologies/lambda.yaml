@@ -83,7 +83,7 @@ limits:
     measure: execution_time
     condition: {tier: managed-instances}
     breaks: the invocation times out
-    note: for asynchronous invocations and most event sources, by the service model of botocore 1.45.11
+    note: for asynchronous invocations and most event sources, by the service model of botocore 1.45.11. A caller that waits gets 30
     confidence: medium
     source: *configuration
   - id: usual_timeout
@@ -95,17 +95,6 @@ limits:
     condition: {tier: managed-instances}
     breaks: the invocation times out
     note: the 15 minutes of an ordinary function do not apply
-    confidence: medium
-    source: *configuration
-  - id: synchronous_timeout
-    value: 30
-    unit: min
-    scope: invocation
-    kind: hard
-    measure: response_time
-    condition: {tier: managed-instances}
-    breaks: the caller gets an error
-    note: the 90 minutes do not apply when a caller waits
     confidence: medium
     source: *configuration
   - id: configured_timeout

@@ -11,7 +11,7 @@ from pydantic.fields import FieldInfo
 from archlint.manifest import shapes
 from archlint.manifest.fast_path.compiling import plan_of
 from archlint.manifest.fast_path.specs import Plan, can_read
-from archlint.manifest.fields import OrUnbounded, Quantity, Reference
+from archlint.manifest.fields import Quantity, Reference
 from archlint.manifest.grammar import Dimension
 from archlint.manifest.models import SECTIONS, load
 from archlint.manifest.models.base import Spec
@@ -94,9 +94,7 @@ class Slot:
     @cached_property
     def choices(self) -> tuple[str, ...]:
         """Return the fixed words that the place takes."""
-        words = tuple(str(choice) for arm in self.arms for choice in arm.choices)
-        bound = self.note(OrUnbounded)
-        return (*words, bound.word) if bound else words
+        return tuple(str(choice) for arm in self.arms for choice in arm.choices)
 
     @cached_property
     def takes_single_value(self) -> bool:

@@ -81,7 +81,8 @@ def _state_function(resource: Resource, component: Component, cloud: Cloud) -> N
     state_setting(component, "Timeout", resource.get("timeout"))
     state_function_runtime(component, "lambda", resource.get("runtime"))
     state_size(component, "memory.limit", resource.get("memory_size"), MIB)
-    if capacity_provider := resource.at("capacity_provider_config"):
+    capacity_provider = resource.at("capacity_provider_config")
+    if capacity_provider and not capacity_provider.is_hidden:
         state_tier(component, "managed-instances", capacity_provider.origin)
     provisioned = resource.at("provisioned_concurrency_config").get("provisioned_concurrent_executions")
     state_count(component, f"{INSTANCES}.min", provisioned, 1)
