@@ -2,6 +2,7 @@ slug: alb
 name: AWS Application Load Balancer
 kinds: [network]
 machines: none
+no_setting_for: [retries]
 aliases: [aws-alb, application-load-balancer]
 resources: [aws_lb, "AWS::ElasticLoadBalancingV2::LoadBalancer"]
 

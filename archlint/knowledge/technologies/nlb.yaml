@@ -2,6 +2,7 @@ slug: nlb
 name: AWS Network Load Balancer
 kinds: [network]
 machines: none
+no_setting_for: [retries]
 aliases: [aws-nlb, network-load-balancer]
 
 x-sources:
