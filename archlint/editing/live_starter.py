@@ -13,6 +13,8 @@ from archlint.analysis.technology import does, is_log, runs, runs_itself, techno
 from archlint.analysis.values import Unknown
 from archlint.editing.main_entry import ranked_entries, reached_from, server_behind
 from archlint.editing.platform_parts import platform_parts
+from archlint.engine.asking.scope import QuestionScope
+from archlint.engine.live.doubts import outside_production
 from archlint.importers.drafting.technologies import is_for_operators
 from archlint.importers.importing import Imported
 from archlint.importers.selection.record import StatedCall
@@ -75,9 +77,10 @@ def live_starter(
 def _question_lines(system: System, imported: Imported, redraft: Redraft) -> Iterator[str]:
     """Yield the starter's lines after its heading: the sections, with the questions as comments."""
     platform = platform_parts(system, imported)
-    entries = ranked_entries(system, imported.exposures, platform)
+    scope = QuestionScope(system, outside_production(imported))
+    entries = list(filter(scope.includes, ranked_entries(system, imported.exposures, platform)))
     server = server_behind(entries[0], platform) if entries else None
-    stores = _stores(system, server)
+    stores = list(filter(scope.includes, _stores(system, server)))
     if entries:
         yield from _main_flow_lines(entries)
     if server is not None:

@@ -175,13 +175,14 @@ def _add_questions(report: Report, outcomes: Outcomes, linked: Linked, settings_
     documents = {file.document.name: file.document for file in linked.files}
     trials = partial(answer_trials, report, documents.__getitem__, analyses.knowledge, settings_of)
     questions = Questions(
-        [system.name for system in analyses.own_systems], _gap_finder(outcomes, analyses, settings_of), trials
+        [system.name for system in analyses.own_systems], _gap_finder(outcomes, linked, settings_of), trials
     )
     return replace(report, questions=questions)
 
 
-def _gap_finder(outcomes: Outcomes, analyses: Analyses, settings_of: SettingsOf) -> Callable[[str], Gaps]:
+def _gap_finder(outcomes: Outcomes, linked: Linked, settings_of: SettingsOf) -> Callable[[str], Gaps]:
     """Return a function that finds the unstated fields of a system, given its name."""
+    analyses = linked.analyses
     unknown = cache(lambda: group_by_system(outcomes.unknown))
     uncalled = [raised.finding.at for raised in outcomes.raised if Trait.UNUSED_COMPONENT in raised.check.traits]
     doubtful = [raised for raised in outcomes.raised if raised.deciding_guess]
@@ -192,7 +193,9 @@ def _gap_finder(outcomes: Outcomes, analyses: Analyses, settings_of: SettingsOf)
         system = analyses.systems[name]
         unused = [element for element in uncalled if element.system is system]
         checks = settings_of(system.document.name).checks
-        gaps = GapFinder(system, unknown().get(system, {}), analyses, checks, unused).gaps()
+        draft = linked.drafts.of.get(system.document.name)
+        not_production = draft.not_production if draft else set()
+        gaps = GapFinder(system, unknown().get(system, {}), analyses, checks, unused, not_production).gaps()
         if asked := [raised for raised in outcomes.asked if raised.finding.at.system is system]:
             from archlint.engine.asking.of_plugins import questions_of_plugins
 

@@ -47,10 +47,14 @@ class FieldQuestion:
 
 @dataclass(frozen=True, slots=True)
 class JointQuestion:
-    """Asks for one fact of several components, whose `{names}` are joined by the `conjunction`."""
+    """Asks for one fact of several components, whose `{names}` are joined by the `conjunction`.
+
+    One that `is_asked_once` has one line on the screen, and leaves it as soon as any component has an answer.
+    """
 
     text: str
     conjunction: str
+    is_asked_once: bool
 
 
 RISKS = ("duplicates", "single point", "partition")
@@ -63,8 +67,8 @@ class OrdinaryAnswer:
 
     It is tried where one of these checks missed the field, or always; with `technologies`, only on those.
     One that `is_paired` and the answer before it are tried only together. One question asks for a whole `group`.
-    `raised_by` is `own`, `most`, `any` or `few`: see the head of the table. `stake` is the template of the sentence
-    that follows the question.
+    `raised_by` is `own`, `most`, `any`, `some` or `few`: see the head of the table. `stake` is the template of the
+    sentence that follows the question.
     """
 
     topic: str
@@ -79,11 +83,22 @@ class OrdinaryAnswer:
     stake: str
     technologies: tuple[str, ...]
 
+    @property
+    def is_asked_once(self) -> bool:
+        return self.group is not None and joint_questions()[self.group].is_asked_once
+
 
 @cache
 def ordinary_answers() -> tuple[OrdinaryAnswer, ...]:
     """Return the answers in their order: of two that give equally bad findings, the earlier is asked first."""
-    return tuple(map(_ordinary_answer, rows_of("ordinary_answers.tsv")))
+    answers = []
+    for answer in map(_ordinary_answer, rows_of("ordinary_answers.tsv")):
+        typical, _, rare = answer.value.partition(", rarely ")
+        if rare:
+            answers += [replace(answer, value=typical), replace(answer, value=rare, raised_by="few")]
+        else:
+            answers.append(answer)
+    return tuple(answers)
 
 
 def _ordinary_answer(row: list[str]) -> OrdinaryAnswer:
@@ -113,7 +128,8 @@ def checks_of_risks() -> frozenset[str]:
 @cache
 def joint_questions() -> dict[str, JointQuestion]:
     """Return the question of each group of ordinary answers."""
-    return {group: JointQuestion(text, conjunction) for group, text, conjunction in rows_of("joint_questions.tsv")}
+    rows = rows_of("joint_questions.tsv")
+    return {group: JointQuestion(text, conjunction, asked == "once") for group, text, conjunction, asked in rows}
 
 
 @cache

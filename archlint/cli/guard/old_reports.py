@@ -46,6 +46,7 @@ _TEXT_STARTS = (
     rf".+:\d+:\d+: {_SEVERITY} not-shown-safe\n",
     rf"(?:Not (?:checked|compared|read|judged)|Environment|Set aside|Left out as not production)[:, ](?s:.*){_DATED}",
     _DATED,
+    r"No more questions\. archlint |Questions may (?:follow once|be missing,) |The selected checks raise no ",
     r"Good to know \(--format full shows",
     rf"(?:assumed|Not (?:checked|compared|read|judged)|Environment|Set aside|Left out as not production)[:, ]"
     rf"(?s:.*)\n(?:{_COUNTS})",

@@ -18,7 +18,7 @@ from archlint.analysis.load.offered_load import Load, load_of
 from archlint.analysis.load.partition_keys import key_of
 from archlint.analysis.load.rising_keys import place_with_most_writes
 from archlint.analysis.load.row_locks import lane_of_any_row
-from archlint.analysis.machines import has_nodes
+from archlint.analysis.machines import has_nodes, is_managed
 from archlint.analysis.operations.settable import can_be_set
 from archlint.analysis.orchestration import is_scheduled
 from archlint.analysis.primitives.effects import effects_of
@@ -36,6 +36,7 @@ from archlint.analysis.technology import (
 )
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.analysis.values import Known
+from archlint.engine.asking.open_loads import LOAD_FIELDS, gets_load_from_flows
 from archlint.engine.asking.wording import is_consumer_only, key_name_at
 from archlint.knowledge.conditions import Setting
 from archlint.system.elements import (
@@ -65,6 +66,7 @@ _OF_MACHINES = (
     "failover.scope",
     "domains",
 )
+_OF_SEVERAL_NODES = ("failover", "voters", "on_partition", "replication.", "min_insync_replicas")
 _OF_ONE_INSTANCE = ("capacity.per_replica", "capacity.concurrency", "queue", "memory.working_set", "autoscaling")
 _NOT_OF_BUCKETS = ("capacity.", "load.", "replication.", "connections.", "consistency", "growth")
 _NOT_OF_CONTROLLERS = ("capacity.", "load.", "connections.", "disk.", "size", "growth")
@@ -81,6 +83,8 @@ def is_worth_asking(element: Element, field: str, load: Load) -> bool:
     """Return whether to ask for a field: no other field answers it, and the team can know the answer."""
     # A check may name a field whose stated number is not enough for it.
     if field.isidentifier() and isinstance(getattr(element.spec, field, None), int):
+        return False
+    if field.startswith(_OF_SEVERAL_NODES) and _is_lone_node(element):
         return False
     follows_from_others = _FOLLOWS_FROM_OTHERS.get(field)
     if follows_from_others is not None and follows_from_others(element):
@@ -132,6 +136,18 @@ def _has_several_nodes(store: Element) -> bool:
     if zones not in (None, NONE) and len(zones) > 1:
         return True
     return _states_any(store, "replication.mode") or _is_above_one(stated(store.spec, "replication.factor"))
+
+
+def _is_lone_node(element: Element) -> bool:
+    """Return whether a component, or a topic's broker, has one node and declares no failover or replication."""
+    if not isinstance(element, Component) or stated(element.host.spec, "nodes") != 1:
+        return False
+    return not _states_any(element.host, "failover", "replication", "replica_of")
+
+
+def _has_one_busy_key(element: Element) -> bool:
+    """Return whether one value of the partition key gets all the load."""
+    return bool(stated(element.spec, "partition_key.hottest") == 1)
 
 
 def _has_known_copies(topic: Element) -> bool:
@@ -275,6 +291,23 @@ def _is_kept_apart(component: Element) -> bool:
     return not is_scheduled(component) and len(zones(component)) > 1
 
 
+def _has_no_choice_of_hosts(component: Element) -> bool:
+    """Return whether a provider places the instances, or they are known not to share a host."""
+    if not isinstance(component, Component) or _is_kept_apart(component):
+        return True
+    # Pods in several zones are asked for their anti-affinity instead.
+    return is_managed(component) or len(zones(component)) > 1
+
+
+def _cannot_run_timers(service: Element) -> bool:
+    """Return whether the service is a function, or a product such as a proxy that runs none of the team's code."""
+    if not isinstance(service, Component):
+        return False
+    technology = known_technology(service)
+    is_product = technology is not None and technology.kinds[0] in ("network", "broker", "cache", "datastore")
+    return is_product or behaves(service, "runs-requests-apart")
+
+
 def _waits_before_retries(call: Element) -> bool:
     """Return whether the call states a base or a maximum delay for its retries."""
     return _states_any(call, "retries.base", "retries.max")
@@ -291,6 +324,7 @@ def _has_connections_by_plan(store: Element) -> bool:
 
 
 _FOLLOWS_FROM_OTHERS: Mapping[str, Callable[[Element], bool]] = {
+    **dict.fromkeys(LOAD_FIELDS, gets_load_from_flows),
     "per_instance": _states_its_speed,
     "processing.mean": _states_its_speed,
     "capacity.per_replica": _has_known_rate,
@@ -301,7 +335,7 @@ _FOLLOWS_FROM_OTHERS: Mapping[str, Callable[[Element], bool]] = {
     "nodes": _has_several_nodes,
     "replication_factor": _has_known_copies,
     "partition_key.hottest": _has_known_spread,
-    "partition_key.cardinality": _has_unique_key,
+    "partition_key.cardinality": lambda element: _has_unique_key(element) or _has_one_busy_key(element),
     "partition_key.grows": _cannot_rise_into_one_unit,
     "partition_key.largest": _has_known_largest_value,
     "entry_size": _has_known_item_size,
@@ -311,13 +345,15 @@ _FOLLOWS_FROM_OTHERS: Mapping[str, Callable[[Element], bool]] = {
     "guard": _guards_nothing,
     "idempotency.ttl": lambda call: not _states_any(call, "idempotency.key"),
     "dedupe.ttl": lambda consume: not _states_any(consume, "dedupe.by"),
+    "instances": lambda consume: isinstance(consume, Consume) and behaves(consume.consumer, "runs-requests-apart"),
     "dead_letter": _has_no_queue_for_dead_letters,
     "redrive": lambda consume: not _states_any(consume, "dead_letter"),
     "size": _has_sized_topic,
     "failover.automatic": _has_no_failover,
     "failover.time": _has_no_failover,
     "deploy.max_surge": lambda service: not stated(service.spec, "singleton"),
-    "domains": _is_kept_apart,
+    "domains": _has_no_choice_of_hosts,
+    "singleton": _cannot_run_timers,
     "scheduling.anti_affinity": lambda component: not _is_scheduled(component) or _is_kept_apart(component),
     "scheduling.disruption_budget": lambda component: not _is_scheduled(component),
     "deploy.strategy": lambda component: not _is_scheduled(component),

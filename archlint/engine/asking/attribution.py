@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.asking.specific import flows_behind, is_webhook
 from archlint.engine.findings.places import concrete_path
-from archlint.system.elements import Call, Element, Path, Topic
+from archlint.system.elements import Call, Datastore, Element, Path, Topic
 
 if TYPE_CHECKING:
     from archlint.engine.running.outcomes import Raised
@@ -27,6 +27,18 @@ def answers_behind(raised: Raised, paths: Sequence[Path]) -> list[Path]:
     return [paths[0]] if paths[0][0] == "flows" else []  # the requests of a flow reach far
 
 
+def all_answers_behind(raised: Raised, paths: Sequence[Path]) -> list[Path]:
+    """Return `answers_behind`, then the paths at the other components in the finding, such as all on one host."""
+    named = {element.path for element in _named_elements(raised)}
+    return list(dict.fromkeys((*answers_behind(raised, paths), *(path for path in paths if path[:-1] in named))))
+
+
+def _named_elements(raised: Raised) -> list[Element]:
+    finding = raised.finding
+    related = (place.at for place in (finding.caused_by, *finding.related) if place is not None)
+    return [finding.at, raised.subject, *related, *finding.concerns]
+
+
 def _paths_of_flows_to(call: Call, paths: Sequence[Path]) -> list[Path]:
     """Return the paths of all flows that lead to the call, a webhook first."""
     path_of = {flow: path for path in paths if (flow := call.system.flows.get(str(path[1])))}
@@ -37,9 +49,11 @@ def _paths_of_flows_to(call: Call, paths: Sequence[Path]) -> list[Path]:
 def _nearest_first(raised: Raised) -> Iterator[Sequence[Element]]:
     """Yield the elements that the finding names, then their neighbours. Those of one group add up to the finding."""
     finding = raised.finding
-    related = (place.at for place in (finding.caused_by, *finding.related) if place is not None)
-    named = [finding.at, raised.subject, *related, *finding.concerns]
-    yield from ([element] for element in named)
+    named = _named_elements(raised)
+    yield [finding.at]
+    if isinstance(finding.at, Datastore):  # a service that the finding names may also call other stores
+        yield finding.at.incoming_calls
+    yield from ([element] for element in named[1:])
     for element in named:
         if isinstance(element, Call):
             yield from ([target] for target in element.targets)

@@ -1,24 +1,20 @@
-"""Fits the example of a question to a manifest: to its names, to its short forms, and to a threshold."""
+"""Writes the line that answers a question, fitted to the manifest's short forms and to a threshold."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
 
 from archlint.analysis.formulas.thresholds import round_down, round_up
-from archlint.analysis.load.instances import zones
-from archlint.analysis.technology import MODEL_TIMEOUT, asks_a_model
+from archlint.engine.asking.example_values import example_at, unit_of
 from archlint.knowledge.questions import FieldQuestion
 from archlint.manifest.routes import format_route
 from archlint.manifest.text.tree import value_at
 from archlint.plugin import quantity, show
 from archlint.records import dataclass, replace
-from archlint.system.elements import Path, System, stated
+from archlint.system.elements import Path, System
 
 _MARGIN = 2
 """An example keeps this factor away from the threshold of its question."""
-_UNITS_BY_ENDING = {"/s": "/s", "%": "fraction", "B": "B", "s": "s", "m": "s", "h": "s"}
-_MAX_ZONES = 3
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,65 +48,12 @@ class Stake:
         return example
 
 
-def unit_of(figure: str) -> str:
-    """Return the canonical unit of a figure as a manifest has it: "s" for 5m, "" for a count."""
-    return next((unit for ending, unit in _UNITS_BY_ENDING.items() if figure.endswith(ending)), "")
-
-
-def example_at(system: System, path: Path, example: str) -> str:
-    """Return an example with this system's zones, regions or queues if the field takes these; else `example`.
-
-    A language model gets a longer timeout.
-    """
-    if path[-1] == "timeout" and any(call.path == path[:-1] and asks_a_model(call) for call in system.calls):
-        return f"{MODEL_TIMEOUT:g}s"
-    if path == ("flows",) and (entry := _likely_entry(system)):
-        return example.replace("entry: shop", f"entry: {entry}")
-    if path[-1] == "dead_letter":
-        return _dead_letter_queue(system, path) or example
-    if path[-1] == "primary" and (store_zones := zones(system.datastores[str(path[1])])):
-        return store_zones[0]
-    if path == ("topology", "links") and len(regions := list(_regions(system))) > 1:
-        return re.sub(r"\[[^][]*\]", lambda _: _as_list(regions[:2]), example)
-    if path[-1] == "zones" and len(known_zones := _known_zones(system)) > 1:
-        return _as_list(known_zones[:_MAX_ZONES])
-    return example
-
-
-def _likely_entry(system: System) -> str | None:
-    """Return the name of the service with the most dependencies among those that nothing calls, or None."""
-    fronts = (service for service in system.services.values() if not service.incoming_calls and not service.consumes)
-    front = max(fronts, key=lambda service: len(service.outgoing), default=None)
-    return None if front is None or system.drafted else front.name
-
-
-def _as_list(names: list[str]) -> str:
-    return f"[{', '.join(names)}]"
-
-
-def _known_zones(system: System) -> list[str]:
-    """Return the longest list of zones that a component or a region states."""
-    lists = [list(zones(component)) for component in system.components.values()]
-    lists += [list(stated(region, "zones") or ()) for region in _regions(system).values()]
-    return max(lists, key=len, default=[])
-
-
-def _regions(system: System) -> Mapping[str, object]:
-    return stated(system.manifest.topology, "regions") or {}
-
-
-def _dead_letter_queue(system: System, path: Path) -> str | None:
-    """Return a name for a new dead letter queue of the topic that the consume at the path reads."""
-    topic = next((consume.topic for consume in system.consumes if consume.path == path[:-1]), None)
-    return None if topic is None else f"{topic.label}-dead"
-
-
 def answer_line(system: System, path: Path, words: FieldQuestion) -> str:
     """Return a line that says where to type the answer for the field at the path, and what to type for which answer.
 
     Nothing can be added to a short form. So beside `pool: 5`, the choice for `pool.hold` is `{size: 5, hold: 12ms}`.
     """
-    choices = words.choices.replace("{example}", example_at(system, path, words.example))
+    choices = _choices_at(system, path, words)
     if short_form := _short_form_above(system, path):
         from archlint.manifest.text.writing import flow  # most runs need no writer
 
@@ -120,6 +63,15 @@ def answer_line(system: System, path: Path, words: FieldQuestion) -> str:
         choices = re.sub("`([^`]*)`", lambda choice: f"`{{{written}, {_entry(keys, choice[1])}}}`", choices)
         path = holder
     return f"{format_route(path, system.document.data, system.ordinals)}: {choices}"
+
+
+def field_line(system: System, path: Path, words: FieldQuestion) -> str:
+    """Return the answer line for the field alone, to follow a line that has already replaced its short form."""
+    return f"{format_route(path, system.document.data, system.ordinals)}: {_choices_at(system, path, words)}"
+
+
+def _choices_at(system: System, path: Path, words: FieldQuestion) -> str:
+    return words.choices.replace("{example}", example_at(system, path, words.example))
 
 
 def _entry(keys: Path, value: str) -> str:

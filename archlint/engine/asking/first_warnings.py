@@ -11,7 +11,8 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most
 from archlint.engine.asking.attribution import answers_behind
-from archlint.engine.asking.examples import Stake, unit_of
+from archlint.engine.asking.example_values import unit_of
+from archlint.engine.asking.examples import Stake
 from archlint.engine.findings.places import concrete_path
 from archlint.plugin import INFO, Check, Trait, quantity
 from archlint.records import replace

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from functools import cache, cached_property
 from itertools import islice
 from typing import TYPE_CHECKING
@@ -14,9 +14,10 @@ from archlint.analysis.operations.derived_data import fills_again
 from archlint.analysis.technology import runs
 from archlint.engine.asking.answered import is_worth_asking
 from archlint.engine.asking.capacities import needed_capacity
-from archlint.engine.asking.open_loads import open_loads
+from archlint.engine.asking.open_loads import LOAD_FIELDS, open_loads, publishes_without_share
+from archlint.engine.asking.scope import QuestionScope
 from archlint.engine.asking.specific import elements_pointing_to_risk
-from archlint.engine.asking.unlikely import needs_no_objective
+from archlint.engine.asking.unlikely import is_typical_at, needs_no_objective
 from archlint.engine.asking.wording import as_clause, question_at, route_pattern, stated_at
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.places import concrete_path
@@ -57,6 +58,7 @@ _OVERLOADED = "more messages than its partitions or consumers take"
 _UNTIL_STATED = "Until the call is stated, no check knows that a flow needs its target."
 _CALLER = "`{example}` with the name of its caller for CALLER"
 _CALLEES = "`{example}` all that it calls"
+_MAY_WARN_SOONER = "Warnings can start before that."
 _SAME = "SAME or "
 _OBJECTIVE = "flows.*.slo.availability"
 
@@ -83,6 +85,7 @@ class CandidateAnswer:
     `answer` is its index in `ordinary_answers()`. `partner` has the answer that is tried together with it. `specific`
     are the paths at which something stated in this system points to the risk. `value` is the answer, as YAML.
     `may_have_threshold` means that its question may name the value at which the finding begins.
+    `raised_by` is that of the answer, or `few` once the system has answered a question that is asked only once.
     """
 
     answer: int
@@ -94,6 +97,7 @@ class CandidateAnswer:
     specific: tuple[tuple[str | int, ...], ...] = ()
     value: str = ""
     may_have_threshold: bool = False
+    raised_by: str = ""
 
     @property
     def with_partner(self) -> tuple[CandidateAnswer, ...]:
@@ -137,7 +141,10 @@ class _MissedField:
 
 
 class GapFinder:
-    """Finds the gaps of one system. `checks` are those that ran, `unused` is what nothing calls."""
+    """Finds the gaps of one system. `checks` are those that ran, `unused` is what nothing calls.
+
+    `not_production` names the components that may belong to another environment.
+    """
 
     def __init__(
         self,
@@ -146,6 +153,7 @@ class GapFinder:
         analyses: Analyses,
         checks: Sequence[Check],
         unused: Sequence[Element],
+        not_production: Container[str],
     ) -> None:
         self._system = system
         self._unknown = unknown
@@ -153,7 +161,9 @@ class GapFinder:
         self._checks = checks
         self._codes = {check.code for check in checks}
         self._codes_of_unused = [check.code for check in checks if Trait.UNUSED_COMPONENT in check.traits]
-        components = (element for element in unused if isinstance(element, Component))
+        self._scope = QuestionScope(system, not_production)
+        self._flows = list(filter(self._scope.includes, system.flows.values()))
+        components = (element for element in filter(self._scope.includes, unused) if isinstance(element, Component))
         self._unused = [component for component in components if not isinstance(component, Topic)]
         self._reach = cache(lambda element: reach(element, analyses.objectives))
         self._importance = cache(lambda element: (self._reach(element), _keeps_data(element)))
@@ -181,18 +191,21 @@ class GapFinder:
         """Yield a question for each field that checks missed, and one on who calls an unused component."""
         by_route: dict[str, _MissedField] = {}
         for (code, fields), elements in self._unknown.items():
+            included = list(filter(self._scope.includes, elements))
             for name in fields:
-                self._add_missed(by_route, code, name, elements)
+                self._add_missed(by_route, code, name, included)
+                if name in LOAD_FIELDS:
+                    self._add_missed(by_route, code, "share", publishes_without_share(included, self._analyses.load))
         by_route.pop(_OBJECTIVE, None)
         for route, place in by_route.items():
             words = field_questions()[route]
             if stake := needed_capacity(self._system, place.path, self._analyses):
-                words = replace(stake.applied_to(words), stake=stake.sentence)
+                words = replace(stake.applied_to(words), stake=f"{stake.sentence} {_MAY_WARN_SOONER}")
             question = question_at(self._system, place.path, words, place.reach, place.codes, place.count)
-            if stake is not None:
-                question = replace(question, in_short=stake.in_short(words.example))
             yield Missed(route, question, _weight(words, place.reach), has_threshold=stake is not None)
         for load in open_loads(self._system, self._analyses, self._checks):
+            if not self._scope.includes(load.at):
+                continue
             path, importance = concrete_path(load.at, load.field), self._reach(load.at)
             question = question_at(self._system, path, load.words, importance, load.codes)
             question = replace(question, in_short=as_clause(load.words.stake))
@@ -262,7 +275,18 @@ class GapFinder:
             specific=tuple(path for element, path in places if element in specific_elements),
             value=self._value_of(answer),
             may_have_threshold=self._may_have_threshold(answer, [path for _, path in places]),
+            raised_by="few" if answer.is_asked_once and self._has_written(answer) else answer.raised_by,
         )
+
+    def _has_written(self, answer: OrdinaryAnswer) -> bool:
+        """Return whether the manifest sets the answer's field anywhere. Deployment files answer no question."""
+        document = self._system.document
+        drafted = document.layers.drafted if document.layers else {}
+        elements = _elements(self._system, answer.subject)
+        paths = (
+            (*element.path, answer.field) for element in elements if stated(element.spec, answer.field) is not None
+        )
+        return any(path not in drafted for path in paths)
 
     def _may_have_threshold(self, answer: OrdinaryAnswer, paths: Sequence[Path]) -> bool:
         """Return whether stated figures may give the answer a threshold: of a ceiling, a capacity or its finding."""
@@ -285,8 +309,10 @@ class GapFinder:
     def _open_places(self, answer: OrdinaryAnswer) -> Iterator[tuple[Element, Path]]:
         """Yield each element, with the path of its unstated field, at which the answer can be tried."""
         load = self._analyses.load
-        for element in self._elements_to_try(answer):
+        for element in filter(self._scope.includes, self._elements_to_try(answer)):
             if not _runs(element, answer.technologies) or not is_worth_asking(element, answer.field, load):
+                continue
+            if answer.raised_by == "some" and not is_typical_at(element, answer.field):
                 continue
             for path in self._unstated_paths(element, answer.field):
                 if route_pattern(path) in field_questions():
@@ -336,7 +362,7 @@ class GapFinder:
 
     def _question_on_calls(self) -> Question | None:
         """Return the question what an entry calls, if it calls nothing while other components are unused."""
-        entries = (flow.entry for flow in self._system.flows.values() if isinstance(flow.entry, Service))
+        entries = (flow.entry for flow in self._flows if isinstance(flow.entry, Service))
         isolated_entry = next((entry for entry in entries if not entry.outgoing and entry.system is self._system), None)
         if isolated_entry is None or (callee := self._callee()) is None:
             return None
@@ -352,7 +378,9 @@ class GapFinder:
         if not self._system.drafted or not codes:
             return None
         topics = (topic for topic in self._system.topics.values() if topic not in self._analyses.dead_letters.topics)
-        users = [(service, topic) for topic in topics for service in _unexplained_users(topic)]
+        users = [
+            (service, topic) for topic in filter(self._scope.includes, topics) for service in _unexplained_users(topic)
+        ]
         if not users:
             return None
         service, topic = max(users, key=lambda pair: self._analyses.load.at_least(pair[0]))
@@ -383,7 +411,7 @@ class GapFinder:
 
     def _question_on_load(self) -> Question | None:
         """Return the question for the peak of the most important flow, or None if something has a load."""
-        flows = [flow for flow in self._system.flows.values() if flow.entry is not None and flow.spec.peak is None]
+        flows = [flow for flow in self._flows if flow.entry is not None and flow.spec.peak is None]
         if not flows or self._has_load:
             return None
         path = (*max(flows, key=self._reach).path, "peak")
@@ -396,9 +424,11 @@ class GapFinder:
         promises = self._analyses.promises
         if any(flow.entry is not None and promises.objective(flow) is not None for flow in system.flows.values()):
             return None
-        flow = next(iter(system.flows.values()), None)
+        flow = next(iter(self._flows), None)
         path: Path = ("flows",) if flow is None else (*flow.path, "slo", "availability")
         words = field_questions()[route_pattern(path)]
+        if flow is None:
+            words = replace(words, example=f"{{main: {{entry: {self._likely_entry()}, slo: 99.9%}}}}")
         question = question_at(system, path, words, 2, count=max(1, len(system.flows)))
         if present(system.spec.slo) is not None:
             at_stake = "Until a flow names its entry, archlint cannot tell which components users need."
@@ -406,6 +436,16 @@ class GapFinder:
             at_stake = "Without an objective, a single point of failure is only information."
         is_general = needs_no_objective(system)
         return replace(question, at_stake=at_stake, in_short=as_clause(at_stake), is_general=is_general)
+
+    def _likely_entry(self) -> str:
+        """Return the name of the service with the most dependencies that no other service calls, or a placeholder."""
+        services = filter(self._scope.includes, self._system.services.values())
+        entry = max(filter(_may_be_entry, services), key=lambda service: len(service.outgoing), default=None)
+        return "SERVICE" if entry is None else entry.name
+
+
+def _may_be_entry(service: Service) -> bool:
+    return not service.consumes and not any(isinstance(call.caller, Service) for call in service.incoming_calls)
 
 
 def _weight(words: FieldQuestion, reach: int) -> float:

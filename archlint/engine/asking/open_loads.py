@@ -2,17 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from archlint.analysis.formulas.graph import postorder
+from archlint.analysis.memo import once
+from archlint.engine.asking.specific import direct_senders
 from archlint.knowledge.questions import FieldQuestion, field_questions
 from archlint.plugin import Check, show
 from archlint.records import NamedTuple, replace
-from archlint.system.elements import Element, System
+from archlint.system.elements import Component, Element, Publish, Service, System
 from archlint.system.schedules import schedule_of
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
+    from archlint.analysis.load.offered_load import Load
+
+LOAD_FIELDS = ("load.peak", "load.reads", "load.writes")
 
 
 class OpenLoad(NamedTuple):
@@ -34,6 +40,32 @@ def open_loads(system: System, analyses: Analyses, checks: Sequence[Check]) -> I
         yield from _calls_without_access(system, analyses, codes)
     if codes := [check.code for check in checks if check.asks == "every"]:
         yield from _unread_schedules(system, codes)
+
+
+def gets_load_from_flows(element: Element) -> bool:
+    """Return whether all requests and messages that reach a component start at a flow."""
+    return element in _fed_by_flows(element.system)
+
+
+@once
+def _fed_by_flows(system: System) -> set[Element]:
+    fed: set[Element] = set()
+    for component in postorder(system.components.values(), direct_senders):
+        senders = direct_senders(component)
+        if component.entered_by or (senders and fed.issuperset(senders)):
+            fed.add(component)
+    return fed
+
+
+def publishes_without_share(elements: Iterable[Element], load: Load) -> list[Publish]:
+    """Return the publishes that leave it open how much of a flow's load reaches these components."""
+    components = [element for element in elements if isinstance(element, Component) and gets_load_from_flows(element)]
+    services = (sender for sender in postorder(components, direct_senders) if isinstance(sender, Service))
+    topics = (consume.topic for service in services for consume in service.consumes if consume.topic)
+    publishes = dict.fromkeys(publish for topic in topics for publish in topic.publishers)
+    return [
+        publish for publish in publishes if publish.system is components[0].system and load.states_no_frequency(publish)
+    ]
 
 
 def _calls_without_access(system: System, analyses: Analyses, codes: Sequence[str]) -> Iterator[OpenLoad]:

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Container, Hashable, Iterable, Iterator, Sequence
 from enum import IntEnum, auto
-from functools import cache, cached_property, partial
+from functools import cache, cached_property
 from itertools import chain, groupby, zip_longest
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Question
 from archlint.engine.running.trial_budget import FOR_QUESTIONS, TrialBudget
-from archlint.knowledge.questions import RISKS, checks_of_risks, joint_questions, ordinary_answers
+from archlint.knowledge.questions import RISKS, joint_questions, ordinary_answers
 from archlint.phrases import listed
 from archlint.plugin import INFO
 from archlint.records import replace
@@ -23,7 +23,9 @@ if TYPE_CHECKING:
 
 _MAX_PLACES = 5
 """The most places that one question names."""
-_ROUND_OF_RARE = 2
+_MAX_CANDIDATES_NAMED = 12
+"""The most further components that the line of a once-per-system question lists."""
+_FIRST_SPARE_ROUND = 2
 
 
 class Stage(IntEnum):
@@ -38,7 +40,11 @@ class Stage(IntEnum):
     OTHER_TOPIC = auto()
     INFORMATION = auto()  # its finding would be no warning
     INCLUDED = auto()  # a joint question asks for it, or an earlier one for the same field elsewhere
+    OCCASIONAL = auto()  # some systems have the answer that is a risk
     RARE = auto()  # few systems have the answer that is a risk
+
+
+_LATE_STAGES = {"some": Stage.OCCASIONAL, "few": Stage.RARE}
 
 
 class Questions(LazyRows[Question]):
@@ -55,34 +61,36 @@ class Questions(LazyRows[Question]):
     def rounds(self) -> Iterator[list[Question]]:
         """Yield the questions that the screen may show, in rounds. The trials of a round run only if it is needed."""
         asked: set[tuple[str, str]] = set()
+        shown: set[tuple[str, str]] = set()
         for number, questions in enumerate(self._rounds_with_repeats()):
             new = [question for question in _merge_duplicates(questions) if _field_of(question) not in asked]
             asked.update(map(_field_of, new))
             new = [question for question in new if not self._is_left_to_scheduler(question)]
+            shown.update(map(_field_of, new))
+            new = [question for question in new if not _waits_for_zones(question, shown)]
             yield [replace(question, turn=(number, position)) for position, question in enumerate(new)]
 
     def _rounds_with_repeats(self) -> Iterator[list[Question]]:
-        """Yield the basic questions, the usual and then the rare ones on the three risks, and last the others."""
+        """Yield the basic questions, the usual ones on the three risks, and then those that fill spare room."""
         yield [question for question in self._basic_questions if not question.is_general]
-        risks = [candidate for candidate in self._affordable if _topic(candidate.answer) in RISKS]
-        yield _kinds_in_turn(self._confirmed(candidate for candidate in risks if not _is_rare(candidate)))
-        rare = [candidate for candidate in risks if _is_rare(candidate)]
-        for risk in RISKS:
-            yield _first_of_each_kind(self._confirmed(filter(partial(_is_about, risk), rare)))
-        yield _kinds_in_turn(self._confirmed(rare))
-        # Any system gets the questions of the other topics, unless they have a threshold or a stated reason.
-        raised = (candidate for candidate in self._affordable if candidate.specific or candidate.may_have_threshold)
-        topics = {*RISKS, *(_topic(candidate.answer) for candidate in raised)}
-        others = self._ranked([candidate for candidate in self._affordable if _topic(candidate.answer) in topics])
-        yield [question for question in others if not question.is_general or self._may_decide_risk(question)]
+        candidates = list(filter(_is_for_screen, self._affordable))
+        risks = [candidate for candidate in candidates if _topic(candidate.answer) in RISKS]
+        others = [candidate for candidate in candidates if _topic(candidate.answer) not in RISKS]
+        usual = [candidate for candidate in risks if not _late_stage(candidate)]
+        yield _kinds_in_turn(_rank_confirmed(self._trials().confirmed(usual)))
+        yield self._giving_warnings(candidate for candidate in others if candidate.raised_by == "most")
+        yield _kinds_in_turn(self._giving_warnings(filter(_late_stage, risks)))
+        yield _raised_by_system(self._ranked([*usual, *others]))
 
-    def _confirmed(self, candidates: Iterable[CandidateAnswer]) -> list[Question]:
-        """Try the candidates, and return the questions of those that give a finding, in order."""
-        return _rank_confirmed(self._trials().confirmed(list(candidates)))
+    def _giving_warnings(self, candidates: Iterable[CandidateAnswer]) -> list[Question]:
+        """Try the candidates, and return the screen's questions for those that give a warning or an error."""
+        confirmed = self._trials().confirmed(list(candidates))
+        return _rank_confirmed(_for_screen(found) for found in confirmed if found.severity > INFO)
 
-    def _may_decide_risk(self, question: Question) -> bool:
-        """Return whether a check of the three risks misses the field. A draft misses nearly all, so none counts."""
-        return not checks_of_risks().isdisjoint(question.codes) and question.system not in self._drafted
+    @cached_property
+    def has_untried_answers(self) -> bool:
+        """Return whether the work budget left out an answer that could put a question on the screen."""
+        return any(_is_for_screen(candidate) and candidate not in self._affordable for candidate in self._candidates)
 
     def _is_left_to_scheduler(self, question: Question) -> bool:
         """Return whether it asks a draft for zones without a reason: a scheduler or a provider chooses them."""
@@ -96,7 +104,12 @@ class Questions(LazyRows[Question]):
         """Return all questions. Those of the screen have their turn, so that a cached report shows the same."""
         of_screen = {_field_of(question): question for questions in self.rounds() for question in questions}
         return tuple(
-            replace(of_screen.get(_field_of(question), question), codes=question.codes, is_general=question.is_general)
+            replace(
+                of_screen.get(_field_of(question), question),
+                codes=question.codes,
+                is_general=question.is_general,
+                is_of_partial_list=self.has_untried_answers,
+            )
             for question in self._ranked(self._affordable)
         )
 
@@ -107,7 +120,7 @@ class Questions(LazyRows[Question]):
 
     @cached_property
     def _candidates(self) -> list[CandidateAnswer]:
-        """Return one candidate for each ordinary answer, in the order in which they are tried."""
+        """Return the candidates of all systems, in the order in which they are tried."""
         return _order_for_trials(candidate for system in self._gaps for candidate in system.candidates)
 
     @cached_property
@@ -140,9 +153,10 @@ class Questions(LazyRows[Question]):
         from archlint.engine.asking.wording import route_pattern
 
         trials = self._trials()
-        untried = (candidate for candidate in self._candidates if candidate not in self._affordable)
+        tried = {candidate.answer for candidate in self._affordable}
+        untried = (candidate for candidate in self._candidates if candidate.answer not in tried)
         untried_risks = {route_pattern(candidate.paths[0]) for candidate in untried if _may_be_raised(candidate)}
-        confirmed = self._confirmed(candidates)
+        confirmed = _rank_confirmed(trials.confirmed(candidates))
         missed = (field for system in self._gaps for field in system.missed)
         possible = (field for field in missed if (field.question.system, field.question.path) not in trials.ruled_out)
         deadlines = (question for system in self._gaps for question in system.deadlines)
@@ -159,20 +173,50 @@ def rounds_of(questions: Sequence[Question]) -> Iterator[list[Question]]:
     return (list(of_round) for _, of_round in groupby(in_turn, key=lambda question: question.turn[0]))
 
 
+def is_partial(questions: Sequence[Question]) -> bool:
+    """Return whether questions may be missing because not all answers were tried, also for a cached report."""
+    if isinstance(questions, Questions):
+        return questions.has_untried_answers
+    return any(question.is_of_partial_list for question in questions)
+
+
 def only_fills_room(question: Question) -> bool:
     """Return whether a question of the screen comes after the basic ones and the usual ones on the three risks."""
-    return question.turn[0] >= _ROUND_OF_RARE
+    return question.turn[0] >= _FIRST_SPARE_ROUND
 
 
 def _field_of(question: Question) -> tuple[str, str]:
     return question.system, question.path
 
 
-def _first_of_each_kind(questions: Iterable[Question]) -> list[Question]:
-    first: dict[str, Question] = {}
-    for question in questions:
-        first.setdefault(question.kind, question)
-    return list(first.values())
+def _raised_by_system(questions: Sequence[Question]) -> list[Question]:
+    """Return the questions that this system raises, and the same ones wherever else they have a threshold."""
+    raised = [question for question in questions if not question.is_general]
+    kinds = {question.kind for question in raised}
+    general = (question for question in questions if question.is_general)
+    return raised + [question for question in general if question.in_short and question.kind in kinds]
+
+
+def _waits_for_zones(question: Question, shown: Container[tuple[str, str]]) -> bool:
+    """Return whether it asks for hosts while the component is asked for its zones, which may settle both."""
+    component, _, field = question.path.rpartition(".")
+    return field == "domains" and (question.system, f"{component}.zones") in shown
+
+
+def _is_for_screen(candidate: CandidateAnswer) -> bool:
+    """Return whether the screen asks the candidate's question if its answer gives a finding."""
+    if candidate.raised_by == "any" and _topic(candidate.answer) not in RISKS:
+        return bool(candidate.specific) or candidate.may_have_threshold
+    return candidate.raised_by != "few"
+
+
+def _for_screen(confirmed: Confirmed) -> Confirmed:
+    """Return a once-per-system question as one line that lists its other candidates, and any other unchanged."""
+    names = [f"'{place.name}'" for place in confirmed.places[1:]]
+    if not confirmed.answer.is_asked_once or not names:
+        return confirmed
+    note = f"asked only once, so also check {listed(names, most=_MAX_CANDIDATES_NAMED)}"
+    return replace(confirmed, question=replace(confirmed.question, in_short=note), elsewhere=())
 
 
 def _kinds_in_turn(questions: Sequence[Question]) -> list[Question]:
@@ -196,20 +240,15 @@ def _specific_first(questions: Iterable[Question]) -> list[Question]:
 def _within_budget(candidates: Iterable[CandidateAnswer]) -> Iterator[CandidateAnswer]:
     """Yield the candidates, in order, whose trials still fit into the work budget."""
     # The rare answers must not keep a usual one from being tried.
-    of_usual = TrialBudget(FOR_QUESTIONS)
-    of_rare = TrialBudget(FOR_QUESTIONS)
+    budgets = {stage: TrialBudget(FOR_QUESTIONS) for stage in (None, *_LATE_STAGES.values())}
     for candidate in candidates:
-        budget = of_rare if _is_rare(candidate) else of_usual
-        if budget.spend(candidate.components):
+        if budgets[_late_stage(candidate)].spend(candidate.components):
             yield candidate
 
 
-def _is_about(topic: str, candidate: CandidateAnswer) -> bool:
-    return _topic(candidate.answer) == topic
-
-
-def _is_rare(candidate: CandidateAnswer) -> bool:
-    return ordinary_answers()[candidate.answer].raised_by == "few"
+def _late_stage(candidate: CandidateAnswer) -> Stage | None:
+    """Return the stage of an answer that only some or few systems have, or None for a usual one."""
+    return _LATE_STAGES.get(candidate.raised_by)
 
 
 def _may_be_raised(candidate: CandidateAnswer) -> bool:
@@ -219,21 +258,24 @@ def _may_be_raised(candidate: CandidateAnswer) -> bool:
 
 
 def _order_for_trials(candidates: Iterable[CandidateAnswer]) -> list[CandidateAnswer]:
-    """Return the best candidate of each answer. The three main risks come first, and take turns."""
+    """Return the best candidate of each answer, then those of other systems. The three risks lead, and take turns."""
     best: dict[int, CandidateAnswer] = {}
+    of_other_systems: list[CandidateAnswer] = []
     for candidate in sorted(candidates, key=_by_answer_and_importance):
-        best.setdefault(candidate.answer, candidate)
+        is_best = best.setdefault(candidate.answer, candidate) is candidate
+        if not is_best and _is_for_screen(candidate):
+            of_other_systems.append(candidate)
     turns = Counter[str]()
     risks: list[tuple[int, CandidateAnswer]] = []
     others: list[CandidateAnswer] = []
     for candidate in best.values():
         topic = _topic(candidate.answer)
-        if topic in RISKS and not _is_rare(candidate):
+        if topic in RISKS and not _late_stage(candidate):
             risks.append((turns[topic], candidate))
             turns[topic] += 1
         else:
             others.append(candidate)
-    return [*(candidate for _, candidate in sorted(risks, key=lambda pair: pair[0])), *others]
+    return [*(candidate for _, candidate in sorted(risks, key=lambda pair: pair[0])), *others, *of_other_systems]
 
 
 def _by_answer_and_importance(candidate: CandidateAnswer) -> tuple[int, ...]:
@@ -246,7 +288,7 @@ def _rank_confirmed(confirmed: Iterable[Confirmed]) -> list[Question]:
     ranked: list[tuple[Stage, int, bool, int, Question]] = []
     counts_by_topic = Counter[str]()
     subjects: set[Hashable] = set()
-    worth_asking = (found for found in confirmed if found.severity > INFO or not _is_rare(found.candidate))
+    worth_asking = (found for found in confirmed if found.severity > INFO or not _late_stage(found.candidate))
     for group in _group_for_joint_questions(sorted(worth_asking, key=_urgency)):
         worst = group[0]
         topic = worst.answer.topic
@@ -257,7 +299,7 @@ def _rank_confirmed(confirmed: Iterable[Confirmed]) -> list[Question]:
         stage = _stage(worst, is_new)
         fits_any = worst.answer.raised_by == "any"
         question = _joint_question(worst, places)
-        if stage is Stage.RARE:
+        if stage >= Stage.OCCASIONAL:
             ranked.append((stage, 0, False, 0, question))  # before those for the same field elsewhere
         else:
             ranked.append((stage, counts_by_topic[topic], fits_any, -worst.severity, question))
@@ -272,8 +314,8 @@ def _rank_confirmed(confirmed: Iterable[Confirmed]) -> list[Question]:
 
 def _stage(confirmed: Confirmed, is_new: bool) -> Stage:
     """Return the rank of a confirmed question. `is_new` means that no earlier one is about the same risk there."""
-    if _is_rare(confirmed.candidate):
-        return Stage.RARE
+    if late_stage := _late_stage(confirmed.candidate):
+        return late_stage
     if confirmed.severity == INFO:
         return Stage.INFORMATION
     if confirmed.answer.topic not in RISKS:
@@ -301,7 +343,7 @@ def _group_for_joint_questions(worst_first: Iterable[Confirmed]) -> Iterable[lis
     groups: dict[Hashable, list[Confirmed]] = {}
     for confirmed in worst_first:
         group = confirmed.answer.group or confirmed.candidate.answer
-        key = group, confirmed.question.system, confirmed.severity == INFO, _is_rare(confirmed.candidate)
+        key = group, confirmed.question.system, confirmed.severity == INFO, _late_stage(confirmed.candidate)
         groups.setdefault(key, []).append(confirmed)
     return groups.values()
 
@@ -326,6 +368,7 @@ def _joint_question(worst: Confirmed, places: Sequence[Place]) -> Question:
         question=text,
         other_paths=tuple(place.route for place in places[1:_MAX_PLACES]),
         answer_lines=tuple(place.answer_line for place in places[:_MAX_PLACES]),
+        field_lines=tuple(place.field_line for place in places[:_MAX_PLACES]),
     )
 
 

@@ -34,7 +34,7 @@ def elements_pointing_to_risk(answer: OrdinaryAnswer, elements: Sequence[Element
     """Return the elements with a stated fact that points to the risk of the answer."""
     if answer.raised_by == "own":
         return set(elements)
-    if answer.raised_by == "few":
+    if answer.raised_by in ("some", "few"):
         return set()
     flows = [element for element in elements if isinstance(element, Flow)]
     if flows:
@@ -74,7 +74,7 @@ def is_webhook(flow: Flow) -> bool:
 def flows_behind(calls: Sequence[Call], flows: Iterable[Flow]) -> list[Flow]:
     """Return the flows whose requests lead to one of the calls, directly or through messages."""
     callers: list[Component] = [call.caller for call in calls]
-    on_the_way = set(postorder(callers, _direct_senders))
+    on_the_way = set(postorder(callers, direct_senders))
     services = (component for component in on_the_way if isinstance(component, Service))
     topics = {consume.topic for service in services for consume in service.consumes if consume.topic}
 
@@ -93,7 +93,7 @@ def _first_sends(flow: Flow) -> list[Call | Publish]:
     return [send for send in sends if request_makes(send, flow) is not False]
 
 
-def _direct_senders(component: Component) -> list[Component]:
+def direct_senders(component: Component) -> list[Component]:
     """Return the components that call this one, or publish what it consumes."""
     senders: list[Component] = [call.caller for call in component.incoming_calls]
     for consume in component.consumes if isinstance(component, Service) else ():

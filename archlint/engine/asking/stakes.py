@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from archlint.engine.asking.examples import Stake, unit_of
+from archlint.engine.asking.example_values import unit_of
+from archlint.engine.asking.examples import Stake
 from archlint.engine.asking.wording import in_terms_of_its_work, is_about_a_row, label_at, name_at, target_at
 from archlint.phrases import listed
 from archlint.plugin import quantity, show

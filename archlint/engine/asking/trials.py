@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING
 from archlint.analysis.load.key_names import parts_of
 from archlint.analysis.memo import remembering
 from archlint.engine.asking.answered import is_out_of_reach
-from archlint.engine.asking.attribution import answers_behind
+from archlint.engine.asking.attribution import all_answers_behind, answers_behind
 from archlint.engine.asking.capacities import needed_capacity
-from archlint.engine.asking.examples import Stake, answer_line
+from archlint.engine.asking.examples import Stake, answer_line, field_line
 from archlint.engine.asking.first_warnings import first_warnings, may_warn_sooner
 from archlint.engine.asking.stakes import ONE_KEY, ONE_PERIOD, stake_of, threshold_of
 from archlint.engine.asking.unlikely import is_unlikely
@@ -48,6 +48,7 @@ class Place:
     name: str
     subject: Path
     answer_line: str
+    field_line: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -158,7 +159,11 @@ class AnswerTrials:
         has_threshold = stake.least is not None or stake.most is not None
         is_specific = likely is not None and (has_threshold or path in candidate.specific)
         leaves = _calls_provider(raised.finding.at)
-        elsewhere = tuple(self._questions_elsewhere(candidate, causes, path, analyses)) if answer.topic in RISKS else ()
+        # Asking one component at a time would take a round for each.
+        asks_everywhere = (
+            answer.topic in RISKS or answer.raised_by == "most" or (is_specific and answer.raised_by == "any")
+        )
+        elsewhere = tuple(self._questions_elsewhere(candidate, causes, path, analyses)) if asks_everywhere else ()
         return Confirmed(question, candidate, severity, is_specific, places, leaves, elsewhere)
 
     def _questions_elsewhere(
@@ -220,7 +225,9 @@ class AnswerTrials:
 
     def _confirmed_on_key(self, candidate: CandidateAnswer, system: System, path: Path, stake: Stake) -> Confirmed:
         question = self._question(candidate, system, path, candidate.reach, stake)
-        place = Place(question.path, label_at(system, path), path[:-2], question.answer_lines[0])
+        place = Place(
+            question.path, label_at(system, path), path[:-2], question.answer_lines[0], question.field_lines[0]
+        )
         return Confirmed(question, candidate, WARNING, is_specific=True, places=(place,), leaves=False)
 
     def _has_finding_on_key(self, system: System, path: Path) -> bool:
@@ -241,10 +248,12 @@ class AnswerTrials:
     def _causes(self, candidate: CandidateAnswer, outcomes: Outcomes) -> Iterator[tuple[Raised, Path]]:
         """Yield each new finding with the path of an answer that led to it, the worst first."""
         answer = ordinary_answers()[candidate.answer]
+        # All components in one zone or on one host share one finding.
+        paths_behind = all_answers_behind if answer.field in ("zones", "domains") else answers_behind
         for raised in sorted(filter(self._is_new, outcomes.raised), key=_urgency, reverse=True):
             element = raised.finding.at
             threshold = threshold_of(answer, raised.finding)
-            for path in answers_behind(raised, candidate.paths):
+            for path in paths_behind(raised, candidate.paths):
                 if threshold is not None and is_out_of_reach(element, answer.field, threshold):
                     self.ruled_out.add((element.system.name, _route(element.system, path)))
                 else:
@@ -320,8 +329,9 @@ def _places(causes: Iterable[tuple[Raised, Path]]) -> tuple[Place, ...]:
     for raised, path in causes:
         if path not in places:
             system = raised.finding.at.system
-            line = answer_line(system, path, field_questions()[route_pattern(path)])
-            places[path] = Place(_route(system, path), label_at(system, path), raised.finding.at.path, line)
+            words = field_questions()[route_pattern(path)]
+            lines = answer_line(system, path, words), field_line(system, path, words)
+            places[path] = Place(_route(system, path), label_at(system, path), raised.finding.at.path, *lines)
     return tuple(places.values())
 
 

@@ -11,7 +11,7 @@ from archlint.analysis.technology import keeps_objects
 from archlint.analysis.timing.slow_targets import time_waited
 from archlint.analysis.values import Known
 from archlint.engine.asking.wording import key_name_at
-from archlint.system.elements import Consume, Path, Service, System, stated
+from archlint.system.elements import Consume, Element, Path, Service, System, stated
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
@@ -34,6 +34,12 @@ def is_unlikely(system: System, path: Path, stake: Stake, analyses: Analyses) ->
         return _stays_small(system, path, analyses)
     consume = next((consume for consume in system.consumes if (*consume.path, "processing", "mean") == path), None)
     return consume is not None and _ends_soon(consume, stake.most, analyses)
+
+
+def is_typical_at(element: Element, field: str) -> bool:
+    """Return whether an answer that some systems give for the field is plausible for this element."""
+    # Only a manual failover typically takes long.
+    return field != "failover.time" or stated(element.spec, "failover.automatic") is False
 
 
 def _is_unlikely_share(system: System, path: Path, threshold: float) -> bool:

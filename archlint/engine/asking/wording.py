@@ -8,7 +8,8 @@ from collections.abc import Iterable
 from archlint.analysis.load.row_locks import locks_rows
 from archlint.analysis.operations.platforms import offers
 from archlint.analysis.technology import runs, technology_of
-from archlint.engine.asking.examples import answer_line, example_at
+from archlint.engine.asking.example_values import example_at
+from archlint.engine.asking.examples import answer_line, field_line
 from archlint.engine.findings.priority import priority
 from archlint.engine.findings.results import Question
 from archlint.knowledge.questions import FieldQuestion
@@ -65,6 +66,7 @@ def question_at(
         found_in=_where_to_look(words, system, path),
         matters_at=in_terms_of_its_work(words.stake, system, path),
         answer_lines=(answer_line(system, path, asked),),
+        field_lines=(field_line(system, path, asked),),
     )
 
 

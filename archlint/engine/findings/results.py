@@ -365,6 +365,8 @@ class Question:
     `is_general` means that nothing in this system raises the question. `turn` is its round and position among the
     questions that the screen may show, and empty for all others.
     `risk` is set if the answer decides one of the three risks: "duplicates", "single point" or "partition".
+    `field_lines` are the `answer_lines` with the field alone, also where those replace a whole short form.
+    `is_of_partial_list` means that the run could not try all answers, so other questions may be missing.
     """
 
     file: str
@@ -387,6 +389,8 @@ class Question:
     risk: str = ""
     in_short: str = ""
     turn: tuple[int, ...] = ()
+    field_lines: tuple[str, ...] = ()
+    is_of_partial_list: bool = False
 
     @property
     def in_full(self) -> str:

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 
 from archlint.engine.findings.results import ReportedFinding
+from archlint.importers.importing import Imported
 from archlint.importers.selection.environments import is_standby, stage_in, words_of
 from archlint.importers.selection.repository import Repository
 from archlint.plugin import INFO, WARNING
@@ -13,6 +14,7 @@ from archlint.production.certainty import Guess
 from archlint.production.identity import TERRAFORM, Address
 from archlint.production.parts import Origin, SourceFile
 from archlint.records import replace
+from archlint.system.build import COMPONENT_SECTIONS
 
 
 class Doubts:
@@ -30,13 +32,19 @@ class Doubts:
 
         Otherwise mark it as secondary if its component is named like a standby or a stage.
         """
-        reason = self._reason_for_file(place.file) or (component and self._reason_for_file(component.file))
-        if not reason and address is not None and address.format == TERRAFORM:
-            reason = self._reasons_by_root.get(address.scope)
+        reason = self._reason_for_file(place.file) or self.reason_for_component(component, address)
         if not reason:
             words = words_of(finding.component)
             return replace(finding, is_secondary=is_standby(words) or stage_in(finding.component) is not None)
         return _mark_as_doubted(finding, reason)
+
+    def reason_for_component(self, origin: Origin | None, address: Address | None) -> str | None:
+        """Return why a component's file or root module may not be production, or None if there is no doubt."""
+        if origin is not None and (reason := self._reason_for_file(origin.file)):
+            return reason
+        if address is not None and address.format == TERRAFORM:
+            return self._reasons_by_root.get(address.scope)
+        return None
 
     @cached_property
     def _reasons_by_root(self) -> dict[str, str]:
@@ -62,6 +70,20 @@ class Doubts:
         """Return each repository that contains the file, with the file's path in it."""
         paths = ((repository, repository.path_of(file)) for repository in self._repositories if file.path)
         return ((repository, path) for repository, path in paths if repository.holds(path))
+
+
+def outside_production(imported: Imported) -> set[str]:
+    """Return the drafted names of the components whose file, root module or name suggests another environment."""
+    if imported.inventory is not None and not imported.inventory.is_production:
+        return set()  # the user has asked for that environment
+    doubts = Doubts(imported.repositories, imported.addresses.values())
+    names = set()
+    for path, origin in imported.finished.origins.items():
+        if len(path) == 2 and path[0] in COMPONENT_SECTIONS:
+            name = str(path[1])
+            if stage_in(name) or doubts.reason_for_component(origin, imported.addresses.get(name)):
+                names.add(name)
+    return names
 
 
 def lower_if_guessed(finding: ReportedFinding, guess: Guess | None, *, is_stated: bool) -> ReportedFinding:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import cached_property
 
+from archlint.engine.live.doubts import outside_production
 from archlint.engine.live.errors import JoinError
 from archlint.engine.live.values import DraftValues
 from archlint.files.errors import UsageError
@@ -81,6 +82,11 @@ class Joined:
     def drawn_from(self) -> list[str]:
         """Return the paths of the files that contribute to the system."""
         return [file.path for file in self.imported.drawn_from if file.path]
+
+    @property
+    def not_production(self) -> set[str]:
+        """Return the names of the components that may be of another environment, unless the manifest names them."""
+        return outside_production(self.imported) - self.named
 
     def origin(self, path: Path) -> Origin | None:
         """Return where a deployment file states this part of the joined tree, or None if the manifest states it."""

@@ -7,7 +7,7 @@ from archlint.records import dataclass
 # How many components the trials of one run may check in total.
 FOR_FIXES = 1_000  # 25 trials of a small system, 5 of 200 components
 FOR_FIXES_IN_GATE = 4_000  # the author of the change is about to follow the Fix
-FOR_QUESTIONS = 1_200  # so many for the usual answers, and again for the rare ones
+FOR_QUESTIONS = 1_200  # so many for the usual answers, and again for the occasional and the rare ones
 FOR_ADVICE = 1_000  # of one answer, such as `headroom`
 FOR_ROLLBACKS = 1_500  # of the edits of one system
 FOR_JOINT_ROLLBACKS = 6_000  # nothing else shows which edit has caused a finding in another system

@@ -10,6 +10,7 @@ from archlint.engine.asking.questions import only_fills_room, rounds_of
 from archlint.plugin import WARNING
 from archlint.records import dataclass, replace
 from archlint.report.findings.how_to_write import how_to_write
+from archlint.report.findings.progress import AFTER_FINDINGS, line_after_questions, line_without_questions
 from archlint.report.style import paint, visible, wrapped
 
 if TYPE_CHECKING:
@@ -35,7 +36,9 @@ class Asked:
     lines: Sequence[str]
 
 
-NO_QUESTIONS = Asked((), ())
+def postponed_questions(options: RenderOptions) -> Asked:
+    """Return the section for a screen that findings fill."""
+    return Asked((), [*wrapped(AFTER_FINDINGS, options.columns), ""])
 
 
 def choose_questions(report: Report, options: RenderOptions, other_lines: int = 0) -> Asked:
@@ -45,13 +48,22 @@ def choose_questions(report: Report, options: RenderOptions, other_lines: int = 
     """
     shown: list[Question] = []
     left: list[Question] = []
+    waits_for_fix = False
     for of_round in rounds_of(report.questions):
-        for question in (question for question in of_round if not _is_answered(question, report.findings)):
+        for question in of_round:
+            if _is_answered(question, report.findings):
+                waits_for_fix = True
+                continue
             has_room = not left and _has_room([*shown, question], other_lines, report, options)
             (shown if has_room else left).append(question)
         if left:  # the next round would cost trials, only to be counted
             break
-    return Asked(shown, _short_section(report, shown, left, options) if shown else ())
+    if shown:
+        return Asked(shown, _short_section(report, shown, left, options))
+    if not report.summary.has_workload:  # the verdict says that there was nothing to ask about
+        return Asked((), ())
+    line = line_without_questions(report, waits_for_fix=waits_for_fix)
+    return Asked((), [*wrapped(line, options.columns), ""])
 
 
 def _has_room(questions: Sequence[Question], other_lines: int, report: Report, options: RenderOptions) -> bool:
@@ -59,8 +71,7 @@ def _has_room(questions: Sequence[Question], other_lines: int, report: Report, o
     if not _FEWEST_QUESTIONS < len(questions) <= MOST_QUESTIONS:
         return len(questions) <= MOST_QUESTIONS
     lines = other_lines + len(_short_section(report, questions, (), options))
-    # One more line may count the questions that are left.
-    return lines < (LINES if only_fills_room(questions[-1]) else _MOST_LINES)
+    return lines <= (LINES if only_fills_room(questions[-1]) else _MOST_LINES)
 
 
 def question_lines(report: Report, asked: Asked, options: RenderOptions) -> list[str]:
@@ -71,8 +82,9 @@ def question_lines(report: Report, asked: Asked, options: RenderOptions) -> list
     first = [_with_places(question, shown) for question in asked.questions]
     others = [question for question in report.questions if (question.system, question.path) not in shown]
     others.sort(key=lambda question: not question.risk)
-    lines = _long_section(_heading(report, options), first, options)
-    return lines + _long_section("Other questions", others, options)
+    rewritten: set[tuple[str, str]] = set()
+    lines = _long_section(_heading(report, options), first, rewritten, options)
+    return lines + _long_section("Other questions", others, rewritten, options)
 
 
 def _heading(report: Report, options: RenderOptions) -> str:
@@ -85,17 +97,30 @@ def _heading(report: Report, options: RenderOptions) -> str:
 def _short_section(
     report: Report, shown: Sequence[Question], left: Sequence[Question], options: RenderOptions
 ) -> list[str]:
-    """Return the heading, how to answer, a line for each question, and the count of those that are left."""
+    """Return the heading, how to answer, a line for each question, and whether more will follow."""
     task = "" if report.drafted else ": add what is true, with your own figures (--show-unknown says why)"
     heading = wrapped(_heading(report, options) + task, options.columns)
     lines = [paint(line, "strong", options.color) for line in heading]
+    rewritten: set[tuple[str, str]] = set()
+    shown = [_without_overwriting(question, rewritten, 1) for question in shown]
     if example := how_to_write(shown):
         lines += [paint(line, "faint", options.color) for line in wrapped(example, options.columns)]
     lines += _answer_lines(map(_short_answer, shown), options)
-    if count := sum(1 for question in left if question.risk):
-        text = f"At least {count:,} more on duplicate writes, single points and partitions (--show-unknown)."
-        lines += wrapped(text, options.columns)
-    return [*lines, ""]
+    return [*lines, *wrapped(line_after_questions(len(left)), options.columns), ""]
+
+
+def _without_overwriting(question: Question, rewritten: set[tuple[str, str]], most: int | None = None) -> Question:
+    """Return the question with its first `most` lines, none of which replaces what an earlier line has written.
+
+    `rewritten` has the system and path of each earlier line. These lines are added to it.
+    """
+    lines = list(question.answer_lines[:most])
+    for index, field_line in enumerate(question.field_lines[: len(lines)]):
+        place = question.system, lines[index].partition(": ")[0]
+        if place in rewritten:
+            lines[index] = field_line
+        rewritten.add(place)
+    return replace(question, answer_lines=tuple(lines))
 
 
 def _short_answer(question: Question) -> str:
@@ -117,15 +142,18 @@ def _answer_lines(answers: Iterable[str], options: RenderOptions) -> Iterator[st
             yield from wrapped(comment, options.columns, _INDENT * 3, _INDENT * 4)
 
 
-def _long_section(heading: str, questions: Iterable[Question], options: RenderOptions) -> list[str]:
+def _long_section(
+    heading: str, questions: Iterable[Question], rewritten: set[tuple[str, str]], options: RenderOptions
+) -> list[str]:
     """Return each question with what is at stake, then what to write at each place that it asks about."""
     lines: list[str] = []
     for first, *same in _same_questions(questions):
         lines += wrapped(first.in_full, options.columns, "-", _INDENT)
-        lines += _answer_lines(first.answer_lines, options)
+        lines += _answer_lines(_without_overwriting(first, rewritten).answer_lines, options)
         if same:
             lines.append("  The same question for:")
-            lines += _answer_lines(map(_short_answer, same), options)
+            others = [_without_overwriting(question, rewritten, 1) for question in same]
+            lines += _answer_lines(map(_short_answer, others), options)
     return [paint(heading, "strong", options.color), *lines, ""] if lines else []
 
 
@@ -145,9 +173,12 @@ def _same_questions(questions: Iterable[Question]) -> Iterable[list[Question]]:
 
 def _with_places(question: Question, places: set[tuple[str, str]]) -> Question:
     """Return a joint question without the lines of its other places, which are left to the full list."""
-    lines = zip((question.path, *question.other_paths), question.answer_lines, strict=False)
-    kept = {path: line for path, line in lines if (question.system, path) in places}
-    return replace(question, other_paths=tuple(kept)[1:], answer_lines=tuple(kept.values()))
+    if not question.other_paths:
+        return question
+    rows = zip((question.path, *question.other_paths), question.answer_lines, question.field_lines, strict=True)
+    kept = [row for row in rows if (question.system, row[0]) in places]
+    paths, answer_lines, field_lines = zip(*kept, strict=True)
+    return replace(question, other_paths=paths[1:], answer_lines=answer_lines, field_lines=field_lines)
 
 
 def _is_answered(question: Question, findings: Iterable[ReportedFinding]) -> bool:

@@ -50,7 +50,7 @@ def render(report: Report, options: RenderOptions) -> str:
     # Who commits a change has no time for questions.
     if report.since is not None or report.summary.no_verdict:
         return "\n".join([*start, *longer, *unproven, *end]) + "\n"
-    from archlint.report.findings.questions import LINES, NO_QUESTIONS, choose_questions, question_lines
+    from archlint.report.findings.questions import LINES, choose_questions, postponed_questions, question_lines
 
     # `--show-unknown` makes the end longer, and must not change which questions come first.
     short_end = list(last_lines(report, replace(options, show_unknown=False))) if options.show_unknown else end
@@ -58,7 +58,7 @@ def render(report: Report, options: RenderOptions) -> str:
     shorter = _finding_lines(report, judged, _FEWEST_WHOLE, sources, options)
     # Who has so many findings needs no more. Questions also cost trials.
     is_crowded = sum(_is_urgent(finding, options) for finding in judged) > MOST_LISTED
-    asked = NO_QUESTIONS if is_crowded else choose_questions(report, options, fixed + len(shorter))
+    asked = postponed_questions(options) if is_crowded else choose_questions(report, options, fixed + len(shorter))
     body = longer if fixed + len(longer) + len(asked.lines) <= LINES else shorter
     return "\n".join([*start, *body, *unproven, *question_lines(report, asked, options), *end]) + "\n"
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from archlint.engine.asking.examples import unit_of
+from archlint.engine.asking.example_values import unit_of
 from archlint.engine.session import Request, run
 from archlint.knowledge.questions import ordinary_answers
 from archlint.plugin import INFO, quantity

@@ -79,7 +79,8 @@ def test_each_question_is_one():
 
 def test_a_store_of_record_is_asked_for_its_backup_before_an_index():
     text = SHOP.replace("datastores:", "datastores:\n  index: {technology: elasticsearch}")
-    assert [one.path for one in questions(text) if one.path.endswith(".backup")] == ["datastores.ledger.backup"]
+    asked = [question.path for question in questions(text) if question.path.endswith(".backup")]
+    assert asked == ["datastores.ledger.backup", "datastores.index.backup"]
 
 
 def system(web="", call="", db="", more="", flow=""):
@@ -349,15 +350,15 @@ def test_the_long_form_has_the_questions_of_the_screen_and_then_each_other_once(
     assert sorted(routes_in(first)) == sorted(routes_in(text_of(text)))
     assert "What share of the load of a goes to the busiest player?" in first
     assert set(routes_in(first)).isdisjoint(routes_in(others))
-    assert others.index("datastores.c.indexes.keys") < others.index("datastores.a.backup")
+    assert others.index("datastores.c.indexes.keys") < others.index("services.game.calls[a].timeout")
     assert "At least" not in first + others
 
 
-def test_the_screen_counts_no_more_questions_on_the_three_risks_than_are_left():
+def test_the_screen_counts_no_more_questions_than_are_left():
     text = THREE_TABLES
-    count = int(re.search(r"^At least (\d+) more on duplicate writes", text_of(text), re.MULTILINE)[1])
+    count = int(re.search(r"^At least (\d+) more questions? will follow", text_of(text), re.MULTILINE)[1])
     on_screen = {question.path for question in first_questions(report(text))}
-    assert 0 < count <= sum(bool(question.risk) and question.path not in on_screen for question in questions(text))
+    assert 0 < count <= sum(bool(question.turn) and question.path not in on_screen for question in questions(text))
 
 
 @pytest.mark.parametrize(("rate", "is_shown"), [(700, True), (100, False)])

@@ -133,7 +133,7 @@ def test_ten_questions_get_one_line_each_and_the_rest_is_counted(make_report):
         "Worth stating next: add what is true, with your own figures (--show-unknown says why)",
         "Dots mean nesting: put `nodes: 3` under `db0:`.",
         *(f"  datastores.db{number}.nodes: `3`  # how many; risk below 2" for number in range(10)),
-        "At least 2 more on duplicate writes, single points and partitions (--show-unknown).",
+        "At least 2 more questions will follow (--show-unknown lists them all).",
         "",
     ]
 

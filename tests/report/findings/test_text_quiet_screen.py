@@ -36,10 +36,11 @@ def web(call="{to: db, access: read}", more="replicas: 3, zones: [a, b]", flow=F
     return f"{flow}services: {{web: {{{more}, calls: [{call}]}}}}\n{rest}"
 
 
-def test_a_system_that_raises_no_question_is_asked_only_about_the_three_risks():
+def test_a_system_that_raises_no_question_is_asked_about_backups_and_the_three_risks():
     assert shown(web()) == []
-    assert first_questions(report(web()))
-    assert all(checks_of_risks().intersection(question.codes) for question in first_questions(report(web())))
+    backup, *others = first_questions(report(web()))
+    assert backup.path == "datastores.db.backup"
+    assert all(checks_of_risks().intersection(question.codes) for question in others)
 
 
 def test_the_other_questions_are_kept():

@@ -1,0 +1,48 @@
+"""The line that tells the user whether more questions will follow."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from archlint.engine.asking.questions import is_partial
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.knowledge.questions import checks_of_risks
+
+if TYPE_CHECKING:
+    from archlint.engine.findings.results import Report
+
+CLOSING_LINE = "No more questions. archlint checks only what is declared; --show-unknown lists the remaining gaps."
+ONLY_FINDINGS_LEFT = "No more questions for now. Fixing the findings above may raise new ones."
+AFTER_FINDINGS = "Questions may follow once these findings are fixed or suppressed."
+
+
+def line_after_questions(left: int) -> str:
+    """Return what to expect after the questions on the screen. `left` counts those known not to fit on it."""
+    if not left:
+        return "Your answers may raise more questions."
+    noun = "question" if left == 1 else "questions"
+    return f"At least {left:,} more {noun} will follow (--show-unknown lists them all)."
+
+
+def line_without_questions(report: Report, *, waits_for_fix: bool) -> str:
+    """Return the closing line, or the reason why a screen without questions may not be the last one."""
+    if waits_for_fix or any(finding.code in MANIFEST_ERRORS for finding in report.unsuppressed):
+        return AFTER_FINDINGS
+    if not _has_read_everything(report):
+        return "Questions may be missing, because not everything was read."
+    if report.faults:
+        return "Questions may be missing, because not all checks could run."
+    if is_partial(report.questions):
+        return "Questions may be missing, because the run is too large to try every answer (see --show-unknown)."
+    if not checks_of_risks() <= {rule.definition.code for rule in report.rules}:
+        return "The selected checks raise no further question. Disabled checks may have some."
+    return ONLY_FINDINGS_LEFT if report.summary.error or report.summary.warning else CLOSING_LINE
+
+
+def _has_read_everything(report: Report) -> bool:
+    inventory = report.inventory
+    if inventory is not None and (inventory.of("unread") or inventory.other_productions):
+        return False
+    if report.gaps or report.source_errors or report.unread_systems:
+        return False
+    return report.summary.read_share == 1
