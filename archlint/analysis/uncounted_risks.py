@@ -15,14 +15,17 @@ from archlint.analysis.cascades.lost_time import LostTimes
 from archlint.analysis.cascades.minimal_sets import overloading
 from archlint.analysis.cascades.one_instance import has_several_in_one_place, without_one_instance
 from archlint.analysis.cascades.stopping import Element, SharedFate
+from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.instances import fewest, greatest
 from archlint.analysis.load.mitigations import fails_on_timeout
 from archlint.analysis.replication.rotation import has_no_probe, stays_in_rotation
+from archlint.analysis.requests.covers import covers_of, expiry_field
+from archlint.analysis.requests.graph import reach
 from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.analysis.values import Known
 from archlint.records import dataclass
-from archlint.system.elements import Call, Component, Flow, Service, Topic
+from archlint.system.elements import Cache, Call, Component, Flow, Service, Topic, given
 from archlint.system.implied_calls import ways_in
 
 Needs = Mapping[Element, float]
@@ -59,6 +62,8 @@ class UncountedRisks:
         self._tight = [component for component in components if _needs_every_instance(component, analyses)]
         self._hanging = list(filter(_may_hang_unnoticed, components))
         self._throttled = list(filter(analyses.measures.is_throttled, with_topics))
+        caches = (cache for system in analyses.systems.values() for cache in system.caches.values())
+        self._open_expiries = list(filter(_has_open_expiry, caches))
         self._overloads: dict[object, list[tuple[Element, float, str]]] = {}
         for lost, stop in overloading(analyses.outages, flows, fates):
             if stop.by is not None:
@@ -106,11 +111,31 @@ class UncountedRisks:
         overloads = self._overloads.get(flow, ())
         return [(lost, overloaded) for lost, share, overloaded in overloads if exceeds(share, needed.get(lost, 0.0))]
 
+    def cost_if_caches_expire(self, flow: Flow, needed: Needs) -> dict[str, float]:
+        """Return each `ttl` or `max_stale` that is not set, with the share of time lost if the hits ended at once."""
+        graph = self._analyses.outages.losses.graph
+        reached = reach([start_of(flow)], graph) if self._open_expiries else {}
+        costs: dict[str, float] = {}
+        for cache in filter(reached.__contains__, self._open_expiries):
+            cost = 0.0
+            for component in graph.needed_by([given(cache.backed_by)]):
+                down = self._times.together((component,))
+                hits = reached[cache].share - needed.get(component, 0.0)
+                cost += 0.0 if down is None else down.low * max(0.0, hits)
+            costs[f"caches.{cache.name}.{expiry_field(cache)}"] = cost
+        return costs
+
     def overloading(self, flow: Flow, needed: Needs) -> tuple[Overloading, ...]:
         """Return the losses that harm the flow only because the load that they move overloads a component."""
         moved = [Overloading(lost.label, overloaded) for lost, overloaded in self._moving_losses(flow, needed)]
         tight = (component.label for component in self._tight if component in needed)
         return (*moved, *(Overloading(f"one instance of {name}", name) for name in tight))
+
+
+def _has_open_expiry(cache: Cache) -> bool:
+    """Return whether the cache answers while its store is down, and doesn't declare for how long."""
+    covers_store = any(covers_of(edge) for edge in cache.outgoing if edge.kind == "backed_by")
+    return covers_store and getattr(cache.spec, expiry_field(cache)) is None
 
 
 def _saturated_components(analyses: Analyses) -> dict[Element, Saturated]:

@@ -52,6 +52,8 @@ def completion_of(flow: Flow, analyses: Analyses) -> Completion | None:
     if faults:
         worst = min(faults, key=lambda fault: (fault.met is None, fault.is_question))
         return Completion(promised, worst.met, worst.reason)
+    if not consumes and any(reached.is_later for reached in work.values()):
+        return Completion(promised, None, "archlint can't tell how long asynchronous calls and saga steps take")
     if not consumes:
         return Completion(promised, None, "no consumer gets its messages")
     # All steps may follow each other.

@@ -10,15 +10,16 @@ from archlint.analysis.availability.domains import Domain
 from archlint.analysis.availability.losses import Instance
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.load.consumers import active_consumers, least_rate_in_group, sharing
-from archlint.analysis.replication.recovery import node_failover_time
+from archlint.analysis.replication.recovery import node_failover_time, repair_of
 from archlint.analysis.requests.flow_reach import FlowReach
+from archlint.analysis.requests.slo_scope import window_of
 from archlint.analysis.requests.started_work import background_steps
 from archlint.analysis.requests.units import units_of
 from archlint.analysis.values import Known
 from archlint.analysis.work_outages import arrival_rate, catch_up_after_outage, stopping_failure, tolerated_downtime
 from archlint.plugin import show
 from archlint.records import dataclass
-from archlint.system.elements import Call, Component, Consume, Element, Flow
+from archlint.system.elements import Call, Component, Consume, Element, Flow, stated
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,6 +35,7 @@ def long_outages(flow: Flow, work: Collection[Element], target: float, analyses:
     reach = FlowReach(units_of(flow.system), [flow])
     for component in filter(reach.needing, _needed_in_background(work, analyses)):
         yield from _long_recoveries(component, target, analyses)
+        yield from _long_repair(component, flow, target)
     for part in work:
         if isinstance(part, Consume):
             yield from _long_backlog(part, flow, target, analyses)
@@ -74,6 +76,17 @@ def _long_recoveries(component: Component, target: float, analyses: Analyses) ->
     failover = node_failover_time(component)
     if failover is not None and exceeds(failover.seconds, target):
         yield LongOutage(f"a failover of {name} takes {show(failover.seconds, 's')}")
+
+
+def _long_repair(component: Component, flow: Flow, target: float) -> Iterator[LongOutage]:
+    """Yield declared outages of the whole component that leave work late for longer than the error budget allows."""
+    repair = repair_of(component)
+    if repair is None or not exceeds(repair, target):
+        return
+    availability = stated(component.spec, "own.availability")
+    outages = 1.0 if availability is None else max(1.0, (1 - availability) * window_of(flow) / repair)
+    if exceeds(outages * (repair - target), tolerated_downtime(flow)):
+        yield LongOutage(f"an outage of '{component.label}' lasts {show(repair, 's')} on average")
 
 
 def _long_backlog(consume: Consume, flow: Flow, target: float, analyses: Analyses) -> Iterator[LongOutage]:

@@ -11,7 +11,7 @@ from archlint.analysis.cascades.paths import SLIGHT
 from archlint.analysis.cascades.workers import Needed
 from archlint.analysis.operations.outage_timeline import Event, Moment
 from archlint.analysis.replication.recovery import RecoveryTime, failover_time, recovery_time, restore_time
-from archlint.analysis.requests.paths import Entry
+from archlint.analysis.requests.paths import Entry, only_provider
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.phrases import listed
 from archlint.plugin import show
@@ -126,11 +126,21 @@ def is_missed(end: Cascade, component: Component) -> bool:
     """Return whether the failure of a component reaches its callers or users, or its recovery is still pending."""
     if component in end.loss.pending:
         return True
+    if _is_bypassed_to_lost_store(end, component):
+        return False
     return end.answers.failing(component) > SLIGHT and (
         not component.incoming
         or bool(component.entered_by)
         or any(edge.fails_requests or end.answers.failing(edge.source) > SLIGHT for edge in component.incoming)
     )
+
+
+def _is_bypassed_to_lost_store(end: Cascade, cache: Component) -> bool:
+    """Return whether all callers would work without the cache if its store were up."""
+    store = cache.backed_by if isinstance(cache, Cache) else None
+    if store is None or cache.entered_by or not end.answers.is_down(store):
+        return False
+    return all(only_provider(edge) is store for edge in cache.incoming)
 
 
 def _recovery_time(component: Component, end: Cascade) -> RecoveryTime | None:

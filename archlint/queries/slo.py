@@ -28,7 +28,7 @@ from archlint.analysis.operations.allowances import allowance_of
 from archlint.analysis.requests.objectives import limits_of
 from archlint.analysis.requests.slo_scope import window_of
 from archlint.analysis.spending import Spender, Spending, chance_to_meet, failings, mean_cost, spenders
-from archlint.analysis.uncounted_risks import Overloading, Saturated, UncountedRisks
+from archlint.analysis.uncounted_risks import Needs, Overloading, Saturated, UncountedRisks
 from archlint.queries.completion import Completion, completion_of
 from archlint.queries.latency import Latency, latency
 from archlint.records import dataclass
@@ -181,11 +181,22 @@ class _SharedRun:
         self._barely_measured = list(filter(has_too_few_requests, figures.losses.components))
         self._has_untried = has_untried_overloads(figures, fates)
 
+    def _expected_range(self, solved: FlowAvailability, needed: Needs) -> tuple[tuple[float, float], tuple[str, ...]]:
+        """Return the range of the flow's availability, and the fields that would narrow it."""
+        low, high = bounded_range(solved)
+        # Hits count as lasting if no `ttl` is set, but that must not prove that a target is met.
+        if solved.budget is not None and is_met((low, high), solved.budget.availability):
+            costs = self._risks.cost_if_caches_expire(solved.flow, needed)
+            if_expired = max(0.0, low - sum(costs.values())), high
+            if not is_met(if_expired, solved.budget.availability):
+                return if_expired, (*costs, *solved.missing)
+        return (low, high), solved.missing
+
     def promised(self, flow: Flow, run: Availability) -> Promised:
         """Return all figures of one flow: expected availability, outages, latencies and sources of downtime."""
         analyses, solved, needed = self._analyses, run.of(flow), self._sets.singles(flow)
         objective, budget = analyses.promises.objective(flow), solved.budget
-        expected = bounded_range(solved)
+        expected, missing = self._expected_range(solved, needed)
         window = None if budget is None else window_of(flow)
         paid = self._spending.paid(solved, needed, self._sets.singles_after_expiry(flow))
         kinds = [failings(paid, long=long) for long in (True, False)]
@@ -226,7 +237,7 @@ class _SharedRun:
             latencies=tuple(latencies),
             completion=completion_of(flow, analyses),
             spenders=tuple(spenders(solved, paid)),
-            missing=solved.missing,
+            missing=missing,
             window_stated=budget is not None and budget.in_window is not None,
             with_common_causes=expected[1] * (1 - self._causes.lost(solved, needed)),
             saturated=saturated,

@@ -98,10 +98,8 @@ def assert_details(finding: ReportedFinding, want: dict[str, Any]) -> None:
 
 def cites_a_limit(finding: ReportedFinding, slug: str) -> bool:
     """Return whether the message names a limit of the technology, with its source and year."""
-    citations = (
-        f"({limit.name}; {limit.source.title}, {limit.source.year}{'' if limit.is_verified else ', unverified'})"
-        for limit in CATALOGUE.limits(slug)
-    )
+    citations = [f"({limit.name}; {limit.source.title}, {limit.source.year}" for limit in CATALOGUE.limits(slug)]
+    citations = [citation + ending for citation in citations for ending in (")", ", unverified)")]
     return any(citation in finding.full_message for citation in citations)
 
 

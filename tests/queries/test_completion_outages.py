@@ -44,3 +44,15 @@ def test_verdict_agrees_with_check(ask, values, met):
     assert ask(BILLING, "slo", *values)["flows"][0]["completion"]["met"] is met
     worst = worst_severity(ask(BILLING, "check --select LAW12,LAW134", *values), "")
     assert max(worst, 1) == {True: 1, None: 2, False: 3}[met]
+
+
+@pytest.mark.parametrize(
+    ("own", "met"),
+    [
+        ("{repair: 6h}", None),
+        ("{availability: 95%, repair: 20m}", None),  # 108 outages a month, each 10m too long
+        ("{availability: 99.99%, repair: 20m}", True),
+    ],
+)
+def test_declared_outages_of_a_redundant_dependency_count(ask, own, met):
+    assert ask(BILLING, "slo", f"services.render.own={own}")["flows"][0]["completion"]["met"] is met

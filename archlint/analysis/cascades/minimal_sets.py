@@ -30,6 +30,7 @@ from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.formulas.graph import postorder
 from archlint.analysis.formulas.structure import all_stopped, any_stopped
 from archlint.analysis.replication.failover import fails_over_within_region
+from archlint.analysis.requests.covers import cache_missed_before
 from archlint.analysis.requests.graph import reach
 from archlint.analysis.requests.paths import Entry, share_of
 from archlint.analysis.requests.standbys import failover_targets
@@ -371,6 +372,8 @@ def failing_between(
         """Return the providers and the share of requests of each edge whose providers are all affected."""
         affected = []
         for edge in figures.losses.graph.out_of(component, flow, entered=component is start):
+            if edge.call is not None and cache_missed_before(edge.call):
+                continue  # these requests already count as the cache's misses
             providers = figures.losses.provider_components(edge)
             if all(provider in answers.touched for provider in providers):
                 affected.append((providers, min(1.0, answers.share(edge, flow if component is start else None))))

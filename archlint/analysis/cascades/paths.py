@@ -13,7 +13,7 @@ from archlint.analysis.cascades.answers import FailureRates
 from archlint.analysis.cascades.delays import Delays
 from archlint.analysis.cascades.workers import start_of
 from archlint.analysis.replication.leaders import StoreLeader
-from archlint.analysis.requests.paths import Entry
+from archlint.analysis.requests.paths import Entry, only_provider
 from archlint.system.elements import Component, Dependency
 
 SLIGHT = 1e-6
@@ -51,6 +51,9 @@ class FailingPaths:
 
     def _providers(self, edge: Dependency) -> list[Component]:
         """Return the components that can serve an edge. The leader of a store counts as the store."""
+        # A cache that is down is not to blame if requests would bypass it.
+        if self._answers.is_down(edge.targets[0]) and (needed := only_provider(edge)):
+            return [needed]
         return [
             provider.of if isinstance(provider, StoreLeader) else provider for provider in self._answers.providers(edge)
         ]

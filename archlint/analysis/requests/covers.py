@@ -15,7 +15,7 @@ from archlint.analysis.protections.model import Shortfall
 from archlint.analysis.requests.links import is_cached
 from archlint.analysis.requests.optional_caches import falls_back_to_store
 from archlint.analysis.requests.standbys import failover_targets
-from archlint.analysis.requests.units import request_makes
+from archlint.analysis.requests.units import accompanies, request_makes
 from archlint.analysis.technology import behaves, mode_of, runs, runs_itself
 from archlint.manifest.units import format_duration, format_quantity
 from archlint.records import dataclass, replace
@@ -239,7 +239,7 @@ def cache_missed_before(read: Call) -> Cache | None:
     """Return the cache whose misses the call reads from the store, if its `share` is exactly that of the misses."""
     if not read.may_read or read.target is None or not is_cached(read.target):
         return None
-    for call in read.caller.calls:
+    for call in (call for call in read.caller.calls if call.follows_request and accompanies(call, read)):
         cache = call.target
         if (
             isinstance(cache, Cache)
@@ -257,7 +257,11 @@ def _hit_ratio(cache: Cache, *, unstated: float) -> float:
 
 def entries_last(cache: Cache) -> float:
     """Return the seconds for which a cache answers without its store, or infinity if no limit is stated."""
-    return _shortest(cache.spec.max_stale if cache.spec.on_error == "serve-stale" else cache.spec.ttl)
+    return _shortest(getattr(cache.spec, expiry_field(cache)))
+
+
+def expiry_field(cache: Cache) -> str:
+    return "max_stale" if cache.spec.on_error == "serve-stale" else "ttl"
 
 
 @once

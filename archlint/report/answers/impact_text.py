@@ -106,7 +106,7 @@ def _timeline_lines(impact: Impact) -> Iterator[str]:
     """Yield each stage of the outage with its flows, then the affected flows that are in no stage."""
     for stage in impact.timeline:
         yield from wrapped(f"{_stage_title(stage)}:", indent="    ")
-        yield from _flow_lines(stage.flows, FLOWS_OF_A_STAGE)
+        yield from _flow_lines(stage.flows, FLOWS_OF_A_STAGE) if stage.flows else ["  No request fails yet."]
     staged = {flow.flow for stage in impact.timeline for flow in stage.flows}
     yield from _flow_lines([flow for flow in impact.flows if flow.state != "untouched" and flow.flow not in staged], 1)
 

@@ -17,9 +17,9 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Question, Report, ReportedFinding
     from archlint.report import RenderOptions
 
-LINES = 45
+LINES = 52
 """The lines that a screen aims at."""
-_MOST_LINES = 52
+_MOST_LINES = 58
 """The usual questions on the three risks may make it so long."""
 MOST_QUESTIONS = 10
 _FEWEST_QUESTIONS = 3

@@ -61,6 +61,24 @@ def test_hits_end_with_the_ttl_and_each_outage_counts_once(ask, values, minutes)
     assert flow["breaks"] == pytest.approx([0.005 * 8766 / 4] * 2, rel=0.02)
 
 
+@pytest.mark.parametrize(("ttl", "slo", "met"), [("", "99.9%", None), ("none", "99.9%", True), ("", "99%", True)])
+def test_a_missing_ttl_never_proves_a_target(ask, ttl, slo, met):
+    [flow] = ask(NEWS, "slo", f"caches.pages.ttl={ttl}", f"flows.read.slo={slo}")["flows"]
+    assert flow["met"] is met
+    assert ("caches.pages.ttl" in flow["missing"]) == (met is None)
+
+
+def test_a_declared_read_of_the_misses_counts_once(ask):
+    impact = ask(NEWS, "impact --down db", f"services.web.calls=[{READ}, {{to: db, access: read, share: 10%}}]")
+    assert impact["flows"][0]["at_most"] == pytest.approx(0.1)
+
+
+def test_the_store_is_to_blame_if_both_are_down(ask):
+    impact = ask(NEWS, "impact --down pages,db")
+    assert [cause["component"] for cause in impact["causes"]] == ["db"]
+    assert impact["flows"][0]["path"] == ["web", "db"]
+
+
 @pytest.mark.tier("ci")
 @pytest.mark.parametrize("ttl", ["30s", "4m", "5m", "1h", "1d"])
 @pytest.mark.parametrize("place", ["zones: [a]", "domains: {host: box}"])
