@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
-
 from archlint.analysis.limits.comparison import Breach
 from archlint.analysis.limits.configured_values import CONFIGURED_OPTION
 from archlint.checks.limits.limit_findings import (
@@ -19,19 +17,10 @@ from archlint.checks.limits.limit_findings import (
 )
 from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
-from archlint.plugin import Element, Finding, Remedy, edit, either, stated
+from archlint.plugin import Finding, Remedy, edit, either, stated
 
 
-def configured_value_findings(breaches: Iterable[Breach]) -> Iterator[Finding]:
-    """Yield one finding per value: for the first limit that it exceeds, with a fix that fits all of them."""
-    by_value: dict[tuple[Element, str | None, object], list[Breach]] = {}
-    for breach in breaches:
-        by_value.setdefault((breach.measured.at, breach.measured.field, breach.measured.of), []).append(breach)
-    for exceeded in by_value.values():
-        yield _finding(exceeded[0], strictest=max(exceeded, key=lambda breach: breach.exposure))
-
-
-def _finding(breach: Breach, strictest: Breach) -> Finding:
+def configured_value_finding(breach: Breach) -> Finding:
     owner = breach.measured.at
     name = str(breach.measured.of[0])
     return Finding(
@@ -46,7 +35,7 @@ def _finding(breach: Breach, strictest: Breach) -> Finding:
         ),
         exposure=breach.exposure,
         evidence=tuple(evidence_of(breach)),
-        remedy=either(_advise_lower_value(strictest, name), advise_larger_plan(breach)),
+        remedy=either(_advise_lower_value(breach, name), advise_larger_plan(breach)),
         key=breach.bound.limit.name,
     )
 

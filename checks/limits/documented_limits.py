@@ -47,8 +47,8 @@ def hard_limit_exceeded(component: Component, analyses: Analyses) -> Iterator[Fi
 
     What it finds: a figure of the manifest beyond a hard limit of the component's technology. That includes a
     configured value, such as a Lambda `timeout` of 2h, even if no request takes that long. It is an error, or a warning
-    if the limit is unverified or depends on a plan that is not set. A `timeout` longer than a platform's router waits,
-    or than its provider documents, is a warning too.
+    if the limit is unverified or depends on a plan that is not set. A `timeout` longer than a platform's router waits
+    is a warning too.
 
     Why it matters: there is nothing to tune. The technology refuses the request, message or object, or it stops.
 
@@ -286,9 +286,9 @@ def _limit_findings(component: Component, analyses: Analyses, level: Level) -> I
             # The cause is a setting of each node, which has no line if it is a default. Raising it adds no node.
             yield replace(finding, stands_in=True) if level == "quota" and finding.field == "nodes" else finding
     if level == "hard" and comparison.configured:
-        from archlint.checks.limits.configured_limits import configured_value_findings
+        from archlint.checks.limits.configured_limits import configured_value_finding
 
-        yield from configured_value_findings(comparison.configured)
+        yield from map(configured_value_finding, comparison.configured)
     if comparison.unknown[level]:
         raise Unknown(*comparison.unknown[level])
 

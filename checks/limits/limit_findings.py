@@ -167,8 +167,6 @@ def allowed(breach: Breach) -> str:
         return f"`{bound.said}` allows {figure}"
     if limit.kind == "quota":
         return f"the quota of {name} is {figure}"
-    if limit.kind == "recommended":
-        return f"{name} documents a maximum of {figure}"
     return f"{name} allows at most {figure}" if limit.kind == "hard" else f"{name} allows {figure} by default"
 
 

@@ -85,10 +85,7 @@ def exposures_when_configured(limit, key, unit, amount):
         manifest["flows"] = {"use": {"entry": "it"}}
     if section == "brokers":
         component["topics"] = {"work": {}}
-    # A lower timeout that a provider only documents has a test of its own.
-    documented = {other.name for other in CATALOGUE.limits(limit.technology) if other.kind == "recommended"}
-    findings = lint(json.dumps(manifest), select=("LIM001",)).findings
-    return [finding.exposure for finding in findings if finding.source.limit not in documented - {limit.name}]
+    return [finding.exposure for finding in lint(json.dumps(manifest), select=("LIM001",)).findings]
 
 
 CAPPED = capped_values()

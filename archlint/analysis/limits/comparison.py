@@ -417,7 +417,7 @@ def _compare_configured(subject: Subject, cap: Cap, comparison: Comparison) -> N
     """Record in `comparison` each configured value of the subject that is above the cap."""
     limit = cap.rule.limit
     for figure in configured_values(subject, limit.measure, cap.capped):
-        highest = bound(subject, figure, limit, certain=limit.kind == "hard" and not cap.rule.missing)
+        highest = bound(subject, figure, limit, certain=not cap.rule.missing)
         if isinstance(highest, Unknown):
             continue
         comparison.levels.add("hard")
@@ -431,9 +431,8 @@ def _is_recorded(breach: Breach, comparison: Comparison) -> bool:
     measured = (other for other in comparison.breaches if other.level == "hard" and other.bound.limit.measure in FIXED)
     if any(other.measured.value == breach.measured.value and other.exposure == breach.exposure for other in measured):
         return True
-    return any(
-        other.measured.at is breach.measured.at and other.bound == breach.bound for other in comparison.configured
-    )
+    same_owner = (other for other in comparison.configured if other.measured.at is breach.measured.at)
+    return any(other.measured.field == breach.measured.field or other.bound == breach.bound for other in same_owner)
 
 
 def _is_proven(breach: Breach) -> bool:

@@ -114,8 +114,7 @@ class TechnologyLimits:
                 rules.setdefault(limit.measure, []).append(Rule.of(limit, missing, technology.plans.field))
         setups = technology.ways(setting) if applicable.undecided else ()
         self._rules = tuple(Rules.of(measure, measure_rules, setups) for measure, measure_rules in rules.items())
-        caps = _caps(candidates, setups, switches)
-        self.caps = sorted(caps, key=lambda cap: (cap.rule.limit.kind != "hard", cap.rule.limit.amount))
+        self.caps = sorted(_caps(candidates, setups, switches), key=lambda cap: cap.rule.limit.amount)
 
     def rules_for(self, subject: Subject) -> tuple[Rules, ...]:
         """Return the rules for the measures that the subject has."""
@@ -131,7 +130,8 @@ def _caps(
     """Yield the hard limits that cap a configured value. If the plan or mode is unknown, the highest one counts."""
     by_id: dict[str, list[Rule]] = {}
     for limit, missing in candidates:
-        if _is_maximum(limit) and (limit.measure or limit.key) and not limit.not_compared and limit.key not in switches:
+        is_maximum = limit.kind == "hard" and limit.direction == "max"
+        if is_maximum and (limit.measure or limit.key) and not limit.not_compared and limit.key not in switches:
             by_id.setdefault(limit.id, []).append(Rule.of(limit, missing))
     with_keys = [limit for limit, _ in candidates if limit.key]
     for rules in by_id.values():
@@ -139,12 +139,6 @@ def _caps(
         capped = capped_by(highest.limit, with_keys)
         if (capped or highest.limit.measure in ENDED_BY_TIMEOUT) and _one_applies_in_every_setup(rules, setups):
             yield Cap(highest, capped)
-
-
-def _is_maximum(limit: Limit) -> bool:
-    # A provider may document a shorter timeout than its API accepts.
-    is_documented_timeout = limit.kind == "recommended" and limit.measure in ENDED_BY_TIMEOUT and limit.is_verified
-    return limit.direction == "max" and (limit.kind == "hard" or is_documented_timeout)
 
 
 def _is_uncompared_rate(limit: Limit) -> bool:

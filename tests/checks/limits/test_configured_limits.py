@@ -14,7 +14,6 @@ def findings(components):
 MANAGED = "technology: lambda, settings: {tier: managed-instances}"
 CASES = [
     ("technology: lambda, timeout: 2h", ["error timeout"]),
-    ("technology: lambda, timeout: 16m", ["warning timeout"]),
     ("technology: lambda, timeout: 15m", []),
     ("technology: lambda, timeout: none", []),
     ("technology: lambda, settings: {timeout: 7200}", ["error settings.timeout"]),
