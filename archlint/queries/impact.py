@@ -26,7 +26,7 @@ from archlint.queries.recovery_steps import recovery_steps
 from archlint.queries.response import cold_caches, containment_steps, owners
 from archlint.queries.trials import OverrideTrials
 from archlint.records import dataclass, replace
-from archlint.system.elements import Client, Job
+from archlint.system.elements import Client, Component, Job
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,7 +107,7 @@ def _impact_of_timeline(analyses: Analyses, loss: Loss, course: Timeline, trials
         failed=tuple(_secondary_failures(cascade)),
         call=tuple(owners(analyses, cascade)),
         first=(
-            *recovery_steps(analyses, course, cause_by_component),
+            *recovery_steps(analyses, course, [*cause_by_component, *_awaited_components(cascade, by_entry.values())]),
             *containment_steps(analyses, cascade, waiting, trials, at_risk=at_risk),
         ),
         leave=tuple(
@@ -122,6 +122,12 @@ def _impact_of_timeline(analyses: Analyses, loss: Loss, course: Timeline, trials
         lost_messages=() if loss.slow else tuple(lost_messages(stopped)),
         idle_consumers=tuple(idle_consumers(stopped, cascade.answers)),
     )
+
+
+def _awaited_components(end: Cascade, flows: Iterable[Affected]) -> list[Component]:
+    """Return the lost components that make a flow late, or that it will soon fail without."""
+    awaited = {flow.path[-1] for flow in flows if flow.state in ("late", "at risk") and flow.path}
+    return [lost for lost in (*end.loss.components, *end.answers.down_with_domains) if lost.label in awaited]
 
 
 def _flow_states(analyses: Analyses, end: Cascade, waiting: Cascade) -> dict[Entry, Affected]:

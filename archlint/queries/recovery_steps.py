@@ -37,8 +37,10 @@ def _direct_causes(analyses: Analyses, end: Cascade, causes: Iterable[Component]
     """Return the causes that requests need. If a loss only overloads or blocks others, relieving those comes first."""
     if end.loss.slow:
         return []
-    before_overload = cascade(analyses.outages, end.loss, follow=False) if end.failed else end
-    direct = [cause for cause in causes if is_missed(before_overload, cause)]
+    direct = list(causes)
+    if end.failed:
+        before_overload = cascade(analyses.outages, end.loss, follow=False)
+        direct = [cause for cause in direct if is_missed(before_overload, cause)]
     # An empty cache is of no use until its store is back.
     return sorted(direct, key=lambda cause: isinstance(cause, Cache) and cause.backed_by in direct)
 

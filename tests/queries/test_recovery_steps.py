@@ -49,3 +49,9 @@ def test_first_step_names_what_keeps_the_flow_down(ask, loss, first):
 def test_only_a_store_that_may_have_a_backup_is_told_to_restore_it(ask, lost, values, has_backup):
     [step] = ask(CINEMA, f"impact --down {lost}", *values)["first"]
     assert ("backup" in step) == has_backup
+
+
+def test_a_late_flow_gets_a_first_step_too(ask):
+    impact = ask(CINEMA, "impact --down seating", "services.web.calls=[{to: seating, async: true}]")
+    assert impact["flows"][0]["state"] == "late"
+    assert "seating" in impact["first"][0]
