@@ -26,7 +26,7 @@ from archlint.queries.recovery_steps import recovery_steps
 from archlint.queries.response import cold_caches, containment_steps, owners
 from archlint.queries.trials import OverrideTrials
 from archlint.records import dataclass, replace
-from archlint.system.elements import Client, Component, Job
+from archlint.system.elements import Client, Component, External, Job
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,16 +100,15 @@ def _impact_of_timeline(analyses: Analyses, loss: Loss, course: Timeline, trials
     unhandled = unhandled_in(analyses, course)
     stopped = [*loss.components, *(component for component, _ in loss.instances)]
     cause_by_component = dict(causes(analyses, cascade, lasting))
+    to_restore = [*cause_by_component, *_awaited_components(cascade, by_entry.values())]
+    containment = containment_steps(analyses, cascade, waiting, trials, at_risk=at_risk)
     return Impact(
         lost=loss_labels(loss),
         slow=loss.slow,
         flows=_worst_first(by_entry.values()),
         failed=tuple(_secondary_failures(cascade)),
         call=tuple(owners(analyses, cascade)),
-        first=(
-            *recovery_steps(analyses, course, [*cause_by_component, *_awaited_components(cascade, by_entry.values())]),
-            *containment_steps(analyses, cascade, waiting, trials, at_risk=at_risk),
-        ),
+        first=_first_steps(analyses, course, to_restore, containment),
         leave=tuple(
             cold_caches(analyses, cascade, (entry for entry, flow in by_entry.items() if flow.state not in QUIET))
         ),
@@ -122,6 +121,16 @@ def _impact_of_timeline(analyses: Analyses, loss: Loss, course: Timeline, trials
         lost_messages=() if loss.slow else tuple(lost_messages(stopped)),
         idle_consumers=tuple(idle_consumers(stopped, cascade.answers)),
     )
+
+
+def _first_steps(
+    analyses: Analyses, course: Timeline, to_restore: list[Component], containment: Iterable[str]
+) -> tuple[str, ...]:
+    recovery = recovery_steps(analyses, course, to_restore)
+    # Nobody on call can restore a provider, so protecting the other flows comes first.
+    if to_restore and all(isinstance(component, External) for component in to_restore):
+        return (*containment, *recovery)
+    return (*recovery, *containment)
 
 
 def _awaited_components(end: Cascade, flows: Iterable[Affected]) -> list[Component]:

@@ -105,11 +105,12 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
     more_note = f" and {len(sources) - NAMED} more" if len(sources) > NAMED else ""
     first, *others = required_edges
     through_note = f", which {first.source.label} needs" if first.source not in sources else ""
-    same_kind = [edge for edge in required_edges if _OPTIONAL.get(edge.kind) == _OPTIONAL.get(first.kind)]
+    optional = _edit_that_makes_optional(first)
+    same_kind = [edge for edge in required_edges if _edit_that_makes_optional(edge) == optional]
     users = listed(list(dict.fromkeys(edge.source.label for edge in same_kind)), most=NAMED)
     advice: Remedy = f"Let {users} {verb} without {component.label}"
-    if first.kind in _OPTIONAL:
-        advice += " (" + quoted_on_each(_OPTIONAL[first.kind], [edge.item for edge in same_kind]) + ")"
+    if optional is not None:
+        advice += " (" + quoted_on_each(optional, [edge.item for edge in same_kind]) + ")"
     yield Finding(
         at=first.item,
         field=_FIELD_THAT_MAKES_OPTIONAL.get(first.kind, ""),
@@ -128,6 +129,13 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
         ),
         caused_by=Related(component.system, "gives tiers to its components", "tier") if tier == "important" else None,
     )
+
+
+def _edit_that_makes_optional(edge: Dependency) -> str | None:
+    # An optional cache would still fall back to its store.
+    if edge.kind in ("call", "depends_on") and only_provider(edge) not in (None, *edge.targets):
+        return "fallback: {use: degrade}"
+    return _OPTIONAL.get(edge.kind)
 
 
 def _edges_that_need(component: Component) -> Iterator[Dependency]:
