@@ -17,6 +17,7 @@ Checks reach all of it through `Analyses`. docs/reference/figures.md says what e
 - `duplicates/`: what repeats a write, what protects it, and how bad a duplicate is.
 - `unhandled_messages.py`: where messages go while their consumer is down or fails, and after how long.
   `lost_messages.py`: the stated facts by which a topic loses them.
+- `work_outages.py`: the outages that delay background work, shared by `check` and `slo`.
 - `spending.py`: what uses the error budget of a flow. `uncounted_risks.py`: what its availability leaves out.
 - `no_effect/`: the stated facts that nothing uses.
 - `protections/`: the lists of stated facts that take a finding of the three risks away. They judge nothing.

@@ -104,7 +104,7 @@ def _is_taken_by_calls(lock: Lock, holder: Component, store: Component) -> bool:
 
 
 def _has_awaited_write(source: Component, target: Component) -> bool:
-    calls = (call for call in target.incoming_calls if call.caller is source)
+    calls = (edge.call for edge in source.outgoing if edge.call is not None and target in edge.targets)
     return any(call.may_write and call.is_required and call.follows_request for call in calls)
 
 

@@ -10,7 +10,7 @@ from archlint.analysis.formulas.thresholds import at_least, at_most, exceeds, ro
 from archlint.analysis.limits.comparison import Breach
 from archlint.analysis.limits.connections import pools_at, shards_sharing
 from archlint.analysis.limits.growth import after, figures_date, growth_of, month_name
-from archlint.analysis.limits.stated_limits import Bound, setting_owners, setting_that_allows
+from archlint.analysis.limits.stated_limits import Bound, dimension_of, setting_owners, setting_that_allows
 from archlint.analysis.load.callers import connects_each_time
 from archlint.analysis.technology import is_search_index, known_tier_in
 from archlint.analysis.values import Unknown
@@ -22,7 +22,6 @@ from archlint.checks.setting_advice import quote_settings, set_settings, setting
 from archlint.checks.split_keys import unless_split
 from archlint.checks.summaries import fitting
 from archlint.fix import capitalised, manual_step, named_edit
-from archlint.knowledge.measures import UNITS
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -234,8 +233,8 @@ def severity_of(breach: Breach) -> Severity:
 
 def _unit(breach: Breach) -> str:
     """Return the unit of the measure and its limit: a symbol such as "B", or the noun that the limit counts."""
-    unit = breach.bound.limit.unit
-    return _UNITS.get(UNITS[unit].dimension, unit)
+    limit = breach.bound.limit
+    return _UNITS.get(dimension_of(limit), limit.unit)
 
 
 def figure_of(breach: Breach, value: float) -> str:

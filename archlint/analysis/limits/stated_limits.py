@@ -240,3 +240,10 @@ def _parse_config_notation(text: str, dimension: str) -> float | None:
         return 86400 * days + 3600 * hours + 60 * minutes + seconds
     number_range = re.fullmatch(_RANGE, text) if dimension == "count" else None
     return None if number_range is None else max(0.0, float(number_range[2]) - float(number_range[1]) + 1)
+
+
+def dimension_of(limit: Limit) -> str:
+    """Return what the limit's unit measures, such as "bytes" or "seconds"."""
+    from archlint.knowledge.measures import UNITS
+
+    return UNITS[limit.unit].dimension

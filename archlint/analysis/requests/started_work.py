@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from archlint.analysis.memo import once
 from archlint.analysis.requests.links import stated_links_from
 from archlint.analysis.requests.units import ANY_ORIGIN, Step, Unit, first_unit, units_at, units_of
 from archlint.records import NamedTuple
@@ -84,6 +85,7 @@ def gets_background_work(component: Component) -> bool:
     return any(component in background_steps(edge.source) for edge in component.incoming if edge.kind == "transaction")
 
 
+@once
 def background_steps(orchestrator: Component) -> list[Component]:
     """Return the components that perform the orchestrator's asynchronous saga steps.
 

@@ -244,7 +244,7 @@ def _replicate_over_three_hosts(stores: Sequence[Component], host: str) -> Itera
     leaderless = [store for store in stores if not needs_failover(store)]
     for group, group_fields in ((with_leader, (*fields, AUTOMATIC_FAILOVER)), (leaderless, fields)):
         if group:
-            copies = f"Keep copies of {_names_in_remedy(group)} on 3 hosts, so that a majority is left when one fails"
+            copies = f"Keep copies of {_names_in_remedy(group)} on 3 hosts, so that a majority survives"
             yield copies + in_brackets(group_fields, *group) + "."
     for step in filter(None, map(advise_cluster, stores)):
         yield step + "."
