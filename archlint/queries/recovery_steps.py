@@ -38,7 +38,7 @@ def _direct_causes(analyses: Analyses, end: Cascade, causes: Iterable[Component]
     if end.loss.slow:
         return []
     direct = list(causes)
-    if end.failed:
+    if direct and end.failed:
         before_overload = cascade(analyses.outages, end.loss, follow=False)
         direct = [cause for cause in direct if is_missed(before_overload, cause)]
     # An empty cache is of no use until its store is back.

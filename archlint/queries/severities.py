@@ -78,5 +78,5 @@ def cost_severity(cost: Cost) -> Severity | None:
     return _worst(
         error=any(system.least > budget for system, budget in limited),
         warning=any(system.most > budget for system, budget in limited),
-        info=any(system.unpriced or system.usage or system.transfer_needs for system in cost.systems),
+        info=any(system.is_lower_bound for system in cost.systems),
     )

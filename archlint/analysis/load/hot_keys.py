@@ -24,8 +24,8 @@ from archlint.analysis.load.plausibility import (
 from archlint.analysis.load.rising_keys import place_with_most_writes, value_with_most_writes
 from archlint.analysis.protections.ceilings import OTHER_KEY, SPLIT_TOO_SMALL
 from archlint.analysis.protections.model import Shortfall
+from archlint.analysis.requests.links import caches_in_front_of, passes_writes_on
 from archlint.analysis.requests.links import is_cached as is_cached
-from archlint.analysis.requests.links import passes_writes_on
 from archlint.analysis.technology import behaves, does, mode_of, runs, served_at
 from archlint.analysis.values import Known
 from archlint.system.elements import NONE, Cache, Component, Datastore, Element, Topic, patterns_of, stated
@@ -168,7 +168,7 @@ def shortfall_of_name(topic: Component) -> Shortfall | None:
 def shortfall_of_cache(store: Component, load: Load, *, of_reads: bool) -> Shortfall | None:
     """Return why the caches in front of a store leave it too many reads or writes; None if none gets them."""
     access = "reads" if of_reads else "writes"
-    caches = [edge.source for edge in store.incoming if edge.kind == "backed_by" and isinstance(edge.source, Cache)]
+    caches = caches_in_front_of(store)
     if not of_reads:
         caches = [cache for cache in caches if passes_writes_on(cache) and load.access_at_least(cache, access)]
     if not caches:

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 from archlint.analysis.memo import once
 from archlint.analysis.protections import single_points as gaps
 from archlint.analysis.protections.model import Shortfall
+from archlint.analysis.requests.links import caches_in_front_of
 from archlint.analysis.requests.optional_caches import falls_back_to_store
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.requests.units import accompanies, request_makes
@@ -238,18 +239,13 @@ def cache_missed_before(read: Call) -> Cache | None:
     """Return the cache whose misses the call reads from the store, if its `share` is exactly that of the misses."""
     if not read.may_read or read.target is None or read.spec.share == 1:
         return None
-    for cache in _caches_in_front_of(read.target):
+    for cache in caches_in_front_of(read.target):
         if not math.isclose(read.share(), miss_share(cache)):
             continue
         lookups = (call for call in cache.incoming_calls if call.caller is read.caller and call.follows_request)
         if any(accompanies(lookup, read) for lookup in lookups):
             return cache
     return None
-
-
-@once
-def _caches_in_front_of(store: Component) -> list[Cache]:
-    return [edge.source for edge in store.incoming if edge.kind == "backed_by" and isinstance(edge.source, Cache)]
 
 
 def _hit_ratio(cache: Cache, *, unstated: float) -> float:

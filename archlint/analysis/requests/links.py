@@ -127,6 +127,11 @@ def _links_behind_cache(cache: Cache, store: Component) -> Iterator[Link]:
         yield Link("write-through", cache, (store,))
 
 
+@once
+def caches_in_front_of(store: Component) -> Sequence[Cache]:
+    return [edge.source for edge in store.incoming if edge.kind == "backed_by" and isinstance(edge.source, Cache)]
+
+
 def is_cached(store: Component) -> bool:
     """Return whether a cache answers some of the reads of a store or service, and sends it the misses."""
     return any(edge.kind == "backed_by" for edge in store.incoming)

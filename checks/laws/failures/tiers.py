@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.name_servers import looks_like_dns
+from archlint.analysis.requests.links import caches_in_front_of
 from archlint.analysis.requests.paths import only_provider
 from archlint.analysis.requests.tiers import blocks_start
 from archlint.analysis.requests.units import restriction_of
@@ -141,7 +142,7 @@ def _edit_that_makes_optional(edge: Dependency) -> str | None:
 def _edges_that_need(component: Component) -> Iterator[Dependency]:
     """Yield the edges that need the component or one of its topics, and have no alternative."""
     # If callers can bypass a cache, they need the store behind it, and not the cache.
-    caches = [edge.source for edge in component.incoming if edge.kind == "backed_by"]
+    caches = caches_in_front_of(component)
     topics = list(component.topics.values()) if isinstance(component, Broker) else []
     for target in (component, *topics, *caches):
         yield from (edge for edge in target.incoming if only_provider(edge) in (component, *topics))

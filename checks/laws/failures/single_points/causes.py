@@ -12,7 +12,6 @@ from archlint.analysis.availability.domains import HOST, Domain
 from archlint.analysis.availability.downtime import Failure
 from archlint.analysis.availability.lapses import Lapse
 from archlint.analysis.availability.losses import Instance
-from archlint.analysis.formulas.requirements import Group
 from archlint.analysis.full_queues import lapse_by_full_queue
 from archlint.analysis.load.consumers import sharing
 from archlint.analysis.load.lag import AllowedLag, allowed_lag
@@ -200,17 +199,16 @@ def _loss_of_later_work(component: Component, analyses: Analyses) -> LosesMessag
             return None
         return LosesMessages(component, cause_that_needs(component, analyses))
     cause = analyses.promises.later_work.get(component)
-    failures = analyses.single_failures
     if cause is None or not isinstance(component, Service):
         return None
-    if Group((Instance(component),)) not in failures.losses.groups.get(component, ()):
+    failure = stopping_failure(component, Instance(component), analyses)
+    if failure is None:
         return None
     stopped = analyses.promises.graph.dependants([component])
     consumes = [consume for user in stopped if isinstance(user, Service) for consume in user.consumes]
     waiting = [consume for consume in consumes if _is_whole_group_stopped(consume, stopped)]
     if component.consumes and not waiting:
         return None  # another service of its group takes the messages over
-    failure = failures.failure_of(component)
     return PausesWork(component, cause, failure, _first_end(waiting, component, stopped, failure.recovery, analyses))
 
 
