@@ -54,6 +54,11 @@ def quotes_field(remedy: str, key: str) -> bool:
     return re.search(rf"[`{{ .]{re.escape(key)}: ", " ".join(re.findall("`[^`]*`", remedy))) is not None
 
 
+def quoted_keys(remedy: str) -> list[str]:
+    """Return the words in backticks, which may be keys of a deployment file."""
+    return re.findall(r"`([\w.-]+)`", remedy)
+
+
 def _edit(element: Element, field: str, value: str) -> FieldEdit:
     return FieldEdit(field, value.replace(",", ""), element)
 

@@ -6,6 +6,7 @@ import datetime
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Literal
 
+from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.manifest_errors import ManifestError
 from archlint.engine.findings.other_systems import AcceptedRisk, OtherSystem, Unread
 from archlint.engine.findings.scope import Scope
@@ -68,13 +69,14 @@ class ReportedAlternative:
     """One alternative of a Fix: its part of the remedy, and the values that are set together.
 
     `is_guessed` means that the values were read from the plain text of a plug-in or a rule.
-    `is_manual` is that of its `Alternative`.
+    `is_manual` is that of its `Alternative`. `steps` are the keys that it changes in the finding's deployment file.
     """
 
     text: str
     values: tuple[AdvisedValue, ...] = ()
     is_guessed: bool = False
     is_manual: bool = False
+    steps: tuple[FixStep, ...] = ()
 
     @property
     def sentence(self) -> str:

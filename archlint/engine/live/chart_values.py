@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from archlint.engine.live.steps import is_reached
+from archlint.engine.findings.fix_steps import FixStep
+from archlint.engine.live.instructions import describe_steps, is_reached
 from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.technology import ChartFacts, ChartLayout
 from archlint.production.parts import Part
@@ -36,7 +37,7 @@ def redundancy_instruction(mark: Part, slug: str, pods: int, setter: str) -> str
     if not changes:
         return ""
     prefix = mark["prefix"].text() or ""
-    steps = " and ".join(f"`{prefix}{route}` to {_written(value)}" for route, value in changes.items())
+    steps = describe_steps([FixStep(prefix + route, value) for route, value in changes.items()])
     warning = _NEW_VOLUMES if target.new_volumes and target != current else ""
     return f"Set {steps} in the values of the chart.{warning}"
 
@@ -63,7 +64,3 @@ def _counts(layout: ChartLayout, values: Mapping[str, str], pods: int) -> dict[s
     roles = [route for route in layout.counts if values[route] != "0"] or layout.counts[:1]
     count = str(max(1, pods - layout.fixed))
     return {route: count for route in roles if not is_reached(values[route], count)}
-
-
-def _written(value: str) -> str:
-    return value if value.isdecimal() else f"`{value}`"

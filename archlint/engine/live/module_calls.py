@@ -11,16 +11,18 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
+from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding, with_sentence
+from archlint.engine.live.instructions import is_reached
 from archlint.importers.reading.excerpts import excerpt_of
 from archlint.production.parts import Origin, SourceFile
 from archlint.records import replace
 
 _BLOCK = re.compile(r'^(\w++)[ \t]++"?+([\w-]*+)[^\r\n]*\{', re.MULTILINE)
-_END_OF_BLOCK = re.compile(r"^\}", re.MULTILINE)
 _LINE_END = re.compile(r"\r\n|\r|\n")
 _VARIABLE = re.compile(r"\bvar\.([\w-]+)")
-_ASSIGNMENT = re.compile(r"(?<![\w-])([\w-]++)[ \t]*+=[^#\r\n]*")
+_ASSIGNMENT = re.compile(r"(?<![\w-])[\w-]++[ \t]*+=[^#\r\n]*")
+_CHOICE_OF_NUMBERS = re.compile(r"[^?\r\n]++\? *+(\d++) *+: *+(\d++)")
 
 
 def places_of_calls(way: Sequence[Origin]) -> Iterator[Origin]:
@@ -57,7 +59,8 @@ def ignorable_at_calls(finding: ReportedFinding, way: Sequence[Origin]) -> Repor
 def moved_to_call(finding: ReportedFinding, origin: Origin, way: Sequence[Origin]) -> ReportedFinding:
     """Return a finding at `origin` moved to the call that decides its value, or unchanged if no call does."""
     call = _call_of_module_with(origin, way)
-    variables = _deciding_variables(origin, finding.remedy) if call else ()
+    steps = [step for alternative in finding.alternatives for step in alternative.steps]
+    variables = _deciding_variables(origin, steps) if call else []
     if call is None or not variables:
         return finding
     names = " and ".join(f"`{name}`" for name in variables)
@@ -72,7 +75,7 @@ def moved_to_call(finding: ReportedFinding, origin: Origin, way: Sequence[Origin
         excerpt=excerpt_of(call),
         related=(RelatedPlace(origin.file.name, origin.place, f"the module takes it from {names}"), *finding.related),
         ignorable_at=((origin.file.name, origin.place.line), *finding.ignorable_at),
-        causes=tuple(_causes_at_call(finding.causes, origin, call)),
+        causes=tuple(_causes_at_call(finding.causes, origin, call, variables)),
     )
 
 
@@ -85,27 +88,41 @@ def _call_of_module_with(origin: Origin, way: Sequence[Origin]) -> Origin | None
     return calls[-1] if calls else None
 
 
-def _deciding_variables(origin: Origin, remedy: str) -> list[str]:
+def _deciding_variables(origin: Origin, steps: Sequence[FixStep]) -> list[str]:
     """Return the variable whose default is at this place, or the variables that the value there is computed from."""
     text = origin.file.text
     blocks = [block for block in _BLOCK.finditer(text) if block.start() <= origin.start]
     if blocks and blocks[-1][1] == "variable":
         return [blocks[-1][2]]
-    assignment = _ASSIGNMENT.match(text, origin.start) or _assignment_to_change(origin, remedy)
-    return list(dict.fromkeys(_VARIABLE.findall(assignment[0]))) if assignment else []
+    # A null value has no place, so its finding stands at the block. Many variables have that default.
+    places = [origin] if _ASSIGNMENT.match(text, origin.start) else _assignments_to_change(origin, steps)
+    assignments = filter(None, (_ASSIGNMENT.match(text, place.start) for place in places))
+    return list(dict.fromkeys(name for assignment in assignments for name in _VARIABLE.findall(assignment[0])))
 
 
-def _assignment_to_change(block: Origin, remedy: str) -> re.Match[str] | None:
-    """Return the block's first assignment to a key that the remedy names, or None."""
-    # A value of null has no place, so its finding stands at the block. Many variables have that default.
-    text = block.file.text
-    end = _END_OF_BLOCK.search(text, block.start)
-    assignments = _ASSIGNMENT.finditer(text, block.start, end.start() if end else len(text))
-    return next((assignment for assignment in assignments if f"`{assignment[1]}`" in remedy), None)
+def _assignments_to_change(block: Origin, steps: Sequence[FixStep]) -> list[Origin]:
+    """Return the block's first assignment to the key of each step, if a variable there can help."""
+    from archlint.importers.expanders.hcl.assignments import assignments_from
+
+    first: dict[FixStep, Origin] = {}
+    for path, place in assignments_from(block) if steps else ():
+        for step in steps:
+            if path[-len(step.path) :] == step.path:
+                first.setdefault(step, place)
+    return [place for step, place in first.items() if _can_reach(step, place)]
 
 
-def _causes_at_call(causes: Iterable[Cause], origin: Origin, call: Origin) -> Iterator[Cause]:
-    """Yield the causes with the call in place of the module's line: each call is a decision of its own."""
+def _can_reach(step: FixStep, assignment: Origin) -> bool:
+    """Return False if the assignment only chooses between numbers below the step's: `count = var.create ? 1 : 0`."""
+    choice = _CHOICE_OF_NUMBERS.match(assignment.file.text, assignment.start)
+    if choice is None or not step.value.isdecimal():
+        return True
+    return any(is_reached(number, step.value) for number in choice.groups())
+
+
+def _causes_at_call(causes: Iterable[Cause], origin: Origin, call: Origin, variables: Sequence[str]) -> Iterator[Cause]:
+    """Yield the causes with the call's variables in place of the module's line: each is a decision of its own."""
     in_module = origin.file.name, origin.place.line, origin.place.column
+    at_call = *variables, call.file.name, call.place.line, call.place.column
     for cause in causes:
-        yield (*cause[:-3], call.file.name, call.place.line, call.place.column) if cause[-3:] == in_module else cause
+        yield (*cause[:-3], *at_call) if cause[-3:] == in_module else cause

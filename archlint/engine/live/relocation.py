@@ -9,6 +9,7 @@ from typing import Any
 
 from archlint.engine.configuration.settings import SettingsOf
 from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import (
@@ -25,7 +26,8 @@ from archlint.engine.live.doubts import Doubts, doubt_notes, lower_if_guessed
 from archlint.engine.live.installers import remote_call_of
 from archlint.engine.live.joining import Joined
 from archlint.engine.live.module_calls import ignorable_at_calls, moved_to_call
-from archlint.engine.live.remedies import Remedies, Subject, describe_key
+from archlint.engine.live.remedies import Remedies, Subject, describe_key, field_of
+from archlint.engine.reporting.alternatives import has_built_in_fixes
 from archlint.engine.reporting.causes import recount_findings, source_line_cause
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
 from archlint.importers.reading.excerpts import excerpt_of, excerpt_with_figure
@@ -64,6 +66,7 @@ class Relocation:
         self._resources = {resource.address: resource for resource in imported.production.resources}
         self._ways = imported.production.ways_through_calls()
         self._codes_of_changes = {check.code for check in registry.checks if check.subject in CHANGE_SUBJECTS}
+        self._codes_of_plugins = {check.code for check in registry.checks if not has_built_in_fixes(check)}
 
     def relocate(self, report: Report, file_findings: Iterable[ReportedFinding]) -> Report:
         """Return the report with this system's findings and questions moved to the deployment files.
@@ -111,7 +114,11 @@ class Relocation:
         way = self._ways.get(self._address_of(finding) or NOWHERE, ())
         finding = ignorable_at_calls(finding, way)
         origin = self._origin_of_place(finding) if way else None
-        return finding if origin is None else moved_to_call(finding, origin, way)
+        if origin is None:
+            return finding
+        if finding.code in self._codes_of_plugins:
+            finding = _with_guessed_steps(finding)
+        return moved_to_call(finding, origin, way)
 
     def _address_of(self, finding: ReportedFinding) -> Address | None:
         """Return the address of a finding's object or resource, or else of its component."""
@@ -204,6 +211,7 @@ class Relocation:
         address = self._imported.addresses.get(name)
         production = self._imported.production
         workload = production.workload_at(address or NOWHERE)
+        advised = self._advised_paths(finding, path[:2])
         return Subject(
             path,
             origin,
@@ -216,7 +224,8 @@ class Relocation:
             written=tuple(value.path for value in finding.advised if value.place.startswith(f"{self._name}:")),
             is_operated=_is_operated(address),
             resource_type=address.type if address else "",
-            places=self._advised_places(finding, path[:2]),
+            advised_fields={route: field_of(field_path) for route, field_path in advised.items()},
+            places=self._stated_places(advised.values()),
             chart=workload.item.part[KNOWN_CHART] if workload else None,
             resource=self._resources.get(address) if address else None,
             call=remote_call_of(address or NOWHERE, production.inputs),
@@ -269,13 +278,18 @@ class Relocation:
             return origin.file.name, origin.place.line
         return (self._name, self._spans.nearest(path)[1].line) if self._is_written else None
 
-    def _advised_places(self, finding: ReportedFinding, component: Path) -> dict[str, Origin]:
-        """Return where the files state each advised field of this component, by the field's dotted name."""
+    def _advised_paths(self, finding: ReportedFinding, component: Path) -> dict[str, Path]:
+        """Return the path of each advised field of this component, by its route."""
+        paths = {advised.path: self._path_of(advised.path) for advised in finding.advised}
+        return {route: path for route, path in paths.items() if path[:2] == component}
+
+    def _stated_places(self, paths: Iterable[Path]) -> dict[str, Origin]:
+        """Return where the files state each of these fields, by the field's dotted name."""
         places = {}
-        for path in (self._path_of(advised.path) for advised in finding.advised):
+        for path in paths:
             origin = self._joined.origins.get(path)
-            if origin is not None and path[:2] == component and self._is_stated(path, origin):
-                places[".".join(map(str, path[2:]))] = origin
+            if origin is not None and self._is_stated(path, origin):
+                places[field_of(path)] = origin
         return places
 
     def _fix_in_files(self, finding: ReportedFinding, subject: Subject) -> Sequence[ReportedAlternative]:
@@ -369,6 +383,14 @@ class Relocation:
         if (origin := self._origin_at(related.path)) is not None:
             return RelatedPlace(origin.file.name, origin.place, related.message)
         return related if self._is_written else None
+
+
+def _with_guessed_steps(finding: ReportedFinding) -> ReportedFinding:
+    """Return a plugin's finding with a step for each key that its fix quotes. Plugins can't declare steps."""
+    from archlint.compat.plain_remedies import quoted_keys
+
+    fix = (replace(way, steps=(*way.steps, *map(FixStep.at, quoted_keys(way.text)))) for way in finding.alternatives)
+    return replace(finding, alternatives=tuple(fix))
 
 
 def _is_operated(address: Address | None) -> bool:

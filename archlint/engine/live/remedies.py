@@ -8,18 +8,17 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
-from itertools import product
 
+from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, ReportedFinding, with_sentence
 from archlint.engine.live.chart_values import redundancy_instruction
 from archlint.engine.live.format_keys import ANY, FormatKeys, has_format_keys
 from archlint.engine.live.installers import is_in_release, module_called_at
+from archlint.engine.live.instructions import ADVISED_VALUE, Instruction, block_of, format_fixes, is_reached
 from archlint.engine.live.quoted_fields import Quote, rewrite_quotes
-from archlint.engine.live.steps import is_reached, keys_to_set, without_reached_step
 from archlint.importers import DEPLOYED
 from archlint.importers.importing import importer_of
 from archlint.importers.reading.excerpts import excerpt_of, key_path, literal_at
-from archlint.knowledge.parsing import rows_of
 from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.text.problems import Path
 from archlint.plugin import Trait
@@ -49,16 +48,21 @@ _OPERATORS = {
 }
 """Example operators whose resources archlint reads, so that it can confirm the fix."""
 _ONE_HOST = "No key of Compose does that: move to a cluster, or accept the risk."
-_COMES_FROM = " The value of `{}` comes from `{}`."
+_SET_KEYS = "Set {keys} to {value}."
 _REPLICA_FIELDS = ("replicas", "replicas.min", "replicas.max")
-_KEY = re.compile(r"`\{([\w./-]+)\}`")
 _FIGURE_UNDER_KEY = re.compile(r"""([A-Za-z_][\w./-]*)[ \t]*[:=][ \t]*["']?(\d+)""")
 _OBJECT_OR_PATCH = re.compile(r"apiVersion|/spec/")
 _TAG = re.compile(r"(?<=image\.)tag$|\bnewTag$")
 _VARIABLE = re.compile(r'^variable "([\w-]+)"', re.MULTILINE)
-_OPENS_MAPPING = re.compile(r"[^:=\n]*[:=][ \t]*(?:&\S+[ \t]*)?(?:[{#\r\n]|$)")
+_OPENS_MAPPING = re.compile(r'\w[\w" \t-]*+\{|[^:=\n]*[:=][ \t]*(?:&\S+[ \t]*)?(?:[{#\r\n]|$)')
+"""The heading of an HCL block, or a key whose value is a mapping."""
 _RELEASE_VALUES = ("spec.values.", "spec.source.helm.", "spec.sources.helm.")
 """Where objects of Flux and Argo CD hold the values of a chart."""
+
+
+def field_of(path: Path) -> str:
+    """Return the dotted name of a field below its component."""
+    return ".".join(map(str, path[2:]))
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,6 +88,8 @@ class Subject:
     """Whether an operator runs the component, and so sets up its replication."""
     resource_type: str
     """The type as its source calls it, such as `aws_mq_broker`."""
+    advised_fields: Mapping[str, str]
+    """The dotted name of each advised field of the component, by its route."""
     places: Mapping[str, Origin]
     """Where the files state the advised fields of the component, such as `memory.limit`."""
     chart: Part | None
@@ -94,14 +100,20 @@ class Subject:
 
     @property
     def field(self) -> str:
-        """Return the dotted name of the field below its component."""
-        return ".".join(map(str, self.path[2:]))
+        return field_of(self.path)
 
     @property
     def slug(self) -> str:
         """Return the technology as the tables of keys and fixes name it: without a version, or "stream"."""
         slug = self.technology.partition("@")[0]
         return "stream" if self.path[2:3] == ("consumes",) and slug in _STREAMS else slug
+
+    @property
+    def current_values(self) -> Part | None:
+        """Return the inputs of the remote module, or else the properties of the cloud resource, if there is one."""
+        if self.resource is None:
+            return None
+        return self.call.values if self.call else self.resource.body.part
 
     def needs_other_deployment(self, finding: ReportedFinding) -> bool:
         """Return whether a higher count cannot help: Compose has one host; a plain container replicates no store."""
@@ -129,7 +141,7 @@ class Remedies:
         native = self._source_of(subject.origin.file)
         source = native or subject.source
         number, value = _advice_for_own_field(finding)
-        if replacement := _instruction(ANY, source, subject):
+        if replacement := _instruction(ANY, source, subject).text:
             is_template = subject.field == "deploy.replicas" and ".Values" in subject.origin.file.text
             return [
                 replace(finding.alternatives[number], text=_ONLY_WITHOUT_AUTOSCALER if is_template else replacement)
@@ -137,19 +149,16 @@ class Remedies:
         setter = _setter(subject, is_native=native is not None)
         of_installer = _instruction_of_installer(finding, subject, source, setter)
         keys_source = source if of_installer is None else _INSTALLER
-        fix = [
-            replace(way, text=self._with_keys_of_files(way, keys_source, subject, setter))
-            for way in finding.alternatives
-        ]
-        if instruction := _chart_instruction(finding, subject, setter, value):
-            return with_sentence(fix, 0, instruction)
+        fix = [self._with_keys_of_files(way, keys_source, subject, setter) for way in finding.alternatives]
+        fix[number] = _with_steps(fix[number], _steps_for_field(subject.field, subject.keys_in(keys_source)))
+        if sentence := _chart_instruction(finding, subject, setter, value):
+            return with_sentence(fix, 0, sentence)
         if source == "kubernetes" and subject.field == "nodes" and subject.has_one_node:
             return with_sentence(fix, 0, _add_nodes_instruction(subject, setter, value))
-        if instruction := _members_instruction(subject, value):
-            return with_sentence(fix, number, instruction)
+        if sentence := _members_instruction(subject, value):
+            return with_sentence(fix, number, sentence)
         if of_installer is not None:
-            instruction = _fill_instruction(of_installer, value, "", is_direct=True)
-            return with_sentence(fix, number, _fit_to_current_values(instruction, subject))
+            return _with_instruction(fix, number, _fit_to_files(of_installer.with_value(value), subject))
         if native is None and not setter and _has_other_keys(source, subject.origin):
             return fix
         is_single_instance = Trait.SINGLE_INSTANCE in finding.traits
@@ -157,20 +166,22 @@ class Remedies:
         if source == "compose" and needs_other_host and not subject.has_other_hosts:
             advises_other_host = subject.field == "domains.host" or (is_single_instance and value)
             return with_sentence(fix, len(fix) - 1, _ONE_HOST) if advises_other_host else fix
-        instruction = self._choose_instruction(finding, source, subject, setter)
-        is_direct = source == "kubernetes" or bool(_key_of_count(subject))
-        instruction = _fill_instruction(instruction, value, setter, is_direct=is_direct)
-        fix = [replace(way, text=_without_fields_in(instruction, way.text)) for way in fix]
-        return with_sentence(fix, number, _fit_to_current_values(instruction, subject))
+        instruction = self._choose_instruction(finding, source, subject, setter).with_value(value)
+        # Elsewhere the setter may be only a part of an expression, so it doesn't take the advised value itself.
+        if setter and (source == "kubernetes" or _key_of_count(subject)):
+            instruction = instruction.with_field_key(setter)
+        fix = [replace(way, text=_without_repeated_keys(way.text, instruction)) for way in fix]
+        return _with_instruction(fix, number, _fit_to_files(instruction, subject, setter))
 
-    def _choose_instruction(self, finding: ReportedFinding, source: str, subject: Subject, setter: str) -> str:
-        """Return the template of the sentence that says which key to set in this format, or ""."""
+    def _choose_instruction(self, finding: ReportedFinding, source: str, subject: Subject, setter: str) -> Instruction:
+        """Return the instruction that says which key to set in this format. It may be empty."""
         instruction = _instruction(finding.selector, source, subject)
         if not instruction and subject.field in _REPLICA_FIELDS and not _names_field(finding, subject.field):
             return self._count_instruction(source, subject, setter)
         # A count that the file states is easier to change than a resource is to add.
-        if subject.field == "nodes" and "{" not in instruction and (key := _key_of_count(subject)):
-            return f"Set `{key}` to {{value}}."
+        sets_field = instruction.needs_value or any(step.holds_field for step in instruction.steps)
+        if subject.field == "nodes" and not sets_field and (key := _key_of_count(subject)):
+            return Instruction(_SET_KEYS, (FixStep(key, ADVISED_VALUE),))
         return instruction
 
     def translate_key(self, text: str, advised: AdvisedValue, subject: Subject) -> str:
@@ -188,8 +199,10 @@ class Remedies:
 
         return rewrite_quotes(text, convert).replace(f"`{name}`", f"`{key}` ({subject.origin})", 1)
 
-    def _with_keys_of_files(self, alternative: ReportedAlternative, source: str, subject: Subject, setter: str) -> str:
-        """Return the text with each quoted field replaced by the file's key, and its figure in that key's unit."""
+    def _with_keys_of_files(
+        self, alternative: ReportedAlternative, source: str, subject: Subject, setter: str
+    ) -> ReportedAlternative:
+        """Return the alternative with its steps, and with the file's key and unit for each field that it quotes."""
         keys = subject.keys_in(source)
 
         def translate(quote: Quote) -> str:
@@ -202,10 +215,11 @@ class Remedies:
             if keys.key(field):
                 assignment = keys.assignment(field, quote.value, self._key_to_edit(field, source, subject, setter))
                 return _in_unit_of_key(quote, alternative.values, keys).written_as(f"`{assignment}`")
-            words = _describe_field_without_key(subject, quote)
-            return quote.left_out() if quote.only_names_the_field and "`" not in words else quote.written_as(words)
+            return _rewrite_field_without_key(subject, quote)
 
-        return rewrite_quotes(alternative.text, translate)
+        fields = filter(None, (subject.advised_fields.get(advised.path) for advised in alternative.values))
+        steps = tuple(step for field in fields for step in _steps_for_field(field, keys))
+        return replace(alternative, text=rewrite_quotes(alternative.text, translate), steps=steps)
 
     def _key_to_edit(self, field: str, source: str, subject: Subject, setter: str) -> str:
         """Return the key to edit for a field: the key that sets it today if that is known, else the usual key."""
@@ -230,8 +244,8 @@ class Remedies:
             return setter or usual
         return _key_of_figure(origin, usual)
 
-    def _count_instruction(self, source: str, subject: Subject, setter: str) -> str:
-        """Return the instruction that sets the number of instances, or "". With an autoscaler, it sets the bounds."""
+    def _count_instruction(self, source: str, subject: Subject, setter: str) -> Instruction:
+        """Return the instruction that sets the number of instances. With an autoscaler, it sets the bounds."""
         origin = subject.origin
         key = subject.keys_in(source).key("replicas.min" if origin.partner else subject.field)
         if origin.is_absent and source == "kubernetes":
@@ -239,13 +253,14 @@ class Remedies:
         elif subject.is_stated and (not key or self._source_of(origin.file)):
             key = _key_of_figure(origin, key) if _key_of_count(subject) else key
         if not key:
-            return ""
+            return Instruction()
+        steps = [FixStep(key, ADVISED_VALUE, holds_field=True)]
         maximum_key = origin.partner and self._key_at(
             origin.partner, subject, subject.keys_in(source).key("replicas.max")
         )
-        is_second_key = maximum_key and maximum_key not in (key, setter)  # one variable may give both bounds
-        and_maximum = f" and `{maximum_key}`" if is_second_key else ""
-        return f"Set `{{{key}}}`{and_maximum} to {{value}}."
+        if maximum_key and maximum_key not in (key, setter):  # one variable may give both bounds
+            steps.append(FixStep(maximum_key, ADVISED_VALUE))
+        return Instruction(_SET_KEYS, tuple(steps))
 
     def _source_of(self, file: SourceFile) -> str | None:
         """Return the source whose importer recognises the file as its format, or None, as for a values file."""
@@ -254,20 +269,22 @@ class Remedies:
         return self._source_by_file[file]
 
 
-def _instruction_of_installer(finding: ReportedFinding, subject: Subject, source: str, setter: str) -> str | None:
-    """Return the input or value to set in a call of a module or a release of a chart; "" if that is not known.
+def _instruction_of_installer(
+    finding: ReportedFinding, subject: Subject, source: str, setter: str
+) -> Instruction | None:
+    """Return the input or value to set in a call of a module or a release of a chart; empty if that is not known.
 
     Return None for any other place, and where the key that sets the field today is known.
     """
     if source != "terraform":
-        return "" if source == "kubernetes" and not setter and is_in_release(subject.origin) else None
+        return Instruction() if source == "kubernetes" and not setter and is_in_release(subject.origin) else None
     call = subject.call
     module = module_called_at(call.origin if call else subject.origin)
     if module is None:
         return None
     switches = [f"{name}={part.text()}" for name, part in call.values.items()] if call else []
     rows = ((finding.selector, _INSTALLER, module, field) for field in (*switches, subject.field, ANY))
-    return next(filter(None, map(_format_fixes().get, rows)), None if setter else "")
+    return next(filter(None, map(format_fixes().get, rows)), None if setter else Instruction())
 
 
 def _chart_instruction(finding: ReportedFinding, subject: Subject, setter: str, count: str) -> str:
@@ -301,18 +318,54 @@ def _members_instruction(subject: Subject, count: str) -> str:
     return f"Add to the entries of `{key}`, so that the cluster has {count} instances."
 
 
-def _fit_to_current_values(instruction: str, subject: Subject) -> str:
-    """Return the instruction without a step that is done, and with the variable behind each key of Terraform."""
-    if subject.resource is None:
-        return instruction
-    values = subject.call.values if subject.call else subject.resource.body.part
-    instruction = without_reached_step(instruction, values)
-    for key in keys_to_set(instruction) if subject.source == "terraform" else ():
-        part = values[key]
-        setter = _key_in_terraform(part.origin) if part and part.origin != values.origin else ""
-        if setter and f"`{setter}`" not in instruction:
-            instruction += _COMES_FROM.format(key, setter)
+def _fit_to_files(instruction: Instruction, subject: Subject, field_setter: str = "") -> Instruction:
+    """Return the instruction without the steps that are done, and with what sets each remaining key today."""
+    values = subject.current_values
+    if values is not None:
+        instruction = instruction.without_done_steps(values)
+    for step in instruction.steps:
+        if step.holds_field:
+            instruction = instruction.with_setter(step, field_setter)
+        if step.value and values is not None and subject.source == "terraform":
+            instruction = instruction.with_setter(step, _terraform_setter(step, values))
     return instruction
+
+
+def _terraform_setter(step: FixStep, values: Part) -> str:
+    """Return the argument, local or variable that sets the step's key, or ""."""
+    part = block_of(step, values)[step.key]
+    if not part or part.origin == values.origin or _opens_mapping(part.origin):
+        return ""
+    return _key_in_terraform(part.origin)
+
+
+def _opens_mapping(origin: Origin) -> bool:
+    return _OPENS_MAPPING.match(origin.file.text, origin.start) is not None
+
+
+def _steps_for_field(field: str, keys: FormatKeys) -> tuple[FixStep, ...]:
+    """Return the step that changes a component's field in this format, if its key is known."""
+    names = field.split(".")
+    # The table may know a field by its end: `lease` for `consumes.0.lease`.
+    for start in range(len(names)):
+        if key := keys.key(".".join(names[start:])):
+            return (FixStep.at(key),)
+    return (FixStep(field.removeprefix("settings.")),) if names[0] == "settings" else ()
+
+
+def _with_steps(alternative: ReportedAlternative, steps: Iterable[FixStep]) -> ReportedAlternative:
+    """Return the alternative with these steps too. Each replaces an earlier step for the same key."""
+    by_path = {step.path: step for step in (*alternative.steps, *steps)}
+    return replace(alternative, steps=tuple(by_path.values()))
+
+
+def _with_instruction(
+    fix: Sequence[ReportedAlternative], number: int, instruction: Instruction
+) -> Sequence[ReportedAlternative]:
+    """Return the alternatives with the instruction's steps and sentence added to the one of this number."""
+    alternatives = list(fix)
+    alternatives[number] = _with_steps(fix[number], instruction.steps)
+    return with_sentence(alternatives, number, instruction.text)
 
 
 def _advice_for_own_field(finding: ReportedFinding) -> tuple[int, str]:
@@ -329,11 +382,11 @@ def _names_field(finding: ReportedFinding, field: str) -> bool:
     return any(advised.is_named and advised.path.endswith(f".{field}") for advised in finding.advised)
 
 
-def _without_fields_in(instruction: str, text: str) -> str:
-    """Return the text without the brackets that only name a field which the instruction names too."""
+def _without_repeated_keys(text: str, instruction: Instruction) -> str:
+    """Return the text without the brackets that only name a key which the instruction changes."""
 
     def shorten(quote: Quote) -> str:
-        is_repeated = quote.only_names_the_field and quote.field in instruction
+        is_repeated = quote.only_names_the_field and quote.field in instruction.names
         return quote.left_out() if is_repeated else quote.written_as(quote.text)
 
     return rewrite_quotes(text, shorten)
@@ -349,7 +402,7 @@ def _in_unit_of_key(quote: Quote, values: Iterable[AdvisedValue], keys: FormatKe
 
 def describe_key(check: str, subject: Subject) -> str:
     """Return the sentence that says where its source sets the field; empty if there is none."""
-    return _fill_instruction(_instruction(check, subject.source, subject), "", "", is_direct=True)
+    return _instruction(check, subject.source, subject).with_value("").text
 
 
 def _key_of_count(subject: Subject) -> str:
@@ -371,12 +424,6 @@ def _key_of_figure(origin: Origin, usual: str) -> str:
 
 
 @cache
-def _format_fixes() -> dict[tuple[str, ...], str]:
-    """Return the instructions of format_fixes.tsv by check, source, technology and field."""
-    return {key: row[-1] for row in rows_of("format_fixes.tsv") for key in product(*map(str.split, row[:-1]))}
-
-
-@cache
 def _manifest_keys() -> frozenset[str]:
     """Return the names of all fields of the manifest language."""
     return frozenset(key for fields, _, _ in MODELS.values() for key, _, _ in fields)
@@ -387,41 +434,27 @@ def _has_other_keys(source: str, origin: Origin) -> bool:
     return bool(key_path(origin)) or (source == "kubernetes" and not _OBJECT_OR_PATCH.search(origin.file.text))
 
 
-def _instruction(check: str, source: str, subject: Subject) -> str:
-    """Return the most specific instruction in format_fixes.tsv for the check, source and subject, or ""."""
+def _instruction(check: str, source: str, subject: Subject) -> Instruction:
+    """Return the most specific instruction in format_fixes.tsv for the check, source and subject. It may be empty."""
     rows = (
         (check, source, slug, field)
         for slug in (subject.resource_type, subject.slug, ANY)
         for field in (excerpt_of(subject.origin), subject.field, ANY)
     )
-    return next(filter(None, map(_format_fixes().get, rows)), "")
+    return next(filter(None, map(format_fixes().get, rows)), Instruction())
 
 
-def _describe_field_without_key(subject: Subject, quote: Quote) -> str:
-    """Return plain words for a field of the manifest that the format has no key for. Anything else stays quoted."""
+def _rewrite_field_without_key(subject: Subject, quote: Quote) -> str:
+    """Return the text with plain words for a manifest field that the format lacks. Anything else stays quoted."""
     field = quote.field
     if not _manifest_keys().issuperset(field.split(".")) or subject.field == f"settings.{field}":
-        return quote.text
+        return quote.written_as(quote.text)
     # With a value, or for the date of a test, it is what a team states and no deployment file.
     if quote.value or field.endswith("proven"):
-        return f"{quote.text} in the manifest"
-    return field.replace(".", " ").replace("_", " ")
-
-
-def _fill_instruction(instruction: str, value: str, setter: str, *, is_direct: bool) -> str:
-    """Return the instruction with its value and key filled in, or "" if it needs a value and there is none.
-
-    `is_direct` means that the setter takes exactly this value. Otherwise the setter may be only a part of an
-    expression.
-    """
-    if "{value}" in instruction and not value:
-        return ""
-    text = instruction.replace("{value}", value)
-    if is_direct:
-        return _KEY.sub(lambda key: f"`{setter or key[1]}`", text)
-    key = _KEY.search(text)
-    variable = _COMES_FROM.format(key[1], setter) if key and setter and setter != key[1] else ""
-    return _KEY.sub(r"`\1`", text) + variable
+        return quote.written_as(f"{quote.text} in the manifest")
+    if quote.only_names_the_field:
+        return quote.left_out()
+    return quote.written_as(field.replace(".", " ").replace("_", " "))
 
 
 def _add_nodes_instruction(subject: Subject, setter: str, count: str) -> str:
@@ -441,8 +474,8 @@ def _add_nodes_instruction(subject: Subject, setter: str, count: str) -> str:
 
 def _setter(subject: Subject, *, is_native: bool) -> str:
     """Return the key of a values file, an overlay, an operator or a variable that sets the field, or ""."""
-    origin, text = subject.origin, subject.origin.file.text
-    if not subject.is_stated or _OPENS_MAPPING.match(text, origin.start):
+    origin = subject.origin
+    if not subject.is_stated or _opens_mapping(origin):
         return ""
     key, excerpt = key_path(origin), excerpt_of(origin).strip("\"'")
     if subject.field == "settings.image":  # it stands at the tag, and the name is what has to change

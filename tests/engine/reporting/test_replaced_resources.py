@@ -5,6 +5,7 @@ from itertools import product
 
 import pytest
 
+from archlint.engine.live.instructions import format_fixes
 from archlint.knowledge.parsing import rows_of
 from archlint.testing import lint
 
@@ -49,7 +50,7 @@ def test_only_an_edit_that_replaces_the_resource_warns(body, technology, field, 
 
 def test_each_instruction_that_sets_a_replacing_attribute_warns():
     replacing = {(row[0], name) for row in rows_of("replacements.tsv") for name in " ".join(row[1:4]).split()}
-    for _, _, types, _, instruction in rows_of("format_fixes.tsv"):
-        keys = re.findall(r"(?<!remove )`\{?(\w+)", instruction)
-        if replacing.intersection(product(types.split(), keys)):
-            assert WARNING in instruction
+    for (_, _, resource_type, _), instruction in format_fixes().items():
+        quoted = re.findall(r"(?<!remove )`(\w+)", instruction.text)
+        if replacing.intersection(product([resource_type], [*quoted, *instruction.names])):
+            assert WARNING in instruction.text

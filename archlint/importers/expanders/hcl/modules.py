@@ -98,7 +98,8 @@ class Modules:
         except SourceError as error:
             return Block(is_open=True), str(error)
 
-    def parsed(self, file: SourceFile) -> tuple[Block, str]:
+    @staticmethod
+    def parsed(file: SourceFile) -> tuple[Block, str]:
         """Return the cached body of an open file, and what is wrong with it, or an empty string."""
         return file.read_with(_parse_file)
 
