@@ -116,7 +116,7 @@ def rich_finding(make_finding: MakeFinding) -> ReportedFinding:
             ClearRow("services.checkout.replicas", "16", "error"),
             ClearRow("services.checkout.capacity.service_time", "76ms", "error"),
         ),
-        remedy="Raise `replicas` to 16.",
+        hint="Raise `replicas` to 16.",
         related=(RelatedPlace("shop.archlint.yaml", Place(6, 5, 6, 9), "the peak is stated here"),),
         url="https://example.org/ABC001",
     )

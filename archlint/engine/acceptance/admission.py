@@ -9,13 +9,12 @@ from collections.abc import Callable
 from typing import Literal
 
 from archlint.engine.findings.fingerprint import Route, route_steps
+from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.results import EvidenceRow
 
 Standing = Literal["old", "new", "not-allowed", "not-exact"]
 COUNTING_STANDINGS = ("old", "new")
 EXACT = "exact"
-PLACEHOLDER = "REASON"
-"""The placeholder in the ignore comment that a finding suggests. It does not count as a reason."""
 
 Admits = Callable[[tuple[str, ...]], Standing]
 """Returns the standing of an ignore or a waiver, given its identity.

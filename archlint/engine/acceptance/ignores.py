@@ -13,7 +13,6 @@ from functools import partial
 from archlint.engine.acceptance.admission import (
     COUNTING_STANDINGS,
     EXACT,
-    PLACEHOLDER,
     Admits,
     Standing,
     not_counted_row,
@@ -23,6 +22,7 @@ from archlint.engine.acceptance.reach import is_shared
 from archlint.engine.acceptance.suppression import deciding_suppression
 from archlint.engine.acceptance.targets import Target, Targets
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, UNKNOWN_REFERENCE
+from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site

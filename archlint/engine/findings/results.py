@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Literal
 
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.manifest_errors import ManifestError
+from archlint.engine.findings.needed_ignores import NeededIgnore, suggest_ignores
 from archlint.engine.findings.other_systems import AcceptedRisk, OtherSystem, Unread
 from archlint.engine.findings.scope import Scope
 from archlint.fix import join_alternatives
@@ -143,19 +144,6 @@ class Suppressed:
 
 
 @dataclass(frozen=True, slots=True)
-class NeededIgnore:
-    """An ignore that lets a stopped change pass. It goes above `line` of `file`.
-
-    If it names its `subject`, it may stand in any file that the change touches. A deleted subject has no line.
-    """
-
-    selector: str
-    file: str = ""
-    line: int = 0
-    subject: str = ""
-
-
-@dataclass(frozen=True, slots=True)
 class Edit:
     """A changed value that a new finding follows from. `before` is empty where nothing was stated."""
 
@@ -213,7 +201,8 @@ class ReportedFinding:
     clears_when: Sequence[ClearRow] = ()
     unproven: bool = False
     needs: tuple[str, ...] = ()
-    remedy: str = ""
+    hint: str = ""
+    """Advice that follows the alternatives. A manifest error has only this."""
     related: Sequence[RelatedPlace] = ()
     url: str = ""
     cause: str = ""
@@ -255,7 +244,6 @@ class ReportedFinding:
     is_removed: bool = False
     """Whether the change removes that object or resource. The place is then in the older revision."""
     alternatives: Sequence[ReportedAlternative] = ()
-    """The Fix as data. `remedy` is their text, and may end with what a comparison adds."""
     ignorable_at: tuple[tuple[str, int], ...] = ()
     """Further files and lines at which an ignore accepts it, such as the template that prints its value."""
     rule: str = ""
@@ -279,11 +267,12 @@ class ReportedFinding:
     rises: tuple[Rise, ...] = ()
     limit: float | None = None
     former_key: str = ""
-    how_to_accept: str = ""
-    """With `--new-since`: the sentences that say what to write to accept it. At the end of a run they also cover its
-    repeats and what it hides, and `remedy` ends with them."""
+    rollback: str = ""
+    """With `--new-since`: the offer to revert its edits, as the last alternative."""
     needed_ignores: tuple[NeededIgnore, ...] = ()
-    """The ignores that accept it and what it hides, until they become a part of `how_to_accept`."""
+    """The ignores that accept it and what it hides. At the end of a run they also cover its repeats."""
+    waiver_advice: tuple[str, ...] = ()
+    """A sentence for each waiver that is needed because an ignore is not enough."""
     module_call: tuple[str, int] | None = None
     """The file and line of the innermost call of a module that deploys what it is about."""
     quoted: tuple[str, ...] = ()
@@ -298,11 +287,28 @@ class ReportedFinding:
         """Return the values of all alternatives."""
         return tuple(value for alternative in self.alternatives for value in alternative.values)
 
+    @property
+    def fix_text(self) -> str:
+        """Return what to change: the alternatives, the hint and the offer to revert."""
+        text = join_alternatives([alternative.text for alternative in self.alternatives])
+        if self.hint:
+            text = f"{text} {self.hint}" if text else self.hint
+        return join_alternatives((text, self.rollback)) if self.rollback else text
+
+    @property
+    def how_to_accept(self) -> str:
+        """Return the sentences that suggest its ignores and waivers."""
+        if self.suppressed or not (self.needed_ignores or self.waiver_advice):
+            return ""
+        return " ".join(filter(None, (suggest_ignores(self.needed_ignores), *self.waiver_advice)))
+
+    @property
+    def remedy(self) -> str:
+        """Return the fix, followed by how to accept the finding."""
+        return " ".join(filter(None, (self.fix_text, self.how_to_accept)))
+
     def with_alternatives(self, alternatives: Sequence[ReportedAlternative]) -> ReportedFinding:
-        """Return the finding with another Fix, also in the text of its remedy."""
-        old = join_alternatives(alternative.text for alternative in self.alternatives)
-        new = join_alternatives(alternative.text for alternative in alternatives)
-        return replace(self, remedy=self.remedy.replace(old, new, 1), alternatives=tuple(alternatives))
+        return replace(self, alternatives=tuple(alternatives))
 
     @property
     def assumptions(self) -> tuple[str, ...]:

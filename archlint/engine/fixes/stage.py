@@ -45,8 +45,8 @@ def with_tried_fixes(
     components = checked.summary.components
     is_split = components > LARGE_WORKSPACE and len(sources) > 1 and not request.overrides
     budget = TrialBudget(FOR_FIXES if request.revision is None else FOR_FIXES_IN_GATE)
-    risks = [finding for finding in report.unsuppressed if finding.harm and finding.remedy]
-    if risks and not is_split and components > budget.left:
+    risks = [finding for finding in report.unsuppressed if finding.harm]
+    if not is_split and components > budget.left and any(risk.alternatives for risk in risks):
         return replace(report, notes=(*report.notes, TOO_LARGE))
     # The Fix for a shared budget gives back what other Fixes take, so it needs no trial.
     fixes = [

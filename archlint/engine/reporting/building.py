@@ -208,7 +208,7 @@ def _problem_as_finding(
         component=_component_name_of(problem),
         system=system_name_in(document.data) or "",
         fingerprint="",
-        remedy=problem.hint or "",
+        hint=problem.hint or "",
         priority=MANIFEST_ERROR_PRIORITY,
         related=tuple(
             RelatedPlace(related.file or document.name, related.place, related.message) for related in problem.related
@@ -267,7 +267,6 @@ def _to_reported_finding(raised: Raised) -> ReportedFinding:
         unproven=bool(raised.unproven),
         needs=raised.unproven,
         missing_fields=missing_fields_of(raised.subject, raised.unproven) if raised.unproven else (),
-        remedy=_shown_remedy(str(finding.remedy), raised),
         alternatives=LazyRows(partial(_alternatives, raised)),
         related=LazyRows(partial(_related_places, finding, located)) if finding.related else located.related,
         cause=finding.cause or (f"{finding.unstated} not stated" if finding.unstated else ""),
@@ -343,7 +342,6 @@ def report_file_finding(raised: Raised) -> ReportedFinding:
         unproven=bool(raised.unproven),
         needs=raised.unproven,
         missing_fields=missing_fields_of(raised.subject, raised.unproven) if raised.unproven else (),
-        remedy=str(finding.remedy),
         alternatives=tuple(ReportedAlternative(way.text) for way in as_fix(finding.remedy).alternatives if way.text),
         key=finding.key,
         rule=finding.rule,
@@ -424,14 +422,12 @@ def add_outcomes(report: Report, outcomes: Outcomes, checks: Iterable[Check]) ->
 
 
 def _alternatives(raised: Raised) -> Iterator[ReportedAlternative]:
-    """Yield the alternatives of a finding, in the words of its reported remedy."""
-    for alternative in alternatives_of(raised.finding, raised.check):
-        yield replace(alternative, text=_shown_remedy(alternative.text, raised))
-
-
-def _shown_remedy(text: str, raised: Raised) -> str:
-    """Return a plug-in's remedy with the short names of queues. A built-in Fix has them already."""
-    return text if has_built_in_fixes(raised.check) else _shorten_queue_names(text, raised.finding.at.system)
+    """Return the alternatives of a finding. Those of a plugin get the short queue names that built-in ones have."""
+    alternatives = alternatives_of(raised.finding, raised.check)
+    if has_built_in_fixes(raised.check):
+        return alternatives
+    system = raised.finding.at.system
+    return (replace(way, text=_shorten_queue_names(way.text, system)) for way in alternatives)
 
 
 def _evidence_rows(finding: Finding) -> Iterator[EvidenceRow]:

@@ -132,7 +132,7 @@ def merge_repeats(
 
     A format that lists repeats itself passes `in_remarks`, to choose those that the remarks still name.
     """
-    repeats = _repeats_by_main_finding(findings)
+    repeats = repeats_by_main_finding(findings)
     return tuple(
         _with_repeats(finding, repeats[id(finding)], in_remarks) if id(finding) in repeats else finding
         for finding in _without_repeats(findings, repeats)
@@ -149,7 +149,7 @@ def distinct_findings(
 def recount_findings(summary: Summary, findings: Sequence[ReportedFinding]) -> Summary:
     """Return the summary with the counts of these findings: the `distinct_findings` by severity, and the suppressed."""
     unsuppressed = [finding for finding in findings if finding.suppressed is None]
-    distinct = _without_repeats(unsuppressed, _repeats_by_main_finding(unsuppressed))
+    distinct = _without_repeats(unsuppressed, repeats_by_main_finding(unsuppressed))
     counts = Counter(finding.severity for finding in distinct)
     return replace(
         summary,
@@ -160,7 +160,8 @@ def recount_findings(summary: Summary, findings: Sequence[ReportedFinding]) -> S
     )
 
 
-def _repeats_by_main_finding(findings: Sequence[ReportedFinding]) -> _Repeats:
+def repeats_by_main_finding(findings: Sequence[ReportedFinding]) -> _Repeats:
+    """Return the repeats of each finding that has any, by its `id`."""
     candidates = [finding for finding in findings if finding.causes and finding.suppressed is None]
     root_causes = {finding.causes[0] for finding in candidates if finding.is_consequence}
 

@@ -98,7 +98,7 @@ def redact_finding(
         path=without(finding.path),
         component=without(finding.component),
         cause=without(finding.cause),
-        remedy=hide_in_fix(finding.remedy),
+        hint=hide_in_fix(finding.hint),
         alternatives=tuple(_redact_alternative(way, hide_in_fix) for way in finding.alternatives),
         evidence=tuple(
             replace(row, text=without(row.text), value=without(row.value) if isinstance(row.value, str) else row.value)

@@ -13,7 +13,6 @@ from archlint.engine.findings.between_systems import (
     users_of,
 )
 from archlint.engine.findings.results import RelatedPlace, ReportedAlternative, ReportedFinding
-from archlint.fix import join_alternatives
 from archlint.manifest.text.problems import Place
 from archlint.phrases import listed
 from archlint.plugin import WARNING
@@ -60,7 +59,7 @@ def moved(
         elsewhere=name,
         related=(RelatedPlace(finding.file, finding.place, f"{name} is described here"), *finding.related),
         remarks=(remark, *finding.remarks),
-        remedy=join_alternatives(alternative.text for alternative in alternatives),
+        hint="",
         alternatives=alternatives,
         clears_when=(),
         ignorable_at=(),
@@ -145,7 +144,7 @@ def _request(
     system = next(systems, workspace.systems[finding.system])
     subject = subject_of(finding, workspace) if system.name == finding.system else None
     team = owner_of(system, subject) or "its team"
-    advice = theirs[0].sentence if theirs else finding.remedy
+    advice = theirs[0].sentence if theirs else finding.hint
     start = f"Ask {team} to change {system.name} first"
     return f"{start}: {_lower_first(advice)}" if advice else f"{start}."
 

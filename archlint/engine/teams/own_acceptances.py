@@ -6,10 +6,10 @@ import datetime
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.acceptance.admission import PLACEHOLDER
 from archlint.engine.acceptance.waivers import waiver_as_suppression
 from archlint.engine.findings.between_systems import full_name, needed_by, subject_of, ways_towards
 from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import ReportedFinding, Suppressed
 from archlint.engine.running.worse import has_worsened

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
@@ -16,6 +15,7 @@ from archlint.report.findings.notes import figures
 
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import ListedEdit
+    from archlint.engine.findings.needed_ignores import NeededIgnore
     from archlint.engine.findings.results import Edit, Report, ReportedFinding
     from archlint.report.findings.folding import Fold
 
@@ -26,7 +26,6 @@ _ROOM_FOR_REPEATS = 3_000
 _ROOM_FOR_LINES_TO_IGNORE = 10_000
 _ROOM_FOR_IGNORES = 14_000
 """Characters."""
-_IGNORE_ABOVE_A_LINE = re.compile(r"To accept it, write above (?P<place>[^`]+:\d+): (?P<ignore>`[^`]+`)\.")
 
 
 class Findings:
@@ -71,7 +70,7 @@ class Findings:
         items += (text(with_full_stop(remark)) for remark in finding.remarks)
         if finding.assumptions:
             items.append(text(f"Assumes: {'; '.join(finding.assumptions)}."))
-        if fix := finding.remedy.replace(finding.how_to_accept, "").strip():
+        if fix := finding.fix_text:
             items.append(text(f"Fix: {fix}"))
         items += (text(f"It is {figure.name} {figure.text}.") for figure in finding.evidence if figure.is_refusal)
         items += self._repeats(group, with_fixes=True)
@@ -116,17 +115,18 @@ class Findings:
     def _ways_to_accept(self, group: Fold) -> list[str]:
         """Return what to write to accept all findings of the group. An ignore for several lines is said once."""
         text = self._writer.text
-        places_by_ignore: dict[str, list[str]] = {}
-        others = []
-        for way in dict.fromkeys(finding.how_to_accept for finding in (group.finding, *group.others)):
-            if match := _IGNORE_ABOVE_A_LINE.fullmatch(way):
-                places_by_ignore.setdefault(match["ignore"], []).append(text(match["place"]))
-            elif way:
-                others.append(text(way))
+        places_by_comment: dict[str, dict[str, None]] = {}
+        others: dict[str, None] = {}
+        for finding in (group.finding, *group.others):
+            if ignore := _single_line_ignore(finding):
+                places_by_comment.setdefault(ignore.comment, {})[text(f"{ignore.file}:{ignore.line}")] = None
+            elif finding.how_to_accept:
+                others[text(finding.how_to_accept)] = None
         ways = []
-        for ignore, places in places_by_ignore.items():
-            lines = listed(cut(_ROOM_FOR_LINES_TO_IGNORE, places, rest="{:,} more"))
-            ways.append(f"To accept it, write above {'each of ' if places[1:] else ''}{lines}: {text(ignore)}.")
+        for comment, places in places_by_comment.items():
+            lines = listed(cut(_ROOM_FOR_LINES_TO_IGNORE, list(places), rest="{:,} more"))
+            each_of = "each of " if len(places) > 1 else ""
+            ways.append(f"To accept it, write above {each_of}{lines}: {code_of(comment)}.")
         return cut(_ROOM_FOR_IGNORES, [*ways, *others])
 
     def _causes(self, group: Fold) -> Iterator[str]:
@@ -189,6 +189,14 @@ class Findings:
             title = f"**{text(finding.selector)}** {text(finding.name)} at {self._place(finding)}"
             route = f" {code_of(finding.path)}" if finding.path else ""
             yield f"{title}{route}\n{bullets(items)}"
+
+
+def _single_line_ignore(finding: ReportedFinding) -> NeededIgnore | None:
+    """Return the finding's ignore if one comment above a line is all that it needs."""
+    if len(finding.needed_ignores) != 1 or finding.waiver_advice:
+        return None
+    (ignore,) = finding.needed_ignores
+    return None if ignore.subject else ignore
 
 
 def _as_cause(edit: ListedEdit) -> str:

@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
+from archlint.engine.findings.needed_ignores import merge_ignores
 from archlint.engine.findings.results import MissingFields
 from archlint.records import replace
 from archlint.report.findings.not_checked import outermost
@@ -51,6 +52,8 @@ def _join_findings(system: str, owner: str, findings: list[ReportedFinding]) -> 
     )
     codes = ", ".join(sorted({finding.code for finding in findings}))
     reason = "without " + ", ".join(f"`{field}`" for field in fields) if fields else f"by what it states ({codes})"
+    if fields and first.address is None:
+        first = replace(first, hint="State these fields.", alternatives=(), rollback="")
     return replace(
         first,
         name=NAME,
@@ -58,9 +61,8 @@ def _join_findings(system: str, owner: str, findings: list[ReportedFinding]) -> 
         message=f"{owner} cannot be shown safe {reason}",
         remarks=(f"Needed by {codes}",) if fields else (),
         summary=f"{owner} cannot be shown safe",
-        remedy="State these fields." if fields and first.address is None else first.remedy,
-        alternatives=(),
         missing_fields=(MissingFields(system, owner, fields),),
+        needed_ignores=merge_ignores([ignore for finding in findings for ignore in finding.needed_ignores]),
         cause="",
         causes=(),
     )

@@ -67,9 +67,7 @@ def test_json_has_them_all(make_report: MakeReport, make_finding: MakeFinding) -
 
 
 def test_only_findings_with_one_fix_fold(make_finding: MakeFinding) -> None:
-    assert (
-        len(fold_findings([*alike(make_finding, 6, remedy="Run 2."), *alike(make_finding, 6, remedy="Run 3.")])) == 12
-    )
+    assert len(fold_findings([*alike(make_finding, 6, hint="Run 2."), *alike(make_finding, 6, hint="Run 3.")])) == 12
 
 
 def test_a_folded_call_names_its_target(make_finding: MakeFinding) -> None:
@@ -80,9 +78,9 @@ def test_a_folded_call_names_its_target(make_finding: MakeFinding) -> None:
 def test_another_risk_of_the_same_cause_is_named_and_keeps_its_fix_in_full(
     make_report: MakeReport, make_finding: MakeFinding
 ) -> None:
-    first = make_finding(causes=(("probe",),), remedy="Add a probe.")
+    first = make_finding(causes=(("probe",),), hint="Add a probe.")
     second = make_finding(
-        causes=(("probe",),), code="ABC009", severity=Severity.WARNING, message="no timeout", remedy="Add a timeout."
+        causes=(("probe",),), code="ABC009", severity=Severity.WARNING, message="no timeout", hint="Add a timeout."
     )
     report = make_report(first, second)
     assert "  Fix: Add a probe.\n  Also warning ABC009 at shop.archlint.yaml:5: no timeout\n" in render(
@@ -92,7 +90,7 @@ def test_another_risk_of_the_same_cause_is_named_and_keeps_its_fix_in_full(
 
 
 def test_a_second_case_of_lasting_harm_comes_before_milder_risks(make_finding: MakeFinding) -> None:
-    twice = [make_finding(harm=5, priority=12, remedy=f"Send {target} a key.") for target in ("ledger", "bank")]
+    twice = [make_finding(harm=5, priority=12, hint=f"Send {target} a key.") for target in ("ledger", "bank")]
     single = make_finding(code="ABC009", harm=3, priority=10)
     assert [finding.harm for finding in rank_findings([single, *twice])] == [5, 5, 3]
 
@@ -105,4 +103,4 @@ def test_a_second_case_of_lasting_harm_comes_before_milder_risks(make_finding: M
     ],
 )
 def test_a_general_fix_masks_only_whole_words_of_a_name(make_finding: MakeFinding, remedy: str, general: str) -> None:
-    assert general_fix(make_finding(component="web", remedy=remedy)) == general
+    assert general_fix(make_finding(component="web", hint=remedy)) == general

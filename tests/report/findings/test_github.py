@@ -34,7 +34,7 @@ def unescaped(text: str) -> str:
 
 
 def test_a_finding_is_one_command(make_report: MakeReport, make_finding: MakeFinding) -> None:
-    assert lines_of(make_report(make_finding(remedy="Raise `replicas` to 16."))) == [
+    assert lines_of(make_report(make_finding(hint="Raise `replicas` to 16."))) == [
         "::error file=shop.archlint.yaml,line=5,endLine=5,col=5,endColumn=13,title=ABC001 too-few-slots"
         "::checkout needs 1,000 slots at peak, its 12 replicas hold 768%0Ahelp: Raise `replicas` to 16."
     ]

@@ -8,6 +8,7 @@ import pytest
 from markdown_it import MarkdownIt
 
 from archlint.cli.guard.old_reports import is_report
+from archlint.engine.findings.needed_ignores import NeededIgnore
 from archlint.engine.findings.results import (
     Fault,
     FileVerdict,
@@ -113,7 +114,7 @@ def test_findings_are_ordered_by_severity_and_information_is_folded(
     ],
 )
 def test_text_is_shown_as_it_is(text: str, make_report: MakeReport, make_finding: MakeFinding) -> None:
-    finding = make_finding(message=text, remedy=text, remarks=(text,), formula=text)
+    finding = make_finding(message=text, hint=text, remarks=(text,), formula=text)
     page = page_of(markdown(make_report(finding, notes=(text,))))
     assert page.text.count(text.strip()) == 5
     assert not {"b", "script", "em", "s", "a", "img", "h1", "ol", "pre", "blockquote"} & set(page.tags)
@@ -159,8 +160,8 @@ def test_controls_and_line_breaks_are_escaped(make_report: MakeReport, make_find
 
 
 def stopping(make_finding: MakeFinding, line: int, message: str) -> ReportedFinding:
-    how = f"To accept it, write above shop.archlint.yaml:{line}: `# archlint: ignore[ABC001] REASON`."
-    return make_finding(message=message, summary="short", remedy=f"Fix it. {how}", how_to_accept=how, at=(line, 1, 2))
+    ignore = NeededIgnore(("ABC001",), "shop.archlint.yaml", line)
+    return make_finding(message=message, summary="short", hint="Fix it.", needed_ignores=(ignore,), at=(line, 1, 2))
 
 
 def test_findings_of_one_cause_are_one_with_all_their_ignores(
@@ -187,7 +188,7 @@ def test_findings_without_room_for_their_whole_form_keep_their_ignores(
 def test_a_large_report_fits_into_a_comment_and_says_what_it_leaves_out(
     make_report: MakeReport, make_finding: MakeFinding
 ) -> None:
-    findings = [make_finding(message=f"{n} " + "x" * 150, remedy="y" * 300, formula="z" * 200) for n in range(1000)]
+    findings = [make_finding(message=f"{n} " + "x" * 150, hint="y" * 300, formula="z" * 200) for n in range(1000)]
     files = tuple(FileVerdict(f"{n}.bicep", "not-judged", f"reason {n}", "advice") for n in range(1000))
     since = Since("main", files=files, switched_off=tuple(f"check {n} is off" for n in range(1000)))
     text = markdown(make_report(*findings, since=since, notes=("n" * 100,) * 1000))

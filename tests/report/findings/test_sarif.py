@@ -102,7 +102,7 @@ def test_every_related_place_is_linked_from_the_text(make_report: MakeReport, ma
 
 
 def test_text_that_looks_like_a_link_is_none(make_report: MakeReport, make_finding: MakeFinding) -> None:
-    result = result_of(make_report(make_finding(message="calls[a] and [b](1)", remedy="see [c](http://d)")))
+    result = result_of(make_report(make_finding(message="calls[a] and [b](1)", hint="see [c](http://d)")))
     assert result["message"]["text"] == "calls[a] and \\[b](1).\nhelp: see \\[c](http://d)"
 
 

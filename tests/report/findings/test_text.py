@@ -69,7 +69,7 @@ def test_no_text_format_cuts_a_name_a_path_or_a_sentence(file):
 
 def test_long_names_and_texts_stay_whole(make_finding, make_report):
     file, message = f"deploy/{LONG}/{LONG}.yaml", f"{LONG} calls {LONG}-db " + "again " * 900
-    report = make_report(make_finding(file=file, component=LONG, message=message, remedy=f"Stop {LONG}.", harm=3))
+    report = make_report(make_finding(file=file, component=LONG, message=message, hint=f"Stop {LONG}.", harm=3))
     assert_nothing_is_cut(report)
     assert text(report, columns=60)[0].startswith(f"{file}:")
 
@@ -197,14 +197,15 @@ def test_many_warnings_get_one_line_for_each_check_and_take_none_from_an_error(m
 )
 def test_a_fix_has_all_its_alternatives(make_finding, make_report, texts, shown):
     remedy = f"{join_alternatives(texts)} To accept it, write x."
-    report = make_report(make_finding(remedy=remedy, alternatives=[*map(ReportedAlternative, texts)]))
+    fix = [*map(ReportedAlternative, texts)]
+    report = make_report(make_finding(alternatives=fix, waiver_advice=("To accept it, write x.",)))
     assert f"Fix: {shown} To accept it, write x." in flat(text(report))
     assert remedy in render(report, "full", RenderOptions())
 
 
 def test_the_gate_says_how_to_accept_each_finding_that_is_not_whole(make_finding, make_report):
     findings = [
-        make_finding(at=(line, 1, 2), summary="db is single", how_to_accept=f"Accept line {line}.")
+        make_finding(at=(line, 1, 2), summary="db is single", waiver_advice=(f"Accept line {line}.",))
         for line in range(1, 31)
     ]
     lines = text(make_report(*findings[:2], since=Since("main")))

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
-from archlint.engine.acceptance.admission import PLACEHOLDER
 from archlint.engine.acceptance.one_cause import AcceptedCauses
 from archlint.engine.acceptance.suppression import Suppressor, suppressed
+from archlint.engine.findings.needed_ignores import PLACEHOLDER, NeededIgnore, merge_ignores
 from archlint.engine.findings.priority import by_urgency
-from archlint.engine.findings.results import EvidenceRow, NeededIgnore, Report, ReportedFinding, Suppressed
-from archlint.engine.reporting.causes import distinct_findings
+from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
+from archlint.engine.reporting.causes import repeats_by_main_finding
 from archlint.plugin import WARNING
 from archlint.records import replace
 
@@ -44,7 +44,7 @@ def with_needed_ignores(report: Report, suppressors: Sequence[Suppressor], ignor
             return finding
         risks = _with_hidden(finding, stopping)
         needed = tuple(filter(None, (ignores.get(risk.fingerprint) for risk in risks)))
-        return replace(finding, needed_ignores=needed, how_to_accept=_joined(risk.how_to_accept for risk in risks))
+        return replace(finding, needed_ignores=needed, waiver_advice=_waiver_advice(risks))
 
     return replace(report, findings=tuple(map(with_ignores, report.findings)))
 
@@ -54,7 +54,7 @@ def _fewest_ignores(stopping: Iterable[ReportedFinding], ignore_for: IgnoreFinde
     ignores: dict[str, NeededIgnore] = {}
     causes = AcceptedCauses()
     for finding in sorted(stopping, key=lambda finding: (finding.is_consequence, by_urgency(finding))):
-        if finding.how_to_accept:  # it needs a waiver
+        if finding.waiver_advice:
             continue
         if covering := next(causes.covering(finding), None):
             ignores[finding.fingerprint] = ignores[covering.fingerprint]
@@ -76,41 +76,20 @@ def _with_hidden(finding: ReportedFinding, stopping: Sequence[ReportedFinding]) 
 
 
 def with_hints(report: Report) -> Report:
-    """Return the report with the sentences on how to accept each shown finding, together with its repeats."""
-    hints = {_identity(shown): _hint((shown, *shown.repeats)) for shown in distinct_findings(report.findings)}
+    """Return the report in which each shown finding also has the ignores and waivers that its repeats need."""
+    repeats = repeats_by_main_finding(report.findings)
+    repeat_ids = {id(repeat) for group in repeats.values() for repeat in group}
 
     def with_hint(finding: ReportedFinding) -> ReportedFinding:
-        hint = "" if finding.suppressed else hints.get(_identity(finding), "")
-        return replace(finding, needed_ignores=(), how_to_accept=hint, remedy=_joined((finding.remedy, hint)))
+        if finding.suppressed or id(finding) in repeat_ids:
+            return replace(finding, needed_ignores=(), waiver_advice=())
+        group = (finding, *repeats.get(id(finding), ()))
+        ignores = merge_ignores([ignore for member in group for ignore in member.needed_ignores])
+        return replace(finding, needed_ignores=ignores, waiver_advice=_waiver_advice(group))
 
     return replace(report, findings=tuple(map(with_hint, report.findings)))
 
 
-def _identity(finding: ReportedFinding) -> tuple[object, ...]:
-    """Return what tells the findings of a report apart. Several productions may have one fingerprint."""
-    return finding.fingerprint, finding.order, finding.message
-
-
-def _hint(findings: Sequence[ReportedFinding]) -> str:
-    """Return the sentences with all ignores and waivers that the findings need. Each place gets one comment."""
-    ignores = [ignore for finding in findings for ignore in finding.needed_ignores]
-    lines = {(ignore.file, ignore.line) for ignore in ignores if not ignore.subject}
-    selectors: dict[NeededIgnore, dict[str, None]] = {}
-    for ignore in ignores:
-        is_at_line = (ignore.file, ignore.line) in lines
-        place = NeededIgnore("", ignore.file, ignore.line) if is_at_line else NeededIgnore("", subject=ignore.subject)
-        selectors.setdefault(place, {})[ignore.selector] = None
-    comments = ", and ".join(_placed_comment(place, names) for place, names in selectors.items())
-    waivers = (finding.how_to_accept for finding in findings if finding.severity >= WARNING)
-    return _joined((f"To accept it, write {comments}." if comments else "", *waivers))
-
-
-def _placed_comment(place: NeededIgnore, selectors: Iterable[str]) -> str:
-    start = f"# archlint: ignore[{','.join(selectors)}]"
-    if place.subject:
-        return f"in a file that this change touches: `{start} {place.subject}: {PLACEHOLDER}`"
-    return f"above {place.file}:{place.line}: `{start} {PLACEHOLDER}`"
-
-
-def _joined(sentences: Iterable[str]) -> str:
-    return " ".join(filter(None, dict.fromkeys(sentences)))
+def _waiver_advice(findings: Iterable[ReportedFinding]) -> tuple[str, ...]:
+    blocking = (finding for finding in findings if finding.severity >= WARNING)
+    return tuple(dict.fromkeys(sentence for finding in blocking for sentence in finding.waiver_advice))

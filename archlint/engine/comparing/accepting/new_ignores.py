@@ -14,10 +14,11 @@ from collections.abc import Iterable, Iterator
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from archlint.engine.acceptance.admission import PLACEHOLDER, not_counted_row
+from archlint.engine.acceptance.admission import not_counted_row
 from archlint.engine.acceptance.reach import Reach, is_inside, reach_of_file
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.engine.findings.results import EvidenceRow, NeededIgnore, ReportedFinding, Suppressed
+from archlint.engine.findings.needed_ignores import PLACEHOLDER, NeededIgnore
+from archlint.engine.findings.results import EvidenceRow, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site
 from archlint.engine.running.subjects import ACCEPTANCE_SUBJECTS
 from archlint.engine.running.worse import has_worsened
@@ -72,10 +73,10 @@ class ChangeAcceptances:
             return None
         if finding.code in self._codes or self._has_no_own_line(finding):
             line = 0 if finding.is_removed else finding.place.line
-            return NeededIgnore(finding.selector, finding.file, line, _subject_name(finding))
+            return NeededIgnore((finding.selector,), finding.file, line, _subject_name(finding))
         if _takes_no_comment(finding):
-            return NeededIgnore(finding.selector, subject=_name_in_its_file(finding))
-        return NeededIgnore(finding.selector, *self._line_for_ignore(finding))
+            return NeededIgnore((finding.selector,), subject=_name_in_its_file(finding))
+        return NeededIgnore((finding.selector,), *self._line_for_ignore(finding))
 
     def _can_be_ignored(self, finding: ReportedFinding) -> bool:
         if finding.code in MANIFEST_ERRORS:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Container, Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.acceptance.admission import PLACEHOLDER
 from archlint.engine.acceptance.suppression import with_findings
 from archlint.engine.comparing.accepting.new_ignores import added_waivers
 from archlint.engine.comparing.accounting.dropped_plugins import dropped_plugins, edited_configurations
@@ -13,6 +12,7 @@ from archlint.engine.comparing.accounting.switched_off import Easing, find_easin
 from archlint.engine.comparing.deciding.acceptances import accepted_name
 from archlint.engine.comparing.edits.lines import ChangedFile
 from archlint.engine.findings.fingerprint import fingerprint
+from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.priority import priority
 from archlint.engine.findings.results import FileVerdict, Report, ReportedFinding, Suppressed
 from archlint.engine.known_checks.plugins import find_entry_points
@@ -111,7 +111,7 @@ def _warning(easing: Easing, changed: Sequence[str], compared: Compared, request
         system=system,
         fingerprint=fingerprint(check.code, system, "", "switched off"),
         priority=priority(check.harm, check.when, 1),
-        remedy=f"Keep {check.code} as it was. If its owners agree to this change, add the waiver `{waiver}`.",
+        hint=f"Keep {check.code} as it was. If its owners agree to this change, add the waiver `{waiver}`.",
         traits=(Trait.NOT_IGNORABLE,),
         suppressed=_new_waiver(check, compared, request),
     )

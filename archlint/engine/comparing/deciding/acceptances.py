@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
-from archlint.engine.acceptance.admission import PLACEHOLDER
 from archlint.engine.comparing.matching.risks import is_worse_for_gate
 from archlint.engine.findings.fingerprint import route_steps
+from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.results import EvidenceRow
 from archlint.manifest.text.credentials import without_credentials
 from archlint.plugin import INFO, Trait
@@ -80,7 +80,7 @@ def _shown_again(finding: ReportedFinding, label: str, change: Comparison, advic
     """Return the finding unsuppressed, with an evidence row on how far its ignore or waiver reaches."""
     text = f"only for what had this risk at {change.revision.revision}"
     evidence = (*finding.evidence, EvidenceRow(label, text, "", text))
-    return replace(finding, suppressed=None, evidence=evidence, remedy=f"{finding.remedy} {advice}".strip())
+    return replace(finding, suppressed=None, evidence=evidence, hint=f"{finding.hint} {advice}".strip())
 
 
 def _without_shared_acceptance(finding: ReportedFinding, change: Comparison) -> ReportedFinding:

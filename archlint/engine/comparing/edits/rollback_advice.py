@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.findings.results import Edit, ReportedFinding
-from archlint.fix import join_alternatives
 from archlint.records import replace
 
 
@@ -20,10 +19,10 @@ def advise_rollback(edit: Edit) -> str:
 def with_rollback(finding: ReportedFinding) -> ReportedFinding:
     """Return the finding with one more alternative in its remedy: to take back the edits that are shown with it."""
     edits = finding.edits
-    if not finding.remedy or all(_only_states_risk(edit, finding) or _is_advised(edit, finding) for edit in edits):
+    if not finding.fix_text or all(_only_states_risk(edit, finding) or _is_advised(edit, finding) for edit in edits):
         return finding
     rollback = "take the edit back." if len(edits) == 1 else "take the edits back."
-    return replace(finding, remedy=join_alternatives((finding.remedy, rollback)))
+    return replace(finding, rollback=rollback)
 
 
 def _only_states_risk(edit: Edit, finding: ReportedFinding) -> bool:

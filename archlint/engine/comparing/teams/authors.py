@@ -234,7 +234,7 @@ class Authors:
         before = comparison.matching.old.get(finding.fingerprint)
         has_grown = before is not None and before.severity >= WARNING and is_worse_for_gate(finding, before)
         if way is not None and (has_grown or self._outgrows_a_waiver(finding)):
-            return replace(finding, how_to_accept=advise_waiver(finding, way, comparison.request.today))
+            return replace(finding, waiver_advice=(advise_waiver(finding, way, comparison.request.today),))
         file = comparison.file(finding.file)
         for ignore in written_ignores(file.new):
             is_here = ignore.acts_on == finding.place.line and ignore.is_for(finding)

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.accepted import exposure_text
-from archlint.engine.acceptance.admission import PLACEHOLDER
 from archlint.engine.acceptance.waivers import waiver_as_suppression
+from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.places import route_of
 from archlint.engine.teams.own_acceptances import waivers_of
 from archlint.manifest.text.writing import scalar
