@@ -12,6 +12,24 @@ def listed(words: Sequence[str], conjunction: str = "and", most: int | None = No
     return f" {conjunction} ".join(filter(None, (", ".join(words[:-1]), words[-1])))
 
 
+def first_few(words: Sequence[str], most: int, separator: str = ", ", *, group_digits: bool = True) -> str:
+    """Return `a, b, c`, or the first `most` words and a count of the rest: `a, b, c and 5 more`."""
+    shown = separator.join(words[:most])
+    rest = len(words) - most
+    if rest <= 0:
+        return shown
+    count = f"{rest:,}" if group_digits else str(rest)
+    # A semicolon stays before "and"; a comma does not.
+    return f"{shown}{separator.strip(', ')} and {count} more"
+
+
+def abridged(words: Sequence[str], most: int, separator: str = ", ", *, group_digits: bool = True) -> str:
+    """Return the words as `first_few` does, but name the last word instead of writing "and 1 more"."""
+    if len(words) == most + 1:
+        return separator.join(words)
+    return first_few(words, most, separator, group_digits=group_digits)
+
+
 def did_you_mean(word: object, known: Iterable[object], similarity: float = 0.6) -> str:
     """Return "; did you mean `x`?" with the known name that is most like `word`, or "" if none is similar enough."""
     from difflib import get_close_matches  # only for a suggestion: its import is slow

@@ -15,6 +15,7 @@ from archlint.engine import exit_codes
 from archlint.files.errors import UsageError
 from archlint.files.paths import relative_path
 from archlint.files.shell import shell_words
+from archlint.phrases import first_few
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
@@ -143,8 +144,7 @@ def _write_copied_manifest(
 def _confirm_draft(imported: Imported) -> bool:
     """Print which files were found, and return whether to draft from them. Only a terminal is asked."""
     for source, paths in imported.sources.items():
-        more = f" and {len(paths) - 3:,} more" if len(paths) > 3 else ""
-        to_stdout(visible(f"found {source}: {', '.join(paths[:3])}{more}") + "\n")
+        to_stdout(visible(f"found {source}: {first_few(paths, 3)}") + "\n")
     if not imported.components or not (sys.stdin.isatty() and sys.stdout.isatty()):
         return True
     sources = " and ".join(imported.sources)

@@ -22,6 +22,7 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.words import word_list
 from archlint.manifest.origins import origins_of
 from archlint.manifest.text.writing import flow, scalar
+from archlint.phrases import first_few
 from archlint.system.elements import (
     NONE,
     Broker,
@@ -125,9 +126,9 @@ def _known_call_lines(server: Service) -> Iterator[str]:
     origins = origins_of(server.system.document)
     guesses = {path[:-1] for path, origin in origins.items() if origin.is_guess}
     if shown := [call.name for call in server.calls if call.path not in guesses]:
-        yield f"#    The files show that {server.name} calls {_first_names(shown)}."
+        yield f"#    The files show that {server.name} calls {first_few(shown, _MAX_NAMES)}."
     if guessed := [call.name for call in server.calls if call.path in guesses]:
-        yield f"#    {server.name} may call {_first_names(guessed)}: that is a guess, which no file proves."
+        yield f"#    {server.name} may call {first_few(guessed, _MAX_NAMES)}: that is a guess, which no file proves."
 
 
 def _main_flow_lines(entries: Sequence[Component]) -> Iterator[str]:
@@ -135,7 +136,9 @@ def _main_flow_lines(entries: Sequence[Component]) -> Iterator[str]:
     entry, *other_entries = entries
     system = entry.system
     note = (
-        f"users also reach {_first_names([other_entry.name for other_entry in other_entries])}" if other_entries else ""
+        f"users also reach {first_few([other_entry.name for other_entry in other_entries], _MAX_NAMES)}"
+        if other_entries
+        else ""
     )
     yield "flows:"
     yield "  main:"
@@ -346,11 +349,6 @@ def _is_database(store: Component) -> bool:
         return False
     is_relational = stated(store.spec, "model") == "relational" or runs(store, "postgresql", "mysql", "mariadb")
     return isinstance(store, Datastore) and (is_relational or technology_of(store) is None)
-
-
-def _first_names(names: Sequence[str]) -> str:
-    """Return the first three names and a count of the rest, as in "a, b, c and 2 more"."""
-    return ", ".join(names[:_MAX_NAMES]) + (f" and {len(names) - _MAX_NAMES:,} more" if len(names) > _MAX_NAMES else "")
 
 
 def _with_comment(line: str, note: str) -> str:

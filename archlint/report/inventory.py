@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from archlint.files.inventory import Contents, Entry, Role
 from archlint.files.shell import shell_words
+from archlint.phrases import first_few
 from archlint.report.style import visible
 
 _WIDTH = 80
@@ -128,4 +129,4 @@ def _path_with_reason(entry: Entry) -> str:
 def _names_that_fit(names: Sequence[str], width: int) -> str:
     """Join as many names as fit in `width`, at least one, and count the others."""
     shown = max((size for size in range(1, len(names) + 1) if len(", ".join(names[:size])) <= width), default=1)
-    return ", ".join(names[:shown]) + (f" and {len(names) - shown:,} more" if shown < len(names) else "")
+    return first_few(names, shown)

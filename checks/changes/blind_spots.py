@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from archlint.fix import Alternative, Fix
+from archlint.phrases import first_few
 from archlint.plugin import ERROR, WARNING, Iterator, check
 from archlint.production.blind_spots import LessStated, LostPart
 from archlint.production.findings import FileFinding
@@ -57,8 +58,8 @@ def no_longer_read(part: LostPart) -> Iterator[FileFinding]:
         metadata: {name: web}
         spec: {template: {spec: {containers: [{name: web, image: "web:2"}]}}}
     """
-    more_note = f" and {len(part.vanished) - 3} more" if len(part.vanished) > 3 else ""
-    unjudged_note = f". Not judged any more: {', '.join(part.vanished[:3])}{more_note}" if part.vanished else ""
+    vanished = first_few(part.vanished, 3, group_digits=False)
+    unjudged_note = f". Not judged any more: {vanished}" if part.vanished else ""
     problem = "cannot be deployed" if part.is_refused else "is no longer read"
     advice = part.advice or ("correct it" if part.is_refused else "make it readable again")
     yield FileFinding(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from archlint.checks.changes.differences import attribute
+from archlint.phrases import abridged
 from archlint.production.changes import Revisions
 from archlint.production.identity import CLOUDFORMATION, Address
 from archlint.production.model import Impact, Production
@@ -102,5 +103,4 @@ def needed_by(impact: Impact) -> str:
 
 def listed(names: Sequence[str]) -> str:
     """Return the names joined by commas, or the first three and how many more there are."""
-    more = len(names) - _MAX_NAMED
-    return ", ".join(names) if more <= 1 else f"{', '.join(names[:_MAX_NAMED])} and {more} more"
+    return abridged(names, _MAX_NAMED, group_digits=False)

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import holder_of
+from archlint.phrases import first_few
 from archlint.plugin import WARNING, Finding, Iterator, NotApplicable, Related, System, Trait, check
 
 if TYPE_CHECKING:
@@ -115,8 +116,7 @@ def not_deployed(system: System, analyses: Analyses) -> Iterator[Finding]:
           shop-web: {image: shop/web:1.4}
     """
     layers = _layers(system)
-    more_text = f" and {len(layers.unread) - _MAX_NAMED_FILES:,} more" if len(layers.unread) > _MAX_NAMED_FILES else ""
-    unread = f"; not read: {', '.join(layers.unread[:_MAX_NAMED_FILES])}{more_text}" if layers.unread else ""
+    unread = f"; not read: {first_few(layers.unread, _MAX_NAMED_FILES)}" if layers.unread else ""
     for orphan in layers.orphans:
         similar_text = f"; the files have {', '.join(f'`{name}`' for name in orphan.near)}" if orphan.near else ""
         if orphan.is_left_out:

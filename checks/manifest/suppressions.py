@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from archlint.analysis.analyses import Analyses
+from archlint.phrases import listed
 from archlint.plugin import WARNING, Finding, Ignore, Iterator, Options, Trait, Waiver, check, either
 from archlint.records import dataclass
 
@@ -213,8 +214,7 @@ def waiver_incomplete(waiver: Waiver, analyses: Analyses) -> Iterator[Finding]:
 
 def _join_fields(fields: Iterable[str], conjunction: str) -> str:
     """Return the fields as a phrase in backticks, with `conjunction` before the last."""
-    *others, last = (f"`{field}`" for field in fields)
-    return f"{', '.join(others)} {conjunction} {last}" if others else last
+    return listed([f"`{field}`" for field in fields], conjunction)
 
 
 @check("MAN014", "unused-ignore", severity=WARNING, harm=0, when=1, traits=(Trait.UNUSED_ACCEPTANCE,))

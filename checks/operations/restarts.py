@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
+from archlint.phrases import listed
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -101,12 +102,9 @@ def _stays_down_finding(components: list[Component], analyses: Analyses) -> Find
     first, *others = sorted(
         components, key=lambda component: (not is_needed(component), not component.entered_by, component.label)
     )
-    names = [component.label for component in (first, *others)]
-    if len(names) > MAX_NAMED + 1:
-        names[MAX_NAMED:] = [f"{len(names) - MAX_NAMED:,} more"]
-    subject, pronoun = (
-        (f"{', '.join(names[:-1])} and {names[-1]} stay", "them") if others else (f"{names[0]} stays", "it")
-    )
+    names = listed([component.label for component in (first, *others)], most=MAX_NAMED + 1)
+    subject = f"{names} stay" if others else f"{names} stays"
+    pronoun = "them" if others else "it"
     short_subject = f"{len(components):,} components stay" if others else subject
     restarts = quoted_edit("restart: always")
     for other in others:

@@ -9,6 +9,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import latest, of_control, of_experiment, of_rehearsals, plays
 from archlint.analysis.operations.survived_zones import spreads_over_unnamed_zones, survived_zones
 from archlint.fix import manual_step
+from archlint.phrases import first_few
 from archlint.plugin import (
     INFO,
     NONE,
@@ -105,8 +106,7 @@ def control_never_proven(system: System, analyses: Analyses) -> Iterator[Finding
         by_owner.setdefault(call.owner.spec.owner or "", []).append((call, words))
     for owner, controls in by_owner.items():
         names = [f"{words} of {call.owner.label} for {_target_label(call)}" for call, words in controls]
-        rest = len(names) - MAX_NAMED
-        listed = ", ".join(names[:MAX_NAMED]) + (f" and {rest} more" if rest > 0 else "")
+        listed = first_few(names, MAX_NAMED, group_digits=False)
         subject = (
             f"Flows rely on {show(len(controls))} controls of {owner}"
             if owner

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Literal
 
+from archlint.phrases import first_few, listed
 from archlint.records import dataclass
 
 EditKind = Literal["added", "gone", "renamed", "changed", "replaced"]
@@ -52,10 +53,8 @@ class ListedEdit:
     @property
     def owners(self) -> str:
         """Return the owner, and how many more there are."""
-        if len(self.other_owners) > 2:
-            return f"{self.owner} and {len(self.other_owners):,} more"
-        *first, last = (self.owner, *self.other_owners)
-        return f"{', '.join(first)} and {last}" if first else last
+        owners = (self.owner, *self.other_owners)
+        return listed(owners) if len(owners) <= 3 else first_few(owners, 1)
 
     @property
     def text(self) -> str:

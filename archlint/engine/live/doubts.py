@@ -9,6 +9,7 @@ from archlint.engine.findings.results import ReportedFinding
 from archlint.importers.importing import Imported
 from archlint.importers.selection.environments import is_standby, stage_in, words_of
 from archlint.importers.selection.repository import Repository
+from archlint.phrases import first_few
 from archlint.plugin import INFO, WARNING
 from archlint.production.certainty import Guess
 from archlint.production.identity import TERRAFORM, Address
@@ -108,7 +109,7 @@ def _mark_as_doubted(finding: ReportedFinding, reason: str) -> ReportedFinding:
 def doubt_notes(findings: Iterable[ReportedFinding]) -> Iterator[str]:
     """Yield one note that names the files of the doubted findings, if there are any."""
     if files := sorted({finding.file for finding in findings if finding.is_doubted}):
-        file_names = files[0] + (f" and {len(files) - 1:,} more" if len(files) > 1 else "")
+        file_names = first_few(files, 1)
         yield (
             f"{file_names} may not be what production gets: information only; "
             f"`roles` in the configuration overrules that"

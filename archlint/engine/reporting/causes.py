@@ -15,6 +15,7 @@ from archlint.engine.findings.places import Located, concrete_path, route_of
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding, Summary
 from archlint.engine.running.visiting import is_built_in
+from archlint.phrases import abridged
 from archlint.plugin import Broker, Call, Component, Consume, Element, Publish, Severity, Topic
 from archlint.production.identity import KUBERNETES
 from archlint.records import replace
@@ -226,9 +227,9 @@ def _same_cause_remarks(finding: ReportedFinding, repeats: list[ReportedFinding]
         elif (repeat.summary or repeat.message) != (finding.summary or finding.message):
             risks[repeat.summary or repeat.message] = None
     if places:
-        yield f"Also in {_join_first_few(list(places), ', ')}"
+        yield f"Also in {abridged(list(places), MAX_NAMED_REPEATS)}"
     if risks:
-        yield f"Also: {_join_first_few(list(risks), '; ')}"
+        yield f"Also: {abridged(list(risks), MAX_NAMED_REPEATS, '; ')}"
 
 
 def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> str:
@@ -248,11 +249,3 @@ def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> 
     if field not in _ITEM_LABELS or "[" in name:
         return route
     return f"its {_ITEM_LABELS[field]} {'/'.join(dict.fromkeys(name.strip(chr(34)).split('/')))}"
-
-
-def _join_first_few(texts: list[str], separator: str) -> str:
-    """Join the texts. If there are many, join the first few and add "and N more"."""
-    omitted_count = len(texts) - MAX_NAMED_REPEATS
-    if omitted_count <= 1:
-        return separator.join(texts)
-    return f"{separator.join(texts[:MAX_NAMED_REPEATS])}{separator.strip(', ')} and {omitted_count:,} more"

@@ -6,6 +6,7 @@ import re
 from collections.abc import Collection, Iterable, Sequence
 
 from archlint.importers.drafting.draft import Draft, Remark
+from archlint.phrases import first_few
 from archlint.records import replace
 
 _UNFOLDED = 2
@@ -41,7 +42,7 @@ def _wording(message: str, names: Collection[str]) -> tuple[str, ...]:
 
 def join_names(names: Sequence[str], most: int = 5) -> str:
     """Return the first `most` names joined by commas, followed by "and N more" if there are more."""
-    return ", ".join(names[:most]) + (f" and {len(names) - most} more" if len(names) > most else "")
+    return first_few(names, most, group_digits=False)
 
 
 def note_unresolved_hosts(draft: Draft) -> None:

@@ -11,6 +11,7 @@ from archlint.importers.drafting.draft import Component, Draft, Statement
 from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.methods import draft_stated_calls, matches_a_write
 from archlint.importers.drafting.names import as_name
+from archlint.importers.drafting.notes import join_names
 from archlint.importers.drafting.quantities import duration, seconds_of, share
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.sources.envoy.words import resends, retried_on
@@ -128,9 +129,9 @@ class _Calls:
             (self._uncalled, "which nothing that is known calls"),
         ):
             if origins:
-                names, origin = ", ".join(list(origins)[:5]), next(iter(origins.values()))
-                more = f" and {len(origins) - 5} more" if len(origins) > 5 else ""
-                self._draft.note(f"rules of Istio are about calls to {names}{more}, {reason}; left out", origin)
+                names = join_names(list(origins))
+                origin = next(iter(origins.values()))
+                self._draft.note(f"rules of Istio are about calls to {names}, {reason}; left out", origin)
 
     def note(self, message: str, origin: Origin) -> None:
         self._draft.note(message, origin)

@@ -10,6 +10,7 @@ from archlint.importers.drafting.addresses import named_hosts
 from archlint.importers.drafting.contracts import draft_application
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.importer import Importer
+from archlint.importers.drafting.notes import join_names
 from archlint.importers.drafting.sources import Sources
 from archlint.production.parts import Part, SourceFile
 
@@ -68,10 +69,9 @@ def _operations(document: Part) -> Iterator[tuple[str, Part]]:
 def _note_deprecated_operations(document: Part, component: Component, draft: Draft) -> None:
     deprecated = [(name, part) for name, part in _operations(document) if part["deprecated"].flag()]
     if deprecated:
-        names = ", ".join(name for name, _ in deprecated[:_MAX_SHOWN])
-        more = f" and {len(deprecated) - _MAX_SHOWN} more" if len(deprecated) > _MAX_SHOWN else ""
+        names = join_names([name for name, _ in deprecated], _MAX_SHOWN)
         draft.note(
-            f"{component.name} has deprecated operations, {names}{more}: "
+            f"{component.name} has deprecated operations, {names}: "
             "until when they stay, the document does not say (api.deprecation_window)",
             deprecated[0][1]["deprecated"].origin,
         )

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from archlint.phrases import first_few
+
 if TYPE_CHECKING:
     from archlint.engine.findings.results import FileVerdict, Report
 
@@ -48,6 +50,4 @@ def unused_lines(report: Report) -> Iterator[str]:
 
 def _file_names(verdicts: Sequence[FileVerdict], most: int = _FILES_NAMED) -> str:
     """Return the names of the first files, and how many more there are."""
-    names = ", ".join(verdict.file for verdict in verdicts[:most])
-    rest = len(verdicts) - most
-    return f"{names} and {rest:,} more" if rest > 0 else names
+    return first_few([verdict.file for verdict in verdicts], most)

@@ -9,7 +9,7 @@ from archlint.analysis.requests.paths import only_provider
 from archlint.analysis.requests.tiers import blocks_start
 from archlint.analysis.requests.units import restriction_of
 from archlint.checks.alternatives import quoted_on_each
-from archlint.phrases import listed
+from archlint.phrases import first_few, listed
 from archlint.plugin import (
     WARNING,
     Broker,
@@ -102,8 +102,7 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
     if tier == "critical":
         return
     sources = list(dict.fromkeys(analyses.tiers.critical(edge.source) or edge.source for edge in required_edges))
-    names = ", ".join(source.label for source in sources[:NAMED])
-    more_note = f" and {len(sources) - NAMED} more" if len(sources) > NAMED else ""
+    names = first_few([source.label for source in sources], NAMED, group_digits=False)
     first, *others = required_edges
     through_note = f", which {first.source.label} needs" if first.source not in sources else ""
     optional = _edit_that_makes_optional(first)
@@ -116,8 +115,7 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
         at=first.item,
         field=_FIELD_THAT_MAKES_OPTIONAL.get(first.kind, ""),
         key=component.name,
-        message=f"{names}{more_note} (tier critical) cannot {verb} without "
-        f"{component.label} (tier {tier}){through_note}",
+        message=f"{names} (tier critical) cannot {verb} without {component.label} (tier {tier}){through_note}",
         summary=f"critical {sources[0].label} needs {component.label} ({tier})",
         evidence=(Evidence("tier", tier), Evidence("critical components that need it", len(sources))),
         remedy=either(

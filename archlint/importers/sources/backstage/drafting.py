@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from archlint.importers.drafting import kinds
 from archlint.importers.drafting.draft import Component, Draft, Section
 from archlint.importers.drafting.names import as_name
+from archlint.importers.drafting.notes import join_names
 from archlint.importers.sources.backstage.catalogue import Entity, Reference, parse_reference
 from archlint.production.parts import Part
 
@@ -38,11 +39,10 @@ class Drafting:
             else:
                 self._draft_component(entity)
         if left_out:
-            names = ", ".join(entity.reference.name for entity in left_out[:6])
+            names = join_names([entity.reference.name for entity in left_out], most=6)
             types = ", ".join(sorted({entity.spec["type"].text() or "" for entity in left_out}))
-            more = f" and {len(left_out) - 6} more" if len(left_out) > 6 else ""
             runs = "runs only inside another component" if len(left_out) == 1 else "run only inside other components"
-            self._draft.note(f"{names}{more} {runs} ({types}); left out", left_out[0].origin)
+            self._draft.note(f"{names} {runs} ({types}); left out", left_out[0].origin)
         self._find_providers()
         for entity in self._entities_of_kind("component", "resource", "api"):
             self._draft_dependencies(entity)
@@ -251,7 +251,7 @@ class Drafting:
             if entity.reference not in self._providers and entity.reference not in self._components
         ]
         if unused:
-            names = _join_names([entity.reference.name for entity in unused])
+            names = join_names([entity.reference.name for entity in unused], most=6)
             self._draft.note(f"no component provides or consumes the API {names}; left out", unused[0].origin)
 
 
@@ -265,9 +265,3 @@ def _state_technology(entity: Entity, component: Component) -> None:
         if kind is not None and kind.technology is not None and kind.section == component.section:
             component.state("technology", kind.technology, part.origin.noted(note))
             return
-
-
-def _join_names(names: Sequence[str], limit: int = 6) -> str:
-    """Join the first `limit` names with commas, and add "and N more" for the rest."""
-    more = f" and {len(names) - limit} more" if len(names) > limit else ""
-    return f"{', '.join(names[:limit])}{more}"

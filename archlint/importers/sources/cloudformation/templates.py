@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from archlint.importers.drafting.draft import Draft
+from archlint.importers.drafting.notes import join_names
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.expanded import Deployed
 from archlint.importers.sources.cloudformation.exports import Exports
@@ -63,10 +64,8 @@ def _link_nested_stacks(
             )
             _nest_child(parent, name, resource, child, templates)
     if not_found:
-        more = f" and {len(not_found) - 1} more" if len(not_found) > 1 else ""
-        draft.note(
-            f"the nested template {not_found[0].name}{more} is no file in this folder; left out", not_found[0].origin
-        )
+        names = join_names([str(template.name) for template in not_found], most=1)
+        draft.note(f"the nested template {names} is no file in this folder; left out", not_found[0].origin)
 
 
 def _nest_child(parent: Template, name: str, resource: Part, child: Template, templates: list[Template]) -> None:

@@ -5,12 +5,13 @@ from __future__ import annotations
 import os
 import posixpath
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from itertools import chain
 
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft, Exposure
 from archlint.importers.drafting.lone_copies import state_lone_copies
 from archlint.importers.drafting.names import as_name
+from archlint.importers.drafting.notes import join_names
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.drafting.technologies import collects_telemetry, is_for_operators, of_slug, store_behind
 from archlint.importers.sources.compose.clusters import cluster_name, clusters_of
@@ -40,6 +41,7 @@ from archlint.importers.sources.compose.project import Project
 from archlint.importers.sources.compose.proxies import labels_behind_proxy, proxy_label_origin, proxy_routes
 from archlint.importers.sources.compose.recognition import HOLDS_DATA, Kind, kind_of
 from archlint.importers.sources.compose.service import Service
+from archlint.phrases import listed
 from archlint.production.identity import COMPOSE, Address
 from archlint.production.parts import Origin
 from archlint.production.programs import Program
@@ -452,9 +454,6 @@ def _known_texts(stated: Layers) -> list[str]:
     return [text.known for text in texts if text is not None and text.known is not None]
 
 
-def _join_names(names: Sequence[str] | Iterable[str], most: int = 6) -> str:
+def _join_names(names: Sequence[str], most: int = 6) -> str:
     """Return names as "a, b and c". A list longer than `most` ends with "N more"."""
-    shown = list(names)
-    if len(shown) > most:
-        shown = [*shown[: most - 1], f"{len(shown) - most + 1} more"]
-    return shown[0] if len(shown) == 1 else f"{', '.join(shown[:-1])} and {shown[-1]}"
+    return listed(names) if len(names) <= most else join_names(names, most - 1)
