@@ -30,6 +30,17 @@ def abridged(words: Sequence[str], most: int, separator: str = ", ", *, group_di
     return first_few(words, most, separator, group_digits=group_digits)
 
 
+def counted(count: int, noun: str, plural: str | None = None) -> str:
+    """Return a count with its noun, such as "1 file" or "2 files". Give `plural` if it is irregular."""
+    if count != 1:
+        noun = plural or f"{noun}s"
+    return f"{count:,} {noun}"
+
+
+def with_full_stop(text: str) -> str:
+    return text if text.endswith((".", "?", "!")) else f"{text}."
+
+
 def did_you_mean(word: object, known: Iterable[object], similarity: float = 0.6) -> str:
     """Return "; did you mean `x`?" with the known name that is most like `word`, or "" if none is similar enough."""
     from difflib import get_close_matches  # only for a suggestion: its import is slow

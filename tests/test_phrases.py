@@ -1,6 +1,6 @@
 import pytest
 
-from archlint.phrases import abridged, first_few, listed
+from archlint.phrases import abridged, counted, first_few, listed, with_full_stop
 
 
 @pytest.mark.parametrize(
@@ -25,3 +25,12 @@ def test_a_semicolon_stays_before_the_count():
 def test_the_digits_of_a_large_count_are_grouped_by_default():
     assert abridged(["a"] * 1001, 1) == "a and 1,000 more"
     assert abridged(["a"] * 1001, 1, group_digits=False) == "a and 1000 more"
+
+
+def test_only_a_count_of_one_is_singular():
+    assert [counted(count, "file") for count in (0, 1, 1200)] == ["0 files", "1 file", "1,200 files"]
+    assert [counted(count, "retry", "retries") for count in (1, 2)] == ["1 retry", "2 retries"]
+
+
+def test_a_full_stop_is_added_only_to_an_open_sentence():
+    assert [with_full_stop(text) for text in ("a", "a.", "a?", "a!")] == ["a.", "a.", "a?", "a!"]

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from archlint.decision.plan import LAG, Plan
-from archlint.decision.quantities import counted, written
+from archlint.decision.quantities import written
 from archlint.decision.storage import INDEX_LAG, TTL, search_latency
 from archlint.decision.workload import FRESH_NEEDS, QUEUE_NEEDS, STRONG_NEEDS
+from archlint.phrases import counted
 
 MEANS: Mapping[str, str] = {
     "LinearizableWrite": "reads and writes ask the leader",

@@ -7,10 +7,10 @@ import math
 from collections.abc import Iterator
 
 from archlint.decision.clouds import CLOUDS, MEMORYDB, RDS_CLUSTER, Broker, Store
-from archlint.decision.quantities import counted
 from archlint.decision.requirements import Requirements
 from archlint.decision.workload import Workload
 from archlint.knowledge.planning.places import region_of, zones_in
+from archlint.phrases import counted
 from archlint.records import dataclass
 
 MAX_FUNCTIONS_RATE = 300.0

@@ -7,18 +7,10 @@ from bisect import bisect_left
 from collections.abc import Callable, Sequence
 from functools import reduce
 
-from archlint.decision.quantities import (
-    counted,
-    exact,
-    exact_share,
-    money,
-    rounded_duration,
-    rounded_up,
-    written,
-    written_share,
-)
+from archlint.decision.quantities import exact, exact_share, money, rounded_duration, rounded_up, written, written_share
 from archlint.decision.requirements import Requirements
 from archlint.decision.search import Search
+from archlint.phrases import counted
 from archlint.records import dataclass, replace
 
 Searching = Callable[[Requirements], Search]

@@ -49,11 +49,6 @@ def amount(value: float) -> int | str:
     return round(value) if value < 10_000 else written(value, "amount")
 
 
-def counted(count: int, thing: str) -> str:
-    """Return a count with its noun, such as "1 zone" or "3 zones"."""
-    return f"{count:,} {thing}{'s' * (count != 1)}"
-
-
 def money(usd: float) -> str:
     """Return an amount as text in USD, rounded to three digits, and at least 1 USD."""
     # The assumptions support only two of the digits, and nothing is free.

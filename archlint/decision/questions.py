@@ -8,10 +8,11 @@ from archlint.decision.drafting.messages import partitions
 from archlint.decision.judging import misses_without_analysis
 from archlint.decision.measurements import MEASUREMENTS
 from archlint.decision.plan import Plan, Planner
-from archlint.decision.quantities import counted, written
+from archlint.decision.quantities import written
 from archlint.decision.reasons import parts_of
 from archlint.decision.requirements import Requirements
 from archlint.decision.workload import GROWTH_MONTHS, KNOWN_DOMAINS, Assumption, Workload, objective_of, workload_of
+from archlint.phrases import counted
 from archlint.records import dataclass, replace
 from archlint.time_units import MONTH
 

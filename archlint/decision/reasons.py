@@ -10,7 +10,7 @@ from archlint.decision.drafting.messages import drops_key, partitions
 from archlint.decision.drafting.services import store_connections
 from archlint.decision.drafting.stores import max_connections, needs_pooler
 from archlint.decision.plan import COLD_START, MAX_SCANNED_BYTES, RECONNECT, Plan
-from archlint.decision.quantities import amount, counted, money, written
+from archlint.decision.quantities import amount, money, written
 from archlint.decision.sizing import Size
 from archlint.decision.storage import (
     HIT_RATIO,
@@ -22,7 +22,7 @@ from archlint.decision.storage import (
     provisioned_units,
 )
 from archlint.decision.workload import COMPRESSION, Workload
-from archlint.phrases import listed
+from archlint.phrases import counted, listed
 from archlint.records import dataclass
 
 

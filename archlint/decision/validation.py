@@ -17,7 +17,6 @@ from archlint.decision.judging import DesignScore
 from archlint.decision.measurements import MEASUREMENTS
 from archlint.decision.plan import RECONNECT, Plan, delivery_rate
 from archlint.decision.quantities import (
-    counted,
     exact,
     exact_share,
     format_availability,
@@ -31,6 +30,7 @@ from archlint.decision.sizing import count_after_loss
 from archlint.decision.storage import has_disks
 from archlint.decision.workload import KNOWN_DOMAINS
 from archlint.engine.findings.results import Report
+from archlint.phrases import counted
 from archlint.plugin import ERROR
 from archlint.queries.obligations.guarantees import guarantees
 from archlint.records import dataclass

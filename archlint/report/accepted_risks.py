@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.acceptance.accepted import exposure_text
 from archlint.engine.running.worse import has_worsened
-from archlint.report.closing import counted, unread_system_lines
+from archlint.phrases import counted
+from archlint.report.closing import unread_system_lines
 from archlint.report.style import visible, wrapped
 
 if TYPE_CHECKING:

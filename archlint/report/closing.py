@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
-from archlint.phrases import listed
+from archlint.phrases import counted, listed
 from archlint.plugin import ERROR, INFO, WARNING
 from archlint.report.findings.changed_files import not_judged_lines, unused_lines
 from archlint.report.findings.not_checked import HEADING, missing_field_lines, not_checked_line
@@ -125,11 +125,6 @@ def all_notes(report: Report) -> list[str]:
 def fault_line(fault: Fault) -> str:
     origin = f" of {fault.distribution}" if fault.distribution else ""
     return visible(f"fault: {fault.kind} {fault.name}{origin} failed: {fault.message}")
-
-
-def counted(count: int, noun: str) -> str:
-    """Return a count with its noun, such as "1 file" or "2 files"."""
-    return f"{count:,} {noun if count == 1 else noun + 's'}"
 
 
 def severity_count(severity: Severity, count: int) -> str:

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from archlint.files.inventory import Contents, Entry, Role
 from archlint.files.shell import shell_words
-from archlint.phrases import first_few
+from archlint.phrases import counted, first_few
 from archlint.report.style import visible
 
 _WIDTH = 80
@@ -44,7 +44,7 @@ def what_was_not_read(contents: Contents, *, with_environments: bool = True) -> 
     lines = [*_environment_line(contents, _WIDTH)] if with_environments else []
     if groups := _unread_groups(contents):
         example = next((group[0] for group in groups if group[0].advice), groups[0][0])
-        forms = ", ".join(_count_with_form(group) for group in groups)
+        forms = ", ".join(counted(len(group), group[0].form) for group in groups)
         reason = f": {example.reason}" if example.reason else ""
         advice = f" To read it: {example.advice}." if example.advice else ""
         lead = ", such as" if len(contents.of("unread")) > 1 else ","
@@ -115,11 +115,6 @@ def _unread_groups(contents: Contents) -> list[list[Entry]]:
     for entry in contents.of("unread"):
         groups.setdefault(entry.form, []).append(entry)
     return sorted(groups.values(), key=len, reverse=True)
-
-
-def _count_with_form(group: Sequence[Entry]) -> str:
-    """Return text such as "2 Helm charts"."""
-    return f"{len(group):,} {group[0].form}{'' if len(group) == 1 else 's'}"
 
 
 def _path_with_reason(entry: Entry) -> str:

@@ -7,9 +7,10 @@ from typing import Any
 from archlint.decision.assumed import Assumed
 from archlint.decision.clouds import Product
 from archlint.decision.plan import Plan
-from archlint.decision.quantities import counted, exact, exact_share, rounded_up, written, written_share
+from archlint.decision.quantities import exact, exact_share, rounded_up, written, written_share
 from archlint.decision.workload import GROWTH_MONTHS
 from archlint.knowledge.planning.latency import Latency
+from archlint.phrases import counted
 from archlint.time_units import YEAR
 
 Fields = dict[str, Any]

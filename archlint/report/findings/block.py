@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.manifest.text.problems import Place
+from archlint.phrases import with_full_stop
 from archlint.report.findings.excerpt import Sources, excerpt, extend_to_value
 from archlint.report.findings.folding import changed_values, place_of
 from archlint.report.findings.notes import grounds
@@ -22,7 +23,7 @@ _UNPROVEN_SHOWN = 20
 
 def block(finding: ReportedFinding, sources: Sources, options: RenderOptions) -> list[str]:
     """Return the lines that show one finding, and an empty line after them."""
-    lines = [_header(finding, options), *_paragraph(_with_full_stop(finding.message), options)]
+    lines = [_header(finding, options), *_paragraph(with_full_stop(finding.message), options)]
     lines += _marked_line(finding, sources, options)
     if finding.edits:
         lines += _paragraph(changed_values(finding), options)
@@ -66,10 +67,6 @@ def _paragraph(text: str, options: RenderOptions, role: str = "") -> list[str]:
     """Return the text as wrapped, indented lines, in the colour of `role`."""
     lines = wrapped(text, options.columns, _INDENT, _INDENT)
     return [paint(line, role, options.color) for line in lines] if role else lines
-
-
-def _with_full_stop(text: str) -> str:
-    return text if text.endswith((".", "?", "!")) else f"{text}."
 
 
 def _marked_line(finding: ReportedFinding, sources: Sources, options: RenderOptions) -> Iterator[str]:

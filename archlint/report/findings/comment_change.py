@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.fingerprint import route_steps
 from archlint.knowledge.subjects import subjects_by_field
+from archlint.phrases import counted, with_full_stop
 from archlint.records import replace
-from archlint.report.closing import counted
 from archlint.report.findings.changes import (
     accepted_by_change,
     accepted_worse,
@@ -18,7 +18,7 @@ from archlint.report.findings.changes import (
     waiver_lines,
     with_changed_values,
 )
-from archlint.report.findings.comment_text import Writer, first_that_fit, table_row, with_full_stop
+from archlint.report.findings.comment_text import Writer, first_that_fit, table_row
 from archlint.report.findings.edits import by_importance, label_of, sentence_of
 
 if TYPE_CHECKING:

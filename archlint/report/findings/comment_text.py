@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from html import escape
 from typing import TYPE_CHECKING
 
+from archlint.phrases import with_full_stop  # noqa: F401
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
@@ -87,10 +88,6 @@ def _autolink(url: str) -> str:
 def _escape_markup(text: str) -> str:
     """Escape markdown, HTML and @mentions, so that the text shows as it is and notifies nobody."""
     return _MENTION.sub("@<!-- -->", escape(_MARKUP.sub(r"\\\1", text), quote=False))
-
-
-def with_full_stop(text: str) -> str:
-    return text if text.endswith((".", "?", "!")) else f"{text}."
 
 
 def size_of(blocks: Iterable[str]) -> int:

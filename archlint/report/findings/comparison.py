@@ -12,7 +12,7 @@ from archlint.engine.acceptance.baseline_file import row_of
 from archlint.engine.acceptance.baseline_update import Comparison, Update
 from archlint.engine.findings.results import ReportedFinding
 from archlint.files.shell import shell_words
-from archlint.report.closing import counted
+from archlint.phrases import counted
 from archlint.report.findings.folding import place_of
 from archlint.report.findings.json_report import json_number
 from archlint.report.style import visible

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING, get_args
 
 from archlint.engine.findings.listed_edits import EffectKind
-from archlint.phrases import listed
+from archlint.phrases import counted, listed
 
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import ListedEdit
@@ -64,7 +64,7 @@ def summary_line(edits: Sequence[ListedEdit]) -> str:
     for noun, verb in map(_noun_and_verb, whole_first):
         nouns_by_verb.setdefault(verb, Counter())[noun] += 1
     return ", ".join(
-        f"{listed([_counted(count, noun) for noun, count in nouns.items()])} {verb}"
+        f"{listed([counted(count, noun, _PLURALS.get(noun)) for noun, count in nouns.items()])} {verb}"
         for verb, nouns in nouns_by_verb.items()
     )
 
@@ -83,10 +83,6 @@ def _noun_and_verb(edit: ListedEdit) -> tuple[str, str]:
 
 def _verb(whole: ListedEdit) -> str:
     return "moved" if whole.has_moved else _VERBS[whole.kind]
-
-
-def _counted(count: int, noun: str) -> str:
-    return f"{count:,} {noun if count == 1 else _PLURALS.get(noun, noun + 's')}"
 
 
 def label_of(edit: ListedEdit) -> str:

@@ -11,11 +11,10 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.exit_codes import fails_run
-from archlint.phrases import listed
+from archlint.phrases import counted, listed
 from archlint.plugin import INFO
 from archlint.records import NamedTuple
 from archlint.report import closing
-from archlint.report.closing import counted
 from archlint.report.findings import comment_change
 from archlint.report.findings.changed_files import not_judged_lines, unused_lines
 from archlint.report.findings.changes import accepted_by_change, change_counts, revealed_findings

@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
+from archlint.phrases import counted
 from archlint.plugin import INFO
 from archlint.report.closing import (
-    counted,
     counts_line,
     fault_line,
     not_checked_lines,

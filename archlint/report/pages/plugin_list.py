@@ -6,7 +6,8 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any
 
 from archlint.engine.known_checks.plugins import configuration_of
-from archlint.report.closing import counted, fault_line
+from archlint.phrases import counted
+from archlint.report.closing import fault_line
 from archlint.report.pages.listing import as_json
 from archlint.version import BUILT_IN
 
