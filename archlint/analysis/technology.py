@@ -23,6 +23,10 @@ def technology_of(component: Component) -> str | None:
     return getattr(component.host.spec, "technology", None)
 
 
+def states_technology(component: Component) -> bool:
+    return technology_of(component) is not None
+
+
 def protocols_of(component: Component) -> tuple[str, ...]:
     """Return the protocols of the calls that a component makes, each once."""
     if not isinstance(component, Caller):

@@ -8,7 +8,7 @@ from archlint.analysis.limits.kept_data import Kept, kept_by, largest_partition
 from archlint.analysis.limits.partitioned_logs import keeps_partitions
 from archlint.analysis.load.hot_keys import hot_key
 from archlint.analysis.load.instances import greatest
-from archlint.analysis.technology import technology_of
+from archlint.analysis.technology import states_technology
 from archlint.checks.purposes import WITHIN_LIMIT
 from archlint.plugin import (
     ERROR,
@@ -63,15 +63,11 @@ class _RetainedData(NamedTuple):
         return all(part.mean and part.sized for part in self.parts)
 
 
-def _names_its_technology(broker: Broker) -> bool:
-    return technology_of(broker) is not None
-
-
 @check(
     "LIM107",
     "kafka-retention-over-disk",
     severity=ERROR,
-    applies=_names_its_technology,
+    applies=states_technology,
     subsumes=("LIM001",),
     mentions=("keeps-partitions",),
     harm=3,

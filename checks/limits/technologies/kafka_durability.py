@@ -15,7 +15,7 @@ from archlint.analysis.limits.partitioned_logs import (
     unclean,
     waits_for_in_sync,
 )
-from archlint.analysis.technology import mode_of, release_of, technology_of
+from archlint.analysis.technology import mode_of, release_of, states_technology
 from archlint.checks.assumed_harm import assume_messages_matter, traits_for
 from archlint.checks.limits.technologies.kafka_replication import advise_three_copies
 from archlint.checks.setting_advice import set_settings
@@ -42,15 +42,11 @@ from archlint.plugin import (
 UNCLEAN_FIELD = f'settings["{UNCLEAN_KEY}"]'
 
 
-def _names_its_technology(component: Broker | Topic) -> bool:
-    return technology_of(component) is not None
-
-
 @check(
     "LIM103",
     "kafka-acks-without-min-isr",
     severity=WARNING,
-    applies=_names_its_technology,
+    applies=states_technology,
     harm=5,
     when=1,
     causes=("broker.copies",),
@@ -188,7 +184,7 @@ def _single_in_sync_finding(
     "LIM104",
     "kafka-unclean-election",
     severity=WARNING,
-    applies=_names_its_technology,
+    applies=states_technology,
     harm=5,
     when=1,
     traits=(Trait.LOSES_DATA,),

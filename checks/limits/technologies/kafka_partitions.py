@@ -5,7 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.limits.measures.topics import consumers_in_group, groups_of, has_other_work
 from archlint.analysis.limits.partitioned_logs import keeps_partitions
-from archlint.analysis.technology import runs, technology_of
+from archlint.analysis.technology import runs, states_technology
 from archlint.checks.counts import edit_count
 from archlint.fix import manual_step
 from archlint.plugin import (
@@ -33,10 +33,6 @@ from archlint.plugin import (
 CONSUMERS = "consumers_per_partition"
 
 
-def _names_its_technology(topic: Topic) -> bool:
-    return technology_of(topic) is not None
-
-
 def _states_throughput(topic: Topic) -> bool:
     return stated(topic.broker.spec, "capacity.partition_throughput") is not None
 
@@ -50,7 +46,7 @@ def _replaced_limit_names(measure: str, topic: Topic, analyses: Analyses) -> tup
     "LIM105",
     "kafka-fewer-partitions-than-consumers",
     severity=WARNING,
-    applies=_names_its_technology,
+    applies=states_technology,
     subsumes=("LIM004",),
     mentions=("keeps-partitions", "event-hubs"),
     harm=1,
@@ -165,7 +161,7 @@ def _idle_consumers_finding(
     "LIM106",
     "kafka-partition-throughput",
     severity=ERROR,
-    applies=lambda topic: _names_its_technology(topic) or _states_throughput(topic),
+    applies=lambda topic: states_technology(topic) or _states_throughput(topic),
     subsumes=("LIM001", "LIM003", "LIM004"),
     mentions=("keeps-partitions", "capacity.partition_throughput"),
     harm=2,

@@ -16,7 +16,7 @@ from archlint.analysis.limits.partitioned_logs import (
     waits_for_in_sync,
 )
 from archlint.analysis.load.instances import greatest
-from archlint.analysis.technology import technology_of
+from archlint.analysis.technology import states_technology
 from archlint.checks.replica_counts import edit_instances
 from archlint.plugin import (
     ERROR,
@@ -49,11 +49,7 @@ They show a message to consumers only when that many copies have it, whatever th
 """
 
 
-def _names_its_technology(component: Broker | Topic) -> bool:
-    return technology_of(component) is not None
-
-
-@check("LIM101", "kafka-rf-over-brokers", severity=ERROR, applies=_names_its_technology, harm=4, when=4)
+@check("LIM101", "kafka-rf-over-brokers", severity=ERROR, applies=states_technology, harm=4, when=4)
 def kafka_rf_over_brokers(broker: Broker, analyses: Analyses) -> Iterator[Finding]:
     """A Kafka topic needs more copies than there are brokers.
 
@@ -154,7 +150,7 @@ def _too_few_brokers_finding(broker: Broker, nodes: int, too_high: list[SettingV
     "LIM102",
     "kafka-min-isr-stops-writes",
     severity=ERROR,
-    applies=_names_its_technology,
+    applies=states_technology,
     harm=3,
     when=3,
     causes=("broker.copies",),
