@@ -42,7 +42,7 @@ class Form:
     def has_own_file(self, path: str, text: str) -> bool:
         """Return whether a file shows this form by itself, with no look at other files."""
         if self.has_name(path):
-            return bool(re.search(self.within, path) and re.search(self.holds, text))
+            return self._matches_patterns(path, text)
         return _may_be_program(self, path) and bool(re.search(self.imports, text))
 
     def has_file(self, path: str, folder: str, text: str) -> bool:
@@ -51,13 +51,16 @@ class Form:
             return True
         is_inside = not folder or path.startswith(f"{folder}/")
         if is_inside and self.has_name(path):
-            return bool(re.search(self.within, path) and re.search(self.holds, text))
+            return self._matches_patterns(path, text)
         if not self.imports or _UNIT_TEST.search(path):
             return False
         if path.endswith(word_list("ending of source code")):
             return bool(re.search(self.imports, text)) or (is_inside and _is_beside_stacks(path, folder))
         is_data = path.endswith((".json", ".yaml", ".yml")) and _has_word(path, "file of parameters")
         return is_data and is_inside and _has_word(path, "folder of stacks")
+
+    def _matches_patterns(self, path: str, text: str) -> bool:
+        return bool(re.search(self.within, path) and re.search(self.holds, text))
 
 
 @cache
