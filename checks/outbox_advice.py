@@ -55,9 +55,14 @@ def change_log_of(store: Component) -> str:
     return f"the change log of {store.label}, if it has one"
 
 
+def advise_failing() -> Remedy:
+    """Return the instruction to fail the work if its publish fails, with no period."""
+    return "Let the work fail, so that it is tried again (" + quoted_edit("on_failure: fail") + ")"
+
+
 def advise_instead_of_drop(publish: Publish) -> Remedy:
     """Return the Fix for a publish that drops its messages while the broker is down."""
     if not can_use_outbox(publish):
-        return "Let the work fail, so that it is tried again (" + quoted_edit("on_failure: fail") + ")."
+        return advise_failing() + "."
     outbox = quoted_edit("via: outbox") + " in place of `on_failure`" + implied_edit("on_failure", "")
     return "Save the message in the transaction of the change (" + outbox + ")."

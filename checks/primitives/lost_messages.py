@@ -14,7 +14,7 @@ from archlint.analysis.lost_messages import (
 )
 from archlint.analysis.primitives.joint_writes import writes_with
 from archlint.checks.dead_letter_advice import without_a_queue
-from archlint.checks.outbox_advice import can_use_outbox
+from archlint.checks.outbox_advice import advise_failing, can_use_outbox
 from archlint.checks.summaries import fitting
 from archlint.fix import Fix, as_fix, manual_step
 from archlint.plugin import (
@@ -150,7 +150,7 @@ def _dropping_publish_finding(publish: Publish, topic: Topic) -> Finding:
 
 def _keep_while_broker_is_down(publish: Publish) -> Remedy:
     if not writes_with(publish) or not can_use_outbox(publish):
-        return "Let the work fail, so that it is tried again (" + quoted_edit("on_failure: fail") + ")"
+        return advise_failing()
     # A failure after the write would leave the write without its message.
     settings = quoted_edit("via: outbox") + ", " + quoted_edit("on_failure: buffer")
     return "Save the message with the write, and send it later (" + settings + ")"
