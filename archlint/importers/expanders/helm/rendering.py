@@ -109,14 +109,12 @@ class Rendering:
         """Render the templates of the chart and all its subcharts, and return the outcome."""
         contexts = list(self._contexts(self._root, traced(self._root.values)))
         printing = [(instance, Includes(context), self._load(instance)) for instance, context in contexts]
-        printed = []
+        printed: list[list[Part]] = []
         for instance, includes, bodies in printing:
-            for name, body in bodies.items():
-                documents = self._render_template(instance, name, body, includes)
-                mark_rendered_workloads(
-                    documents, instance.chart.name, instance.values, _prefix_of_values(instance.path)
-                )
-                printed.append(documents)
+            rendered = [self._render_template(instance, name, body, includes) for name, body in bodies.items()]
+            objects = [document for documents in rendered for document in documents]
+            mark_rendered_workloads(objects, instance.chart.name, instance.values, _prefix_of_values(instance.path))
+            printed += rendered
         self._outcome.documents = [document for documents in reversed(printed) for document in documents]
         return self._outcome
 
