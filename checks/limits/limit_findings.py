@@ -15,6 +15,7 @@ from archlint.analysis.load.callers import connects_each_time
 from archlint.analysis.technology import is_search_index, known_tier_in
 from archlint.analysis.values import Unknown
 from archlint.checks.alternatives import quoted_on_each, with_step_in_each
+from archlint.checks.citations import cite_limit
 from archlint.checks.limits.sentences import sentence
 from archlint.checks.limits.unit_repairs import repair_of_unit
 from archlint.checks.pool_sizes import divide_connections, fewer_connections, smaller_pools
@@ -252,7 +253,7 @@ def bare_figure(breach: Breach, value: float) -> str:
 
 
 def source_of(bound: Bound) -> Citation:
-    return Citation(bound.limit.source.title, bound.limit.source.year, bound.limit.name, bound.is_verified)
+    return cite_limit(bound.limit, is_verified=bound.is_verified)
 
 
 def field_of(breach: Breach) -> str:

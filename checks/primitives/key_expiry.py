@@ -16,12 +16,12 @@ from archlint.analysis.primitives.unsafe_writes import has_only_safe_effects
 from archlint.analysis.requests.kinds import calls_of_message, consumes_causing
 from archlint.analysis.timing.retries import time_of_deliveries
 from archlint.checks.alternatives import ID_FROM_SENDER
+from archlint.checks.citations import cite_limit
 from archlint.checks.summaries import fitted
 from archlint.fix import joined, manual_step
 from archlint.plugin import (
     WARNING,
     Call,
-    Citation,
     Clear,
     Consume,
     Evidence,
@@ -166,9 +166,7 @@ def _expired_key_finding(
         clears=clears,
         remedy=remedy,
         assumes=repeats.default or window.default,
-        source=None
-        if limit is None
-        else Citation(limit.source.title, limit.source.year, limit.name, limit.is_verified),
+        source=None if limit is None else cite_limit(limit, is_verified=limit.is_verified),
     )
 
 

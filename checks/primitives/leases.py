@@ -22,6 +22,7 @@ from archlint.analysis.technology import behaves, does, runs, technology_of
 from archlint.analysis.timing.library_defaults import default_visibility_timeout
 from archlint.analysis.timing.retry_policy import try_limit
 from archlint.analysis.timing.usual_times import time_in_calls
+from archlint.checks.citations import cite_limit
 from archlint.checks.setting_advice import set_settings
 from archlint.checks.summaries import fitting
 from archlint.fix import Fix, as_fix
@@ -426,7 +427,7 @@ def _documented_leases(consume: Consume, topic: Topic, analyses: Analyses) -> It
                 key=limit.key,
                 key_unit=limit.key_unit,
                 stated_as=bound.said,
-                source=Citation(limit.source.title, limit.source.year, limit.name, bound.is_verified),
+                source=cite_limit(limit, is_verified=bound.is_verified),
             )
 
 

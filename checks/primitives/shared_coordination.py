@@ -9,13 +9,13 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.replication.failover import coordinates
 from archlint.analysis.technology import does, runs, technology_of
+from archlint.checks.citations import cite_limit
 from archlint.checks.summaries import fitted
 from archlint.plugin import (
     ERROR,
     WARNING,
     Cache,
     Call,
-    Citation,
     Component,
     Datastore,
     Element,
@@ -166,7 +166,6 @@ def consensus_on_the_data_path(store: Datastore, analyses: Analyses) -> Iterator
     calls = [edge.item for edge in store.incoming if isinstance(edge.item, Call) and edge.item.writes]
     wait_text = f"; {locks[0].name} and its holders wait behind them" if locks else ""
     assert technology is not None
-    source = highest_tested.source
     yield Finding(
         at=calls[0] if calls else store,
         message=(
@@ -174,7 +173,7 @@ def consensus_on_the_data_path(store: Datastore, analyses: Analyses) -> Iterator
             f"{technology.name} was tested with {show(highest_tested.value, '/s')}{wait_text}"
         ),
         summary=fitted(f"{store.label} gets more than was ever tested"),
-        source=Citation(source.title, source.year, highest_tested.name, highest_tested.is_verified),
+        source=cite_limit(highest_tested, is_verified=highest_tested.is_verified),
         exposure=writes.value / highest_tested.value,
         evidence=(Evidence("writes at peak", writes.value, "/s"), Evidence("tested", highest_tested.value, "/s")),
         formula="writes at peak <= highest rate that was tested",

@@ -19,6 +19,7 @@ from archlint.analysis.timing.library_defaults import client_retries
 from archlint.analysis.timing.proxies import longest_wait
 from archlint.analysis.timing.retry_policy import request_limit, retries_timeouts
 from archlint.checks.bulkhead_sizes import limit_waiting
+from archlint.checks.citations import cite_limit
 from archlint.checks.outbox_advice import advise_outbox
 from archlint.checks.timeouts import timeout_advice
 from archlint.fix import joined
@@ -28,7 +29,6 @@ from archlint.plugin import (
     NONE,
     WARNING,
     Call,
-    Citation,
     Client,
     Component,
     External,
@@ -190,7 +190,7 @@ def _client_timeout_finding(call: Call, client: Bound, analyses: Analyses) -> Fi
         question=not is_too_long,
         remedy=_remedy(call, analyses),
         assumes="" if client.said else f"the default of its SDK for `{client.limit.key}`",
-        source=Citation(client.limit.source.title, client.limit.source.year, client.limit.name, client.is_verified),
+        source=cite_limit(client.limit, is_verified=client.is_verified),
     )
 
 

@@ -19,7 +19,7 @@ from archlint.time_units import DAY, HOUR, MINUTE, THIRTY_DAYS
 
 if TYPE_CHECKING:
     from archlint.analysis.limits.figures import Figure, Subject
-    from archlint.knowledge.technology import Limit
+    from archlint.knowledge.technology import Limit as Limit  # checks may not import knowledge
 
 DIMENSIONS: Mapping[str, Dimension] = {
     "bytes": "bytes", "seconds": "duration", "per_second": "rate", "bytes_per_second": "throughput",
