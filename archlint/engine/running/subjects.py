@@ -117,8 +117,6 @@ def _collect_keys(parent: str, value: object, keys_by_parent: defaultdict[str, s
 
 def mentioned_near(systems: Collection[System], words: set[str]) -> dict[System, set[str]]:
     """Return for each system the words that it mentions, or that a system which it calls or is called by mentions."""
-    if len(systems) == 1:
-        return {system: mentioned_in(system) & words for system in systems}
     words_of = cache(lambda system: mentioned_in(system) & words)
     words_by_system = {}
     for system in systems:
