@@ -2,6 +2,7 @@
 
 `moved.py` says where each old module, name and member is now; each run imports it, to install the import hooks below.
 `plain_remedies.py` reads a remedy that is only text; the engine and the report import it when they meet one.
+`plain_answers.py` does the same for the answer to a plugin's question.
 The other modules hold released functions that archlint no longer needs. Only a plug-in makes Python import them.
 """
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from functools import cache
 
 from archlint.knowledge.parsing import rows_of
@@ -10,19 +11,24 @@ from archlint.records import dataclass, replace
 NO_WORDS = "-"
 KNOWERS = ("code", "monitoring", "provider", "person")
 """Who knows an answer. Code includes configuration; a provider its console and contract."""
+EXAMPLE = "{example}"
+"""Stands for the example among the values of a question."""
+DEFAULT_WORK = "request"
+_SAME_AS = "="
 
 
 @dataclass(frozen=True, slots=True)
 class FieldQuestion:
     """The words for one field. `found` says where the answer is usually found.
 
-    If that place needs Kubernetes or Kafka (`found_needs`), other components get `found_elsewhere`.
+    `kind` identifies the question whatever its wording. Several fields may share one.
+    If the usual place needs Kubernetes or Kafka (`found_needs`), other components get `found_elsewhere`.
     `stake` is the sentence that follows the question: what the worst answer would break.
     `harm` and `when` are those of the worst answer, on the scales of `archlint.plugin.check`.
-    `choices` follows the route on the screen: what to type for which answer, with each value in backticks and
-    `{example}` for the `example`.
+    `values` are what to type. The `explanation` follows the first on the screen, with `{1}` and `{2}` for the others.
     """
 
+    kind: str
     text: str
     found: str
     example: str
@@ -30,19 +36,25 @@ class FieldQuestion:
     harm: int
     when: int
     who: str
-    choices: str
+    explanation: str
+    values: tuple[str, ...] = (EXAMPLE,)
     found_needs: str = ""
     found_elsewhere: str = ""
 
-    def about(self, name: str, target: str = "its target", key: str = "key") -> str:
+    def about(self, name: str, target: str = "its target", key: str = "key", work: str = DEFAULT_WORK) -> str:
         """Return the question with these names in it."""
         # Not `format`: the text may have a name with braces in it.
-        return self.text.replace("{key}", key).replace("{target}", target).replace("{name}", name)
+        text = self.text.replace("{work}", work)
+        return text.replace("{key}", key).replace("{target}", target).replace("{name}", name)
+
+    def at_stake(self, work: str = DEFAULT_WORK) -> str:
+        """Return the `stake` with this noun for the component's work."""
+        return self.stake.replace("{work}", work)
 
     def in_full(self, name: str) -> str:
         """Return the question and what is at stake, as sentences."""
         question = self.about(name)
-        return f"{question[:1].upper()}{question[1:]} {self.stake}"
+        return f"{question[:1].upper()}{question[1:]} {self.at_stake()}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,7 +80,7 @@ class OrdinaryAnswer:
     It is tried where one of these checks missed the field, or always; with `technologies`, only on those.
     One that `is_paired` and the answer before it are tried only together. One question asks for a whole `group`.
     `raised_by` is `own`, `most`, `any`, `some` or `few`: see the head of the table. `stake` is the template of the
-    sentence that follows the question.
+    sentence that follows the question. `risky_side` is "above" or "below" if the question names a threshold.
     """
 
     topic: str
@@ -80,6 +92,7 @@ class OrdinaryAnswer:
     codes: tuple[str, ...]
     is_always_tried: bool
     is_paired: bool
+    risky_side: str | None
     stake: str
     technologies: tuple[str, ...]
 
@@ -102,7 +115,7 @@ def ordinary_answers() -> tuple[OrdinaryAnswer, ...]:
 
 
 def _ordinary_answer(row: list[str]) -> OrdinaryAnswer:
-    topic, raised_by, group, subject, field, value, codes, when, stake, *technologies = row
+    topic, raised_by, group, subject, field, value, codes, when, risky_side, stake, *technologies = row
     return OrdinaryAnswer(
         topic=topic,
         raised_by=raised_by,
@@ -113,6 +126,7 @@ def _ordinary_answer(row: list[str]) -> OrdinaryAnswer:
         codes=tuple(codes.split()),
         is_always_tried=when != "missed",
         is_paired=when == "paired",
+        risky_side=None if risky_side == NO_WORDS else risky_side,
         stake=stake,
         technologies=tuple(technologies),
     )
@@ -138,13 +152,17 @@ def field_questions() -> dict[str, FieldQuestion]:
 
     Fields without a question are left out.
     """
-    return {route: _field_question(*columns) for route, *columns in rows_of("questions.tsv") if columns[0] != NO_WORDS}
+    rows = [row for row in rows_of("questions.tsv") if row[1] != NO_WORDS]
+    texts = {row[0]: row[1] for row in rows}
+    return {row[0]: _field_question(row, texts) for row in rows}
 
 
-def _field_question(
-    text: str, place: str, example: str, stake: str, harm: str, when: str, who: str, choices: str
-) -> FieldQuestion:
-    question = FieldQuestion(text, place, example, stake, int(harm), int(when), who, choices)
+def _field_question(row: Sequence[str], texts: Mapping[str, str]) -> FieldQuestion:
+    route, text, place, example, stake, harm, when, who, explanation, *values = row
+    kind = text.removeprefix(_SAME_AS) if text.startswith(_SAME_AS) else route
+    question = FieldQuestion(
+        kind, texts[kind], place, example, stake, int(harm), int(when), who, explanation, tuple(values or [EXAMPLE])
+    )
     if not place.startswith("["):
         return question
     needs, _, places = place[1:].partition("] ")

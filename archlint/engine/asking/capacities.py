@@ -9,7 +9,7 @@ from archlint.analysis.load.hot_keys import is_cached
 from archlint.analysis.load.instances import most_runs
 from archlint.analysis.timing.usual_times import usual_time
 from archlint.engine.asking.examples import Stake
-from archlint.engine.asking.wording import in_terms_of_its_work
+from archlint.engine.asking.wording import work_at
 from archlint.plugin import show
 from archlint.system.elements import Component, Path, Service, System
 
@@ -45,7 +45,7 @@ def _needed_by_instance(service: Service, path: Path, analyses: Analyses) -> Sta
     instances = most_runs(service)
     if not instances or rate < instances:
         return None
-    harm = in_terms_of_its_work("requests pile up at peak", service.system, path)
+    harm = f"{work_at(service.system, path)}s pile up at peak"
     shared = f"{show(instances)} instances share" if instances > 1 else "its only instance gets"
     load = f"{shared} {_rate_text(rate)}"
     if path[-1] == "per_replica":

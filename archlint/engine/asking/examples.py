@@ -1,12 +1,13 @@
-"""Writes the line that answers a question, fitted to the manifest's short forms and to a threshold."""
+"""Builds the line that answers a question, fitted to the manifest's short forms and to a threshold."""
 
 from __future__ import annotations
 
-import re
+from collections.abc import Sequence
 
 from archlint.analysis.formulas.thresholds import round_down, round_up
 from archlint.engine.asking.example_values import example_at, unit_of
-from archlint.knowledge.questions import FieldQuestion
+from archlint.engine.findings.answer_line import AnswerLine
+from archlint.knowledge.questions import EXAMPLE, FieldQuestion
 from archlint.manifest.routes import format_route
 from archlint.manifest.text.tree import value_at
 from archlint.plugin import quantity, show
@@ -48,30 +49,35 @@ class Stake:
         return example
 
 
-def answer_line(system: System, path: Path, words: FieldQuestion) -> str:
+def answer_line(system: System, path: Path, words: FieldQuestion, work: str) -> AnswerLine:
     """Return a line that says where to type the answer for the field at the path, and what to type for which answer.
 
     Nothing can be added to a short form. So beside `pool: 5`, the choice for `pool.hold` is `{size: 5, hold: 12ms}`.
     """
-    choices = _choices_at(system, path, words)
+    values = _values_at(system, path, words)
     if short_form := _short_form_above(system, path):
         from archlint.manifest.text.writing import flow  # most runs need no writer
 
-        holder, field, value = short_form
-        written = f"{field}: {flow(value)}"
+        holder, field, short_value = short_form
+        written = f"{field}: {flow(short_value)}"
         keys = path[len(holder) :]
-        choices = re.sub("`([^`]*)`", lambda choice: f"`{{{written}, {_entry(keys, choice[1])}}}`", choices)
+        values = [f"{{{written}, {_entry(keys, value)}}}" for value in values]
         path = holder
-    return f"{format_route(path, system.document.data, system.ordinals)}: {choices}"
+    return _line(system, path, values, words, work)
 
 
-def field_line(system: System, path: Path, words: FieldQuestion) -> str:
+def field_line(system: System, path: Path, words: FieldQuestion, work: str) -> AnswerLine:
     """Return the answer line for the field alone, to follow a line that has already replaced its short form."""
-    return f"{format_route(path, system.document.data, system.ordinals)}: {_choices_at(system, path, words)}"
+    return _line(system, path, _values_at(system, path, words), words, work)
 
 
-def _choices_at(system: System, path: Path, words: FieldQuestion) -> str:
-    return words.choices.replace("{example}", example_at(system, path, words.example))
+def _line(system: System, path: Path, values: Sequence[str], words: FieldQuestion, work: str) -> AnswerLine:
+    route = format_route(path, system.document.data, system.ordinals)
+    return AnswerLine(route, values[0], words.explanation.format(*values, work=work))
+
+
+def _values_at(system: System, path: Path, words: FieldQuestion) -> list[str]:
+    return [example_at(system, path, words.example) if value == EXAMPLE else value for value in words.values]
 
 
 def _entry(keys: Path, value: str) -> str:

@@ -19,6 +19,7 @@ from archlint.engine.asking.scope import QuestionScope
 from archlint.engine.asking.specific import elements_pointing_to_risk
 from archlint.engine.asking.unlikely import is_typical_at, needs_no_objective
 from archlint.engine.asking.wording import as_clause, question_at, route_pattern, stated_at
+from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.places import concrete_path
 from archlint.engine.findings.priority import reach
@@ -56,8 +57,28 @@ _WHERE_TO_FIND_CALLS = "addresses in the configuration, or traces"
 _UNJUDGED = "something that a flow needs, and that no check has seen"
 _OVERLOADED = "more messages than its partitions or consumers take"
 _UNTIL_STATED = "Until the call is stated, no check knows that a flow needs its target."
-_CALLER = "`{example}` with the name of its caller for CALLER"
-_CALLEES = "`{example}` all that it calls"
+_CALLER = FieldQuestion(
+    kind="caller",
+    text="who calls {name}?",
+    found=_WHERE_TO_FIND_CALLS,
+    example="",
+    stake=_UNJUDGED,
+    harm=3,
+    when=2,
+    who="code",
+    explanation="with the name of its caller for CALLER",
+)
+_CALLEES = FieldQuestion(
+    kind="callees",
+    text="what does {name} call?",
+    found=_WHERE_TO_FIND_CALLS,
+    example="",
+    stake=_UNJUDGED,
+    harm=5,
+    when=4,
+    who="code",
+    explanation="all that it calls",
+)
 _MAY_WARN_SOONER = "Warnings can start before that."
 _SAME = "SAME or "
 _OBJECTIVE = "flows.*.slo.availability"
@@ -208,17 +229,15 @@ class GapFinder:
                 continue
             path, importance = concrete_path(load.at, load.field), self._reach(load.at)
             question = question_at(self._system, path, load.words, importance, load.codes)
-            question = replace(question, in_short=as_clause(load.words.stake))
+            question = replace(question, in_short=as_clause(question.matters_at))
             weight = _weight(load.words, importance)
             yield Missed(route_pattern(path), question, weight, has_threshold=True, is_specific=load.is_specific)
         if callee := self._callee():
-            words = FieldQuestion(
-                "who calls {name}?", _WHERE_TO_FIND_CALLS, f"[{callee.name}]", _UNJUDGED, 3, 2, "code", _CALLER
-            )
+            words = replace(_CALLER, example=f"[{callee.name}]")
             question = question_at(self._system, callee.path, words, 1, self._codes_of_unused, len(self._unused))
-            line = f"services.CALLER.calls: {words.choices.format(example=words.example)}"
-            question = replace(question, answer_lines=(line,), at_stake=_UNTIL_STATED)
-            yield Missed(words.text, question, _weight(words, 1))
+            line = AnswerLine("services.CALLER.calls", words.example, words.explanation)
+            question = replace(question, answer_lines=(line,), field_lines=(line,), at_stake=_UNTIL_STATED)
+            yield Missed(words.kind, question, _weight(words, 1))
 
     def _add_missed(self, by_route: dict[str, _MissedField], code: str, name: str, elements: Sequence[Element]) -> None:
         """Record that a check missed a field of these elements, at the most important element of each kind."""
@@ -290,7 +309,7 @@ class GapFinder:
 
     def _may_have_threshold(self, answer: OrdinaryAnswer, paths: Sequence[Path]) -> bool:
         """Return whether stated figures may give the answer a threshold: of a ceiling, a capacity or its finding."""
-        if answer.topic == "partition" or "{threshold}" in answer.stake:
+        if answer.topic == "partition" or answer.risky_side:
             return True
         return any(needed_capacity(self._system, path, self._analyses) for path in paths)
 
@@ -366,9 +385,7 @@ class GapFinder:
         isolated_entry = next((entry for entry in entries if not entry.outgoing and entry.system is self._system), None)
         if isolated_entry is None or (callee := self._callee()) is None:
             return None
-        words = FieldQuestion(
-            "what does {name} call?", _WHERE_TO_FIND_CALLS, f"[{callee.name}]", _UNJUDGED, 5, 4, "code", _CALLEES
-        )
+        words = replace(_CALLEES, example=f"[{callee.name}]")
         question = question_at(self._system, (*isolated_entry.path, "calls"), words, 2, self._codes_of_unused)
         return replace(question, at_stake=_UNTIL_STATED)
 
@@ -387,7 +404,8 @@ class GapFinder:
         role, verb = ("consumes", "consume") if topic.publishers else ("publishes", "publish to")
         text = f"does {{name}} {verb} {topic.name}?"
         found = "code: producers and consumers"
-        words = FieldQuestion(text, found, f"[{topic.name}]", _OVERLOADED, 3, 4, "code", "`{example}` if it does")
+        kind = f"{role} {topic.name}"
+        words = FieldQuestion(kind, text, found, f"[{topic.name}]", _OVERLOADED, 3, 4, "code", "if it does")
         question = question_at(self._system, (*service.path, role), words, 2, codes, len(users))
         return replace(question, at_stake="If so, its load can be compared with the limits of that topic.")
 

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from archlint.engine.asking.wording import as_clause, question_at, route_pattern, target_at
+from archlint.engine.findings.answer_line import AnswerLine
 from archlint.knowledge.questions import FieldQuestion, field_questions
 from archlint.manifest.routes import format_route
 from archlint.plugin import Finding, given
@@ -16,7 +17,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Question
     from archlint.engine.running.outcomes import Raised
 
-_NEED = FieldQuestion("does {name} really need {target}?", "code or traces", "", "", 3, 3, "code", "")
+_NEED = FieldQuestion("need", "does {name} really need {target}?", "code or traces", "", "", 3, 3, "code", "")
 
 
 def question_on_guess(system: System, findings: Iterable[Raised]) -> Question | None:
@@ -38,9 +39,11 @@ def _question_on_edge(system: System, path: Path, raised: Raised) -> Question:
     words = replace(_NEED, example=f"[{target}]", stake=f"If so, {_risk_of(raised.finding)}.")
     question = question_at(system, path, words, raised.reach, [raised.check.code])
     route = format_route(path[:-1], system.document.data, system.ordinals)
-    step = f"`{words.example}`" if system.drafted else "remove its `origins` entry"
-    line = f"{route}: {step} if it really needs {target}"
-    return replace(question, answer_lines=(line,), in_short=f"then {_risk_of(raised.finding)}")
+    if system.drafted:
+        line = AnswerLine(route, words.example, f"if it really needs {target}")
+    else:
+        line = AnswerLine(route, instruction=f"remove its `origins` entry if it really needs {target}")
+    return replace(question, answer_lines=(line,), field_lines=(line,), in_short=f"then {_risk_of(raised.finding)}")
 
 
 def _risk_of(finding: Finding) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
+from archlint.compat.plain_answers import read_answer
 from archlint.engine.findings.places import place_of_field, route_of
 from archlint.engine.findings.priority import priority
 from archlint.engine.findings.results import Question
@@ -22,6 +23,7 @@ def questions_of_plugins(asked: Iterable[Raised]) -> Iterator[Question]:
     for (code, field), (first, *others) in groups.items():
         finding = first.finding
         route = route_of(finding.at, field)
+        answer = read_answer(route, without_credentials(str(finding.remedy)) or "state it")
         yield Question(
             file=finding.at.system.document.name,
             line=place_of_field(finding.at, field).line,
@@ -35,6 +37,7 @@ def questions_of_plugins(asked: Iterable[Raised]) -> Iterator[Question]:
             kind=f"{code} {field}",
             who="person",
             other_paths=tuple(route_of(other.finding.at, field) for other in others),
-            answer_lines=(f"{route}: {without_credentials(str(finding.remedy)) or 'state it'}",),
+            answer_lines=(answer,),
+            field_lines=(answer,),
             in_short=without_credentials(finding.message),
         )

@@ -42,8 +42,10 @@ def _question(component: Component, breach: Breach, checks: Sequence[Check]) -> 
     plans, stake = technology.plans, _stake(breach)
     example = _usual_plan(breach)
     text = f"which {plans.key.replace('_', ' ')} of {technology.name} does {{name}} have?"
-    choices = f"`{{example}}` which {plans.key.replace('_', ' ')} you have"
-    words = FieldQuestion(text, "console or invoice of the provider", example, stake, 3, 4, "provider", choices)
+    explanation = f"which {plans.key.replace('_', ' ')} you have"
+    kind = f"plan {technology.slug}"
+    found = "console or invoice of the provider"
+    words = FieldQuestion(kind, text, found, example, stake, 3, 4, "provider", explanation)
     path = (*component.path, "settings", plans.key)
     codes = [check.code for check in checks if check.limit_kind == _KIND_OF_LEVEL[breach.level]]
     return replace(question_at(component.system, path, words, 2, codes), at_stake=stake, in_short=as_clause(stake))

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.asking.example_values import unit_of
 from archlint.engine.asking.examples import Stake
-from archlint.engine.asking.wording import in_terms_of_its_work, is_about_a_row, label_at, name_at, target_at
+from archlint.engine.asking.wording import is_about_a_row, label_at, name_at, target_at, work_at
 from archlint.phrases import listed
 from archlint.plugin import quantity, show
 from archlint.system.elements import Call, Element, Path
@@ -24,38 +24,39 @@ _MAX_NAMED_FLOWS = 3
 
 
 def stake_of(answer: OrdinaryAnswer, finding: Finding, path: Path, analyses: Analyses) -> Stake:
-    """Return the answer's sentence with names and figures; the sentence is "" if one of these is not known."""
+    """Return the answer's sentence with names and figures; the sentence is "" if its threshold is not known."""
     system = finding.at.system
     name = label_at(system, path)
     target = target_at(system, path)
-    threshold = threshold_of(answer, finding) if "{threshold}" in answer.stake else None
+    threshold = threshold_of(answer, finding) if answer.risky_side else None
+    if answer.risky_side and threshold is None:
+        return Stake("")
     words = {
         "name": name,
         "target": target,
+        "work": work_at(system, path),
         "subject": _subject_label(finding.at),
         "threshold": "" if threshold is None else show(threshold, unit_of(answer.value)),
         "flows": _stopped_flows(finding, path, analyses) if "{flows}" in answer.stake else "",
     }
-    if any(f"{{{key}}}" in answer.stake and not text for key, text in words.items()):
-        return Stake("")
-    template = _ONE_ROW if words["threshold"] and is_about_a_row(system, path) else answer.stake
-    sentence = in_terms_of_its_work(template, system, path).format_map(words)
+    template = _ONE_ROW if answer.risky_side and is_about_a_row(system, path) else answer.stake
+    sentence = template.format_map(words)
     if finding.unstated == "idempotency" != answer.field:
         # Else a true answer alone would give a warning for a write that is safe.
         sentence += " If that write is safe to repeat, state its `idempotency` too."
-    if answer.stake.startswith("Below"):
+    if answer.risky_side == "below":
         return Stake(sentence, least=threshold)
     return Stake(sentence, most=threshold)
 
 
 def threshold_of(answer: OrdinaryAnswer, finding: Finding) -> float | None:
-    """Return the value at which the finding begins, for a duration or where the sentence names it; else None."""
-    if "{threshold}" not in answer.stake and not _is_duration(answer.value):
+    """Return the value at which the finding begins, for a duration or where the question names it; else None."""
+    if not answer.risky_side and not _is_duration(answer.value):
         return None
     for clear in finding.clears:
         if clear.field == answer.field and not isinstance(clear.value, str):
             return clear.value
-    if not finding.exposure or finding.exposure <= 1 or answer.stake.startswith("Below"):
+    if not finding.exposure or finding.exposure <= 1 or answer.risky_side == "below":
         return None
     # What the finding compares grows in proportion to such an answer.
     return quantity(answer.value) / finding.exposure

@@ -36,14 +36,14 @@ def condition_of(ceiling: OpenCeiling) -> str:
     if ceiling.missing == "writes":
         return f"over {limit} are writes ({load} state no `access`)"
     if ceiling.missing == "time":
-        work = ceiling.what.removesuffix("s")
+        work = "message" if isinstance(ceiling.component, Topic) else "request"
         rate = show(ceiling.load, "/s")
         subject = "it" if owner == ceiling.component.label else owner
         time = show(threshold, "s")
         return f"{subject} needs over {time} for a {work} ({show(ceiling.limit)} at once, {rate} arrive)"
     if ceiling.missing == "rate":
         return f"a consumer of {owner} handles under {show(threshold)}/s ({load}, shared by {show(ceiling.limit)})"
-    if ceiling.what == "messages":
+    if isinstance(ceiling.component, Topic):
         return f"a message has over {show(threshold, 'B')} (a partition gets {load})"
     return f"an item has over {show(threshold, 'B')}, at {load}"
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable
 
 from archlint.analysis.load.row_locks import locks_rows
@@ -12,13 +11,12 @@ from archlint.engine.asking.example_values import example_at
 from archlint.engine.asking.examples import answer_line, field_line
 from archlint.engine.findings.priority import priority
 from archlint.engine.findings.results import Question
-from archlint.knowledge.questions import FieldQuestion
+from archlint.knowledge.questions import DEFAULT_WORK, FieldQuestion
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.routes import format_route, item_name
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import ABSENT, value_at
-from archlint.records import replace
 from archlint.system.elements import Element, Path, Service, System, stated
 
 _ANY_KEY = "key, such as one tenant or today's date"
@@ -49,24 +47,23 @@ def question_at(
 ) -> Question:
     """Return the question for the field at `path`, with the names of its component and target in the wording."""
     document = system.document
-    text = in_terms_of_its_work(words.text, system, path)
-    asked = replace(words, text=text, choices=in_terms_of_its_work(words.choices, system, path))
+    work = work_at(system, path)
     return Question(
         file=document.name,
         line=document.spans.nearest(path)[1].line,
         system=system.name,
         path=format_route(path, document.data, system.ordinals),
-        question=asked.about(label_at(system, path), target_at(system, path), _key_in_words(system, path)),
+        question=words.about(label_at(system, path), target_at(system, path), _key_in_words(system, path), work),
         example=example_at(system, path, words.example),
         codes=tuple(sorted(codes)),
         count=count,
         priority=priority(words.harm, words.when, reach),
-        kind=words.text,
+        kind=words.kind,
         who=words.who,
         found_in=_where_to_look(words, system, path),
-        matters_at=in_terms_of_its_work(words.stake, system, path),
-        answer_lines=(answer_line(system, path, asked),),
-        field_lines=(field_line(system, path, asked),),
+        matters_at=words.at_stake(work),
+        answer_lines=(answer_line(system, path, words, work),),
+        field_lines=(field_line(system, path, words, work),),
     )
 
 
@@ -100,12 +97,10 @@ def is_about_a_row(system: System, path: Path) -> bool:
     return locks_rows(store) and stated(store.spec, "shards") is None
 
 
-def in_terms_of_its_work(template: str, system: System, path: Path) -> str:
-    """Return the template with "message" for "request" if the path leads into a service that only consumes."""
+def work_at(system: System, path: Path) -> str:
+    """Return the noun for `{work}`: "message" if the path leads into a service that only consumes."""
     service = system.services.get(name_at(system, path)) if path[0] == "services" else None
-    if not is_consumer_only(service):
-        return template
-    return re.sub(r"\brequest", "message", template)
+    return "message" if is_consumer_only(service) else DEFAULT_WORK
 
 
 def is_consumer_only(element: Element | None) -> bool:

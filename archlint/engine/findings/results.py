@@ -6,6 +6,7 @@ import datetime
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Literal
 
+from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.manifest_errors import ManifestError
 from archlint.engine.findings.needed_ignores import NeededIgnore, suggest_ignores
@@ -366,7 +367,7 @@ class Question:
     """A question for a field that is not stated. `path` is where to state it, `codes` are the checks that need it.
 
     `count` is the number of components without the field; the question names the most important of them. Questions of
-    one `kind` have the same words. `who` knows the answer: code, monitoring, provider or person. `at_stake` is a
+    one `kind` ask the same thing. `who` knows the answer: code, monitoring, provider or person. `at_stake` is a
     sentence on what an ordinary answer would break, if it breaks anything. `matters_at` is the answer that would be a
     finding. `other_paths` are further places that the question asks about. `answer_lines` say for each place where
     to type what. `in_short` follows the first of them on the screen: a threshold, or what is at stake in a few words.
@@ -392,12 +393,12 @@ class Question:
     at_stake: str = ""
     matters_at: str = ""
     other_paths: tuple[str, ...] = ()
-    answer_lines: tuple[str, ...] = ()
+    answer_lines: tuple[AnswerLine, ...] = ()
     is_general: bool = False
     risk: str = ""
     in_short: str = ""
     turn: tuple[int, ...] = ()
-    field_lines: tuple[str, ...] = ()
+    field_lines: tuple[AnswerLine, ...] = ()
     is_of_partial_list: bool = False
 
     @property

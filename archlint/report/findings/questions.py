@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
@@ -14,6 +13,7 @@ from archlint.report.findings.progress import AFTER_FINDINGS, line_after_questio
 from archlint.report.style import paint, visible, wrapped
 
 if TYPE_CHECKING:
+    from archlint.engine.findings.answer_line import AnswerLine
     from archlint.engine.findings.results import Question, Report, ReportedFinding
     from archlint.report import RenderOptions
 
@@ -25,7 +25,6 @@ MOST_QUESTIONS = 10
 _FEWEST_QUESTIONS = 3
 """So many are asked, however long the screen is."""
 _INDENT = "  "
-_ROUTE_AND_VALUE = re.compile(r"(\S+: `[^`]*`) (.+)")
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,23 +115,34 @@ def _without_overwriting(question: Question, rewritten: set[tuple[str, str]], mo
     """
     lines = list(question.answer_lines[:most])
     for index, field_line in enumerate(question.field_lines[: len(lines)]):
-        place = question.system, lines[index].partition(": ")[0]
+        place = question.system, lines[index].route
         if place in rewritten:
             lines[index] = field_line
         rewritten.add(place)
     return replace(question, answer_lines=tuple(lines))
 
 
-def _short_answer(question: Question) -> str:
-    line = question.answer_lines[0]
-    return f"{line.removesuffix('.')}; {question.in_short}" if question.in_short else line
+def _short_answer(question: Question) -> AnswerLine:
+    """Return the first answer line, followed by what is at stake in a few words."""
+    answer = question.answer_lines[0]
+    if not question.in_short:
+        return answer
+    # A plugin's text is a remedy, so it ends with a period.
+    text = (answer.instruction or answer.explanation).removesuffix(".")
+    if answer.instruction:
+        return replace(answer, instruction=f"{text}; {question.in_short}")
+    return replace(answer, explanation=f"{text}; {question.in_short}")
 
 
-def _answer_lines(answers: Iterable[str], options: RenderOptions) -> Iterator[str]:
+def _line_and_comment(answer: AnswerLine) -> tuple[str, str]:
+    if answer.instruction:
+        return f"{answer.route}: {answer.instruction}", ""
+    return f"{answer.route}: `{answer.value}`", f"# {answer.explanation}"
+
+
+def _answer_lines(answers: Iterable[AnswerLine], options: RenderOptions) -> Iterator[str]:
     """Yield each line to write. When it is true, or what its figure means, follows as a comment."""
-    for answer in answers:
-        match = _ROUTE_AND_VALUE.fullmatch(answer)
-        line, comment = (match[1], f"# {match[2]}") if match else (answer, "")
+    for line, comment in map(_line_and_comment, answers):
         *first, last = wrapped(line, options.columns, _INDENT, _INDENT * 2)
         yield from (paint(part, "help", options.color) for part in first)
         if len(f"{last}  {comment}") <= options.columns or not comment:
@@ -158,7 +168,7 @@ def _long_section(
 
 
 def _same_questions(questions: Iterable[Question]) -> Iterable[list[Question]]:
-    """Return the questions in groups with the same words, without those that an earlier joint question covers."""
+    """Return the questions in groups of one kind, without those that an earlier joint question covers."""
     covered: set[tuple[str, str]] = set()
     groups: dict[Hashable, list[Question]] = {}
     for question in questions:
@@ -175,7 +185,8 @@ def _with_places(question: Question, places: set[tuple[str, str]]) -> Question:
     """Return a joint question without the lines of its other places, which are left to the full list."""
     if not question.other_paths:
         return question
-    rows = zip((question.path, *question.other_paths), question.answer_lines, question.field_lines, strict=True)
+    # A plugin's question has a line only for its first place.
+    rows = zip((question.path, *question.other_paths), question.answer_lines, question.field_lines, strict=False)
     kept = [row for row in rows if (question.system, row[0]) in places]
     paths, answer_lines, field_lines = zip(*kept, strict=True)
     return replace(question, other_paths=paths[1:], answer_lines=answer_lines, field_lines=field_lines)

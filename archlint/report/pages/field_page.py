@@ -30,7 +30,7 @@ def explanation_of_field(field: Field, checks: Iterable[Check], others: Iterable
             "question": question.about("it"),
             "known by": question.who,
             "found in": question.found,
-            "worst answer": question.stake,
+            "worst answer": question.at_stake(),
         }
     properties["read by"] = readers(field, checks)
     parts, different = parts_of(field), _with_other_meanings(field, others)

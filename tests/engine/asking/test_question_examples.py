@@ -8,7 +8,7 @@ import pytest
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.session import Request, run
-from archlint.knowledge.questions import field_questions, ordinary_answers
+from archlint.knowledge.questions import EXAMPLE, field_questions, ordinary_answers
 from archlint.manifest.corrections.examples import _slot_at, parse_value
 from archlint.plugin import INFO
 from archlint.records import replace
@@ -36,7 +36,7 @@ def mistakes(result):
 
 
 def choices(line):
-    return re.findall("`([^`]*)`", line)
+    return [line.value, *re.findall("`([^`]*)`", line.explanation)]
 
 
 def web(call="{to: db, access: write}", more="replicas: 12", rest=DB):
@@ -57,11 +57,19 @@ def stream(topic="", consume="", worker="", broker="kafka", rest=""):
 
 def test_each_choice_is_a_value_of_its_field():
     for route, words in field_questions().items():
-        values = choices(words.choices.replace("{example}", words.example))
+        values = [words.example if value == EXAMPLE else value for value in words.values]
         assert words.example in values, route
         if ".settings." not in route:
             slot = _slot_at(re.sub(r"(?<=\*\.limits\.)\w+$", "*", route))  # a limit is named by its id
             assert all(slot.accepts(parse_value(value)) for value in values), route
+
+
+def test_each_explanation_names_its_other_values_by_placeholder():
+    # A literal value would not be fitted to a short form.
+    for route, words in field_questions().items():
+        placeholders = [f"{{{number}}}" for number in range(1, len(words.values))]
+        assert sorted(re.findall("`([^`]*)`", words.explanation)) == placeholders, route
+        assert words.explanation.format(*words.values, work="request"), route
 
 
 def asks_yes_or_no(text):
@@ -73,14 +81,14 @@ def test_a_question_for_yes_or_no_says_what_to_type_for_both():
     questions = {route: words for route, words in field_questions().items() if asks_yes_or_no(words.text)}
     assert questions
     for route, words in questions.items():
-        assert len(set(choices(words.choices))) > 1, route
-        assert re.fullmatch("`.+` (if .+, (else `.+`|`.+` if .+)|how many tries; .+)", words.choices), route
+        assert len(set(words.values)) > 1, route
+        assert re.fullmatch("if .+, (else `.+`|`.+` if .+)|how many tries; .+", words.explanation), route
 
 
 def test_each_line_starts_with_a_value_and_says_what_it_means():
     for route, words in field_questions().items():
-        assert re.fullmatch(r"`[^`]+` [a-z]+ .+", words.choices), route
-        assert "for example" not in words.choices, route
+        assert re.fullmatch(r"[a-z]+ .+", words.explanation), route
+        assert "for example" not in words.explanation, route
 
 
 @pytest.mark.tier("ci", one_in=2)
@@ -92,7 +100,7 @@ def test_each_value_on_the_screen_is_valid_and_ends_its_question(name):
         return run(Request(today=TODAY, paths=("-",), stdin=text.encode(), overrides=overrides))
 
     for question in first_questions(checked()):
-        route = question.answer_lines[0].partition(": `")[0]
+        route = question.answer_lines[0].route
         for value in choices(question.answer_lines[0]):
             answered = checked(f"{route}={value}")
             assert not [finding.message for finding in answered.findings if finding.code in MANIFEST_ERRORS], route
@@ -138,7 +146,8 @@ def test_no_sentence_quotes_the_answer_of_a_trial():
 )
 def test_a_short_form_is_answered_by_a_mapping_in_its_place(text, field, short, line):
     question = asked(text, field)
-    assert question.answer_lines[0].startswith(line)
+    answer = question.answer_lines[0]
+    assert f"{answer.route}: `{answer.value}` {answer.explanation}".startswith(line)
     for choice in choices(question.answer_lines[0]):
         answered = report(re.sub(rf"\b{short}(?=[]}}])", choice, text, count=1))
         assert not mistakes(answered)
@@ -244,6 +253,12 @@ def test_a_stated_field_is_not_asked_for_because_a_neighbour_lacks_it():
     text = web(read + ", {to: db, access: write, pool: {name: orm, size: 8}}")
     assert asked(text.replace(", hold: 5ms", ""), "calls[db].pool.hold") is not None
     assert asked(text, "calls[db].pool.hold") is None
+
+
+def test_a_question_for_a_consumer_keeps_a_name_with_request_in_it():
+    log = "datastores: {request-log: {capacity: {writes: 100/s, reads: 9000/s}}}"
+    question = asked(stream(worker=", calls: [request-log]", rest=log), "calls[request-log].access")
+    assert "request-log" in question.matters_at
 
 
 def test_a_service_that_only_consumes_is_asked_about_messages():

@@ -112,6 +112,11 @@ def test_in_a_large_system():
     assert list(broken_words((SYSTEMS / "parcels.archlint.yaml").read_text())) == []
 
 
+def test_a_sentence_names_a_threshold_if_its_answer_has_a_risky_side():
+    for answer in ordinary_answers():
+        assert answer.risky_side in (("above", "below") if "{threshold}" in answer.stake else (None,)), answer
+
+
 def test_each_sentence_with_a_threshold_has_the_form_that_is_tried_here():
     stakes = [answer.stake for answer in ordinary_answers() if "{threshold}" in answer.stake]
     assert stakes

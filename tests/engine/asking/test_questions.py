@@ -448,7 +448,8 @@ def test_the_line_to_write_for_an_unused_service_is_at_its_caller():
     text = system().replace("services: {", "services: {chef: {replicas: 2}, ")
     question = next(question for question in questions(text) if question.question == "who calls chef?")
     assert (question.path, question.example) == ("services.chef", "[chef]")
-    assert question.answer_lines[0].startswith("services.CALLER.calls: `[chef]`")
+    line = question.answer_lines[0]
+    assert (line.route, line.value) == ("services.CALLER.calls", "[chef]")
 
 
 def test_trials_compute_nothing_with_what_is_stated_to_be_absent():

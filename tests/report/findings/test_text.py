@@ -8,6 +8,7 @@ import pytest
 
 from archlint.cli.guard.old_reports import is_report
 from archlint.cli.main import main
+from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.results import Fault, Question, ReportedAlternative, Since
 from archlint.engine.reporting.causes import distinct_findings
 from archlint.engine.session import Request, run
@@ -123,7 +124,9 @@ def questions(count):
     def question(number):
         path = f"datastores.db{number}.nodes"
         asked = Question("a.yaml", 3, "shop", path, "how many?", "3", (), 1, 9, "nodes", risk="single point")
-        return replace(asked, answer_lines=(f"{path}: `3` how many",), in_short="risk below 2", turn=(1, number))
+        return replace(
+            asked, answer_lines=(AnswerLine(path, "3", "how many"),), in_short="risk below 2", turn=(1, number)
+        )
 
     return [question(number) for number in range(count)]
 
@@ -139,22 +142,24 @@ def test_ten_questions_get_one_line_each_and_the_rest_is_counted(make_report):
 
 
 @pytest.mark.parametrize(
-    ("line", "example"),
+    ("route", "value", "example"),
     [
-        ("services.web.calls[db].retries.attempts: `2`", "`retries: {attempts: 2}` in the item db of `calls` of web"),
-        ("brokers.bus.topics.a.partition_key.hottest: `1%`", "`partition_key: {hottest: 1%}` under `a:`"),
-        ('brokers.bus.settings["min.isr"]: `2`', "`settings: {min.isr: 2}` under `bus:`"),
-        ("flows: `{buy: {entry: shop}}`", None),
+        ("services.web.calls[db].retries.attempts", "2", "`retries: {attempts: 2}` in the item db of `calls` of web"),
+        ("brokers.bus.topics.a.partition_key.hottest", "1%", "`partition_key: {hottest: 1%}` under `a:`"),
+        ('brokers.bus.settings["min.isr"]', "2", "`settings: {min.isr: 2}` under `bus:`"),
+        ("flows", "{buy: {entry: shop}}", None),
     ],
 )
-def test_one_answer_shows_how_a_line_goes_into_the_file(make_report, line, example):
-    asked = replace(questions(1)[0], answer_lines=(f"{line} if so",))
+def test_one_answer_shows_how_a_line_goes_into_the_file(make_report, route, value, example):
+    asked = replace(questions(1)[0], answer_lines=(AnswerLine(route, value, "if so"),))
     shown = [line for line in text(make_report(questions=[asked])) if line.startswith("Dots")]
     assert shown == ([f"Dots mean nesting: put {example}."] if example else [])
 
 
 def test_the_line_of_a_whole_item_says_that_it_replaces_the_old_one(make_report):
-    asked = replace(questions(1)[0], answer_lines=("services.web.calls[db]: `{to: db, timeout: 1s}` how long",))
+    asked = replace(
+        questions(1)[0], answer_lines=(AnswerLine("services.web.calls[db]", "{to: db, timeout: 1s}", "how long"),)
+    )
     assert text(make_report(questions=[asked]))[1] == "A value after `]:` replaces that item of the list."
 
 

@@ -1,0 +1,41 @@
+"""A plugin gives the answer to its question as plain text."""
+
+import pytest
+
+from archlint.plugin import WARNING, Finding, Iterator, Service, check
+from archlint.report import RenderOptions
+from archlint.report.findings.questions import choose_questions, question_lines
+from archlint.testing import lint
+from tests.plugins.test_traits import plug_in
+
+MANIFEST = "archlint: 1\nsystem: {name: shop}\nservices: {web: {}, api: {}}\n"
+
+
+def printed(remedy, **options):
+    @check("ACM001", "no-rota", severity=WARNING)
+    def no_rota(service: Service, analyses: object) -> Iterator[Finding]:
+        """A pager has no rota."""
+        yield Finding(at=service, unstated="x-pager", question=True, message="who is paged?", remedy=remedy)
+
+    report = lint(MANIFEST, registry=plug_in(no_rota))
+    options = RenderOptions(**options)
+    return question_lines(report, choose_questions(report, options), options)
+
+
+@pytest.mark.parametrize(
+    ("remedy", "line", "has_value"),
+    [
+        ("`{rota: a}` its rota: one (or `none`).", "`{rota: a}`  # its rota: one (or `none`)", True),
+        ("`{rota: a}`", "`{rota: a}`", True),
+        ("`{rota: a}`, or `none`.", "`{rota: a}`, or `none`", True),
+        ("Set `rota` to a team.", "Set `rota` to a team", False),
+    ],
+)
+def test_a_value_is_read_only_from_the_start_of_the_remedy(remedy, line, has_value):
+    lines = printed(remedy)
+    assert f"  services.web.x-pager: {line}; who is paged?" in lines
+    assert any("`x-pager: {rota: a}`" in line for line in lines) == has_value
+
+
+def test_the_full_list_has_a_question_about_several_services():
+    assert "  services.web.x-pager: Set its rota." in printed("Set its rota.", show_unknown=True)
