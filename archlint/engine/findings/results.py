@@ -14,6 +14,7 @@ from archlint.engine.findings.other_systems import AcceptedRisk, OtherSystem, Un
 from archlint.engine.findings.scope import Scope
 from archlint.fix import join_alternatives
 from archlint.manifest.text.problems import Path, Place
+from archlint.phrases import with_full_stop
 from archlint.plugin import Check, Citation, Rise, Severity, Trait
 from archlint.production.identity import Address  # at run time too: the cache reads the types of fields
 from archlint.records import dataclass, field, replace
@@ -83,8 +84,7 @@ class ReportedAlternative:
     @property
     def sentence(self) -> str:
         """Return the text as it is read without the other alternatives."""
-        period = "" if self.text.endswith((".", "?")) else "."
-        return self.text[:1].upper() + self.text[1:] + period
+        return with_full_stop(self.text[:1].upper() + self.text[1:])
 
     @property
     def edits(self) -> tuple[AdvisedValue, ...]:

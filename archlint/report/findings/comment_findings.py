@@ -6,9 +6,8 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
-from archlint.phrases import listed
-from archlint.report.closing import counted
-from archlint.report.findings.comment_text import Writer, bullets, code_of, cut, first_that_fit, size_of, with_full_stop
+from archlint.phrases import counted, listed, with_full_stop
+from archlint.report.findings.comment_text import Writer, bullets, code_of, cut, first_that_fit, size_of
 from archlint.report.findings.edits import name_of, sentence_of
 from archlint.report.findings.folding import kind_of_fix, separate_repeats, subject_of
 from archlint.report.findings.notes import figures

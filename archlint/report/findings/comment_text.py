@@ -8,7 +8,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from html import escape
 from typing import TYPE_CHECKING
 
-from archlint.phrases import with_full_stop  # noqa: F401
 from archlint.report.style import visible
 
 if TYPE_CHECKING:
