@@ -51,18 +51,6 @@ EXPANDED = {
     "kustomize": ({"Kustomize", "Kustomize patch"}, {**OVERLAY, "web.yaml": DEPLOYMENT}),
 }
 
-MISSING_FROM_TABLE = {
-    "web.cfn",
-    "compose.prod.json",
-    "edge.json",
-    "fly_web.toml",
-    "web.fly.toml",
-    "web_fly.toml",
-    "web-fly.toml",
-    "Procfile.production",
-    "Procfile.prod",
-}
-
 
 def forms_of(path, text):
     return {form.name for form in forms_by_name(path) if form.has_own_file(path, text)}
@@ -75,11 +63,10 @@ def names_matching(pattern, stem):
 
 
 def names_that_importers_read():
-    missing = pytest.mark.xfail(strict=True, reason="the gate does not name this file when it is unread")
     for source, (_, stem, _) in PARSED.items():
         for pattern in importer_of(source).reads:
             for name in names_matching(pattern, stem):
-                yield pytest.param(source, name, marks=[missing] if name in MISSING_FROM_TABLE else [])
+                yield source, name
 
 
 def sample_text(source, fixture, name):
