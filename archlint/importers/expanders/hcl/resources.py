@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
 from archlint.importers.drafting.resources import ALIKE_BY, PHYSICAL_NAMES, Cloud, Resource
+from archlint.importers.drafting.task_definitions import TASK_DEFINITION, link_task_lookup
 from archlint.importers.expanders.hcl.addresses import address_of
 from archlint.importers.expanders.hcl.counts import place_of_count
 from archlint.importers.expanders.hcl.defaults import DEFAULTS
@@ -85,7 +86,7 @@ class Evaluated:
 def is_needed(instance: Instance) -> bool:
     """Return whether an importer of clouds or of Kubernetes reads this type of resource or data source."""
     if instance.block.type == "data":
-        return instance.type in _DESCRIBING or canonical(instance.type) in _LOOKED_UP
+        return instance.type in (*_DESCRIBING, TASK_DEFINITION) or canonical(instance.type) in _LOOKED_UP
     return instance.type.startswith(_CLOUDS) or instance.type.endswith("kafka_topic") or is_for_cluster(instance.type)
 
 
@@ -204,7 +205,9 @@ def add_resources(instances: Sequence[Evaluated], cloud: Cloud) -> None:
     for (_, resource), name in zip(components, names_of([_name_sources(*pair) for pair in components]), strict=True):
         resource.label = name
     for instance in instances:
-        if not _becomes_resource(instance):
+        if instance.is_data and instance.type == TASK_DEFINITION:
+            link_task_lookup(instance.id, cloud_values.Value(instance.body, cloud), cloud)
+        elif not _becomes_resource(instance):
             target = cloud.named(instance.type, _physical_name(cloud_values.Value(instance.body, cloud)) or "")
             cloud.stand_for(instance.id, target.id if target is not None else instance.id)
 

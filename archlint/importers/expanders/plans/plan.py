@@ -8,6 +8,7 @@ from typing import Any
 
 from archlint.importers.drafting.resource_kinds import KINDS, canonical
 from archlint.importers.drafting.resources import ALIKE_BY, PHYSICAL_NAMES, Cloud, Resource
+from archlint.importers.drafting.task_definitions import TASK_DEFINITION, link_task_lookup
 from archlint.importers.expanders.plans.instances import (
     Instance,
     instance_before_change,
@@ -43,6 +44,9 @@ class Plan:
             self._ids.setdefault(instance.configured, []).append((instance, self._id(instance)))
         for group in _group_instances(instances):
             self._add_group(group)
+        for instance in instances:
+            if instance.mode == "data" and instance.type == TASK_DEFINITION:
+                link_task_lookup(self._id(instance), self._value(instance), self._cloud)
 
     def deletions(self) -> Iterator[Deletion]:
         """Yield the managed resources that the plan deletes or replaces."""
@@ -70,9 +74,8 @@ class Plan:
         listed_addresses = {instance.configured for instance in listed}
         for address, resource in self._configuration.resources.items():
             type = resource["type"].text() or ""
-            if (
-                type in _USED_DATA_SOURCES and address not in listed_addresses
-            ):  # one that is read once what it names is there
+            is_used = type in _USED_DATA_SOURCES or (type == TASK_DEFINITION and resource["mode"].text() == "data")
+            if is_used and address not in listed_addresses:  # one that is read once what it names is there
                 modules = tuple(address.split(".")[1 : 2 * address.count("module.") : 2])
                 keys = ("",) * len(modules)
                 no_values = resource["none"]

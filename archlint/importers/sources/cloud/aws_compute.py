@@ -8,6 +8,7 @@ from archlint.importers.drafting.draft import INSTANCES, Component, Draft
 from archlint.importers.drafting.quantities import share
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.startup import state_runtime, state_withdrawn_image
+from archlint.importers.drafting.task_definitions import task_definitions
 from archlint.importers.sources.cloud import aws_tasks, states
 from archlint.importers.sources.cloud.facts import (
     MIB,
@@ -218,7 +219,7 @@ def _leaves_count_fixed(target: Resource, desired: Value, cloud: Cloud) -> bool:
 
 def tasks_of(resource: Resource, cloud: Cloud) -> list[Resource]:
     """Return the task definitions of an ECS service."""
-    return cloud.reached(resource.get("task_definition"), "aws_ecs_task_definition")
+    return task_definitions(resource.get("task_definition"), cloud)
 
 
 def _state_autoscaling(component: Component, policies: list[Resource]) -> None:

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator
 
 from archlint.importers.drafting.resources import Cloud, Resource
+from archlint.importers.drafting.task_definitions import task_definitions
 from archlint.importers.sources.cloud.aws_compute import tasks_of
 from archlint.importers.sources.cloud.aws_tasks import DEFAULT_STOP_TIMEOUT, containers
 from archlint.production import values
@@ -30,7 +31,7 @@ def programs_of(cloud: Cloud) -> Iterator[Program]:
             yield _ecs_program(service.component.name, service, app_containers[0], cloud, is_fronted=is_fronted)
     for name, target in cloud.scheduled:
         definition = target.get("ecs_target", "ecs_parameters").block().get("task_definition_arn")
-        for task in cloud.reached(definition, "aws_ecs_task_definition"):
+        for task in task_definitions(definition, cloud):
             # An input overrides the command or the variables.
             for container in () if target.get("input") else list(containers(task))[:1]:
                 yield _ecs_program(name, task, container, cloud, is_fronted=False)
