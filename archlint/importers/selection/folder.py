@@ -296,12 +296,12 @@ class Folder:
             raise NoTextError(self.shown(path), "it is a link that git checked out as text: set `core.symlinks`")
         return file
 
-    def content(self, path: str) -> bytes:
+    def content(self, path: str, at_most: int = MAX_BYTES) -> bytes:
         """Return the raw bytes of a file, such as an archive, or no bytes if it cannot be read."""
         if self._why_outside(path) or not self.tree.is_file(self._absolute(path)):
             return b""
         try:
-            return self.tree.content(self._absolute(path), MAX_BYTES)
+            return self.tree.content(self._absolute(path), at_most)
         except OSError:
             return b""
 

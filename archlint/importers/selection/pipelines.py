@@ -6,10 +6,12 @@ import posixpath
 import re
 from collections.abc import Iterable, Sequence
 from functools import cached_property
+from itertools import chain
 
 from archlint.importers.selection.environments import Wanted, read_path
 from archlint.importers.selection.folder import Folder, shell_globs_to_regex
 from archlint.importers.selection.purposes import purpose_of
+from archlint.importers.selection.scripts import ExtensionlessScripts
 from archlint.knowledge.words import word_list
 from archlint.production.parts import Origin
 
@@ -47,6 +49,7 @@ class Pipelines:
 
     def __init__(self, repository: Folder) -> None:
         self._repository = repository
+        self._extensionless = ExtensionlessScripts(repository)
         self._with_word: dict[str, list[str]] = {}
 
     def replace_tag_of(self, image: str) -> bool:
@@ -148,6 +151,9 @@ class Pipelines:
             return "rolling"
         return "recreate" if pushes and not any(map(_OWN_STRATEGY.search, self._pipeline_lines)) else None
 
+    def scripts_without_extension(self) -> list[str]:
+        return [path for path in self._scripts if "." not in posixpath.basename(path)]
+
     def deployment(self) -> tuple[str, str] | None:
         """Return the path and command of the first pipeline that deploys something, or None."""
         commands = ((path, _DEPLOYS.search(line)) for path, lines in self._pipeline_files.items() for line in lines)
@@ -160,14 +166,26 @@ class Pipelines:
     @cached_property
     def _pipeline_files(self) -> dict[str, list[str]]:
         """Return the lines of each pipeline file, by path."""
-        return self._read_lines(self._repository.matching(shell_globs_to_regex(_PATHS)))
+        expression = shell_globs_to_regex(_PATHS)
+        return self._read_lines((*self._repository.matching(expression), *self._extensionless.named_like(expression)))
 
     @cached_property
     def _scripts(self) -> dict[str, list[str]]:
         """Return the lines of each script and pipeline file, by path."""
-        return self._pipeline_files | self._read_lines(
-            path for path in self._repository.named(*_SCRIPTS) if not purpose_of(path)
-        )
+        named = self._read_lines(path for path in self._repository.named(*_SCRIPTS) if not purpose_of(path))
+        scripts = self._with_called_scripts(self._pipeline_files)
+        # What only a Makefile runs from a folder such as `hack` is for developers.
+        called = self._with_called_scripts(named)
+        return scripts | {path: lines for path, lines in called.items() if not purpose_of(path)}
+
+    def _with_called_scripts(self, callers: dict[str, list[str]]) -> dict[str, list[str]]:
+        """Return the lines of these files, and of the extensionless scripts that they run, directly or not."""
+        scripts = dict(callers)
+        while callers:
+            called = self._extensionless.run_by(chain.from_iterable(callers.values()))
+            callers = self._read_lines(path for path in called if path not in scripts)
+            scripts |= callers
+        return scripts
 
     def _script_lines(self, word: str) -> list[str]:
         """Return the lines of all scripts and pipelines that contain a word."""

@@ -230,8 +230,9 @@ class Projects:
         Commands in comments count too.
         """
         workflows = self._repository.matching(r".*\.github/workflows/")
+        scripts = (*self._repository.named(*_SCRIPT_FILES), *self._repository.pipelines.scripts_without_extension())
         commands = []
-        for path in dict.fromkeys((*self._paths, *workflows, *self._repository.named(*_SCRIPT_FILES))):
+        for path in dict.fromkeys((*self._paths, *workflows, *scripts)):
             file = self._repository.file(path) if self._repository.resolve("", path) else None
             if file and "compose" in file.text:
                 commands += [(posixpath.dirname(path), names) for names in _files_by_line(file.text)]
