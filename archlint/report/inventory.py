@@ -106,7 +106,18 @@ def _set_aside_lines(contents: Contents) -> Iterator[str]:
         example = f"{'such as ' if len(aside) > 1 else ''}{aside[0].path}"
         yield f"Left out as not production: {', '.join(named)} ({example})."
     if not contents.has_deployment and (aside := contents.of("other-environment", *_SET_ASIDE)):
-        yield f"Set aside: {aside[0].path}. If it is production, state that under `roles` of the configuration."
+        path = _likeliest_production(aside).path
+        yield f"Set aside: {path}. If it is production, state that under `roles` of the configuration."
+
+
+def _likeliest_production(aside: Sequence[Entry]) -> Entry:
+    """Return the entry that was most likely set aside by mistake: one whose name doesn't say what it is for."""
+    from archlint.importers.selection.rules import RULES
+
+    inferring_rules = {rule.name for rule in RULES if rule.kind == "use"}
+    inferred = [entry for entry in aside if entry.rule in inferring_rules]
+    # A base file has a shorter name than its layers.
+    return min(inferred, key=lambda entry: len(entry.path), default=aside[0])
 
 
 def _unread_groups(contents: Contents) -> list[list[Entry]]:

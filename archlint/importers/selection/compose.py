@@ -11,7 +11,14 @@ from collections.abc import Iterator
 
 from archlint.importers.selection.candidates import Candidates, Found
 from archlint.importers.selection.environments import distance, kind_of, read_path, words_of
-from archlint.importers.selection.evidence import ComposeFile, ComposeService, ComposeTemplate, Layer, Project
+from archlint.importers.selection.evidence import (
+    ComposeFile,
+    ComposeService,
+    ComposeTemplate,
+    Layer,
+    Project,
+    UnreadDeployment,
+)
 from archlint.importers.selection.layout import Layout
 from archlint.knowledge.words import word_list, word_set, words_by_kind
 
@@ -53,8 +60,12 @@ def is_named_to_deploy(layout: Layout, path: str) -> bool:
 
 def covers_whole_system(layout: Layout, project: Project) -> bool:
     """Return whether a project's folder names no single part of the system, unlike `services/cart`."""
-    folder = posixpath.dirname(layout.name_of(project.path))
-    return all(word in DEPLOYMENT_WORDS or kind_of(word) for word in distinctive_words(folder, whole=True))
+    return not names_a_part(posixpath.dirname(layout.name_of(project.path)))
+
+
+def names_a_part(folder: str) -> bool:
+    """Return whether a folder's path has a word other than those for deployment and environments."""
+    return not all(word in DEPLOYMENT_WORDS or kind_of(word) for word in distinctive_words(folder, whole=True))
 
 
 def other_environment(layout: Layout, file: ComposeFile) -> str | None:
@@ -159,8 +170,33 @@ def _do_others_deploy(project: Project) -> bool:
         return True
     if any(service.survives_a_reboot and service.is_own for service in project.services):
         return False  # it keeps an application of its own running
-    unread = [form for form in project.unread() if not form.startswith("Ansible")]
-    return bool(project.technologies or unread or project.has_jobs)
+    is_replaced = any(_may_replace(deployment, project) for deployment in project.unread())
+    return is_replaced or bool(project.technologies) or project.has_jobs
+
+
+def _may_replace(deployment: UnreadDeployment, project: Project) -> bool:
+    """Return whether an unread deployment may run the application of a Compose project in its place."""
+    if deployment.sets_up_machines:
+        return False  # they may run the project
+    if not deployment.only_folder:
+        return True
+    if not any(map(_is_application, project.services)):
+        return True  # the project has only the databases and tools for developing that code
+    return _runs_code_in(deployment.only_folder, project)
+
+
+def _is_application(service: ComposeService) -> bool:
+    is_tool = any(name in service.image for name in word_list("image of a database tool"))
+    return service.is_own and not service.has_profile and not is_tool
+
+
+def _runs_code_in(folder: str, project: Project) -> bool:
+    """Return whether a project is in a folder, builds or mounts something there, or has a service of its name."""
+    if any(service.name == posixpath.basename(folder) for service in project.services):
+        return True
+    start = posixpath.dirname(project.layers[0])
+    sources = (posixpath.join(start, path) for service in project.services for path in service.source_paths)
+    return any(f"{posixpath.normpath(path)}/".startswith(f"{folder}/") for path in (project.path, *sources))
 
 
 def _signs_of_development(service: ComposeService) -> Iterator[str]:

@@ -257,6 +257,16 @@ class ComposeService:
     """Whether its image is none that archlint knows."""
     is_restarted: bool
     survives_a_reboot: bool
+    source_paths: Sequence[str]
+    """Its build context, its Dockerfile and what it mounts, relative to the project's folder."""
+
+
+@dataclass(frozen=True, slots=True)
+class UnreadDeployment:
+    """A deployment that was not read. It may deploy any code, unless it has an `only_folder`."""
+
+    only_folder: str = ""
+    sets_up_machines: bool = False
 
 
 @dataclass(frozen=True, eq=False)
@@ -294,8 +304,8 @@ class Project(Candidate):
     """Of the services that other formats deploy."""
     has_jobs: bool
     """Whether they deploy jobs."""
-    unread: Callable[[], Sequence[str]]
-    """The forms of what else deploys and was not read."""
+    unread: Callable[[], Sequence[UnreadDeployment]]
+    """What else deploys and was not read."""
 
     @property
     def paths(self) -> Iterable[str]:

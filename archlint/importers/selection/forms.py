@@ -23,6 +23,9 @@ class Form:
     `output` is the folder next to such a file into which its tool writes files that archlint reads. A `weak` form also
     serves other tools, and counts only if nothing else deploys. `companions` is a pattern for the paths of its other
     files. For a program, `imports` is a pattern for the text of its source files.
+
+    `scope` is `folder` if it deploys only the site or functions in its own folder, and `machines` if it sets up
+    machines, which may run Compose. Without a scope, it may deploy any part of the repository.
     """
 
     name: str
@@ -35,6 +38,12 @@ class Form:
     advice: str = ""
     companions: str = ""
     imports: str = ""
+    scope: str = ""
+
+    def project_folder(self, folder: str) -> str:
+        """Return the folder of the project whose files are in `folder`: `api` for `api/.chalice`."""
+        match = re.search(self.within, f"{folder}/") if self.within else None
+        return folder[: match.start()] if match else folder
 
     def has_name(self, path: str) -> bool:
         return any(fnmatchcase(posixpath.basename(path), name) for name in self.names.split())

@@ -174,6 +174,10 @@ class Repository(Layout):
         else:
             self.inventory.add_unread_lines(fed_by, self.tree, entry)
 
+    def path_of_entry(self, entry: Entry) -> str | None:
+        """Return the repository path of an entry of the inventory, or None if another search has recorded it."""
+        return self._recorded.get(entry)
+
     def encrypted(self, path: str) -> None:
         """Record that a file is encrypted."""
         self._record(path, Entry(self.shown(path), "encrypted", rule="encrypted"))

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import posixpath
 import re
+from collections.abc import Iterator
 
 from archlint.files.inventory import Entry, UnreadInput
+from archlint.importers.selection.compose import names_a_part
 from archlint.importers.selection.environments import read_path, words_of
+from archlint.importers.selection.evidence import UnreadDeployment
 from archlint.importers.selection.folder import shell_globs_to_regex, with_name
 from archlint.importers.selection.forms import Form, unread_forms
 from archlint.importers.selection.repository import Repository
@@ -47,6 +50,27 @@ def has_reader(entry: Entry) -> bool:
     return entry.form not in ("deployment", "custom resource") and entry.form not in unread_forms()
 
 
+def unread_deployments(repository: Repository) -> Iterator[UnreadDeployment]:
+    """Yield what each unread entry of the inventory may deploy."""
+    for entry in repository.inventory.of("unread"):
+        form = unread_forms().get(entry.form)
+        path = repository.path_of_entry(entry)
+        if form and form.scope == "machines":
+            yield UnreadDeployment(sets_up_machines=True)
+        elif form and form.scope == "folder" and path is not None:
+            folder = form.project_folder(path)
+            yield UnreadDeployment(only_folder=folder if names_a_part(repository.searched(folder)) else "")
+        else:
+            yield UnreadDeployment()
+
+
+def has_main_deployment(repository: Repository) -> bool:
+    """Return whether a deployment is recorded, other than an unread site or function in a subfolder."""
+    if repository.inventory.of("deploys"):
+        return True
+    return any(not deployment.only_folder for deployment in unread_deployments(repository))
+
+
 def record_unreadable(repository: Repository) -> None:
     """Record the deployments that cannot be read, one entry for each outermost folder.
 
@@ -60,7 +84,7 @@ def record_unreadable(repository: Repository) -> None:
     # One search for all: most repositories have none of these files.
     strong_matches = repository.named(*(name for form in forms if not form.weak for name in form.names.split()))
     for form in forms:
-        if form.weak and repository.inventory.of("deploys", "unread"):
+        if form.weak and has_main_deployment(repository):
             continue
         names = tuple(form.names.split())
         matches = repository.named(*names) if form.weak else with_name(strong_matches, shell_globs_to_regex(names))
@@ -86,7 +110,7 @@ def _record_form(repository: Repository, form: Form, folder: str) -> None:
 
 def record_pipeline(repository: Repository) -> None:
     """Record a deploying pipeline as unread if no file deploys, since production is then described elsewhere."""
-    if not repository.inventory.of("deploys", "unread") and (deployment := repository.pipelines.deployment()):
+    if not has_main_deployment(repository) and (deployment := repository.pipelines.deployment()):
         path, command = deployment
         advice = "check the repository that describes it, or export it"
         repository.unread(path, "deployment", f"it runs `{command}`", advice)

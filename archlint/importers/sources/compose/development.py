@@ -62,6 +62,7 @@ def facts_of(documents: Sequence[Part]) -> list[ComposeService]:
             is_own=not of_image(service["image"].known() or ""),
             is_restarted=is_restarted(service),
             survives_a_reboot=_survives_a_reboot(service),
+            source_paths=list(_source_paths(service)),
         )
         for name, service in services_in(documents).items()
     ]
@@ -81,17 +82,34 @@ def _literal_words(stated: Layers) -> str:
     return re.sub(r"\$\{[^${}]*\}", "", " ".join(words)).strip()
 
 
+def _source_paths(service: Layers) -> Iterator[str]:
+    """Yield the build context and the Dockerfile of a service, and the relative paths that it mounts."""
+    if build := service["build"]:
+        context = _context_of(build)
+        yield context
+        yield posixpath.join(context, with_slashes(build["dockerfile"].known() or "Dockerfile"))
+    yield from _mounted_paths(service)
+
+
+def _context_of(build: Layers) -> str:
+    return posixpath.normpath(with_slashes(build.known() or build["context"].known() or "."))
+
+
 def _mounts_its_source(service: Layers) -> bool:
     """Return whether a service that is built here mounts a source folder of its build context."""
     build = service["build"]
     if not build:
         return False
-    context = posixpath.normpath(with_slashes(build.known() or build["context"].known() or "."))
+    context = _context_of(build)
     sources = {posixpath.normpath(posixpath.join(context, folder)) for folder in _SOURCE_FOLDERS}
+    return not sources.isdisjoint(_mounted_paths(service))
+
+
+def _mounted_paths(service: Layers) -> Iterator[str]:
+    """Yield the relative paths that a service mounts, except as configuration."""
     for volume in map(volume_of, service["volumes"].each()):
         if _CONFIGURATION.search(volume.target):
             continue
         path = volume.source.replace("${PWD}", ".").replace("$PWD", ".")
-        if path.startswith(".") and posixpath.normpath(path) in sources:
-            return True
-    return False
+        if path.startswith("."):
+            yield posixpath.normpath(path)

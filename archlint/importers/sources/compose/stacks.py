@@ -16,11 +16,16 @@ from archlint.importers.selection.compose import (
     is_named_to_deploy,
     is_wanted,
 )
-from archlint.importers.selection.evidence import ComposeFile, Layer, Project, SpareLayer
+from archlint.importers.selection.evidence import ComposeFile, Layer, Project, SpareLayer, UnreadDeployment
 from archlint.importers.selection.procfiles import serves_requests
 from archlint.importers.selection.record import Entry
 from archlint.importers.selection.repository import Repository
-from archlint.importers.selection.unreadable import record_pipeline, record_unreadable
+from archlint.importers.selection.unreadable import (
+    has_main_deployment,
+    record_pipeline,
+    record_unreadable,
+    unread_deployments,
+)
 from archlint.importers.sources.compose.development import facts_of, is_restarted, services_in
 from archlint.importers.sources.compose.folders import (
     DEFAULTS,
@@ -95,16 +100,16 @@ class Projects:
             services,
             drafted_technologies,
             has_jobs,
-            self._unread_forms,
+            self._unread_deployments,
         )
 
-    def _unread_forms(self) -> list[str]:
-        """Return the kinds of deployment file in the repository that have not been read."""
+    def _unread_deployments(self) -> list[UnreadDeployment]:
+        """Return the deployments in the repository that have not been read."""
         record_unreadable(self._repository)
-        if not self._repository.inventory.of("deploys", "unread") and serves_requests(self._repository):
-            return ["Procfile"]  # it is read after Compose
+        if not has_main_deployment(self._repository) and serves_requests(self._repository):
+            return [UnreadDeployment()]  # a Procfile is read after Compose
         record_pipeline(self._repository)
-        return [entry.form for entry in self._repository.inventory.of("unread")]
+        return list(unread_deployments(self._repository))
 
     def _stack(self, paths: Sequence[str], replaced: frozenset[str]) -> Stack:
         """Return the `Stack` of these layers, with their env files, and whether a script deploys them to Swarm."""
