@@ -117,6 +117,11 @@ def support_of_runtime(host: str, runtime: str) -> tuple[str, Support] | None:
     return (f"{name} {version}".strip(), support) if name and support else None
 
 
+def is_runtime(slug: str) -> bool:
+    """Return whether a technology is a runtime, such as `node`."""
+    return any(row[0] == slug for row in rows_of("runtimes.tsv"))
+
+
 def runtime_in(text: str) -> str | None:
     """Return the runtime of an image, such as `node@18` for `node:18-alpine`; None if its support is unknown."""
     short_name = _OFFICIAL.sub("", _DOCKER_HUB.sub("", text))

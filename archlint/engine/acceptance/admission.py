@@ -23,6 +23,11 @@ The identity has its kind, its system, the route at which it acts and what it na
 """
 
 
+def is_filled_in(reason: str) -> bool:
+    """Return whether an ignore has a reason other than the placeholder, after the subject that it may name."""
+    return reason.rpartition(": ")[2] not in ("", PLACEHOLDER)
+
+
 def admit_all(identity: tuple[str, ...]) -> Standing:
     """Return "old", so that every ignore and waiver counts. This is the default `Admits`."""
     return "old"

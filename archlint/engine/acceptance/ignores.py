@@ -15,6 +15,7 @@ from archlint.engine.acceptance.admission import (
     EXACT,
     Admits,
     Standing,
+    is_filled_in,
     not_counted_row,
 )
 from archlint.engine.acceptance.ignore_syntax import parse_ignore
@@ -22,7 +23,6 @@ from archlint.engine.acceptance.reach import is_shared
 from archlint.engine.acceptance.suppression import deciding_suppression
 from archlint.engine.acceptance.targets import Target, Targets
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS, UNKNOWN_REFERENCE
-from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Suppressed
 from archlint.engine.findings.sites import Site
@@ -192,7 +192,7 @@ class Ignores:
             reason=reason,
             mistakes=tuple([parsed.mistake, *mistakes] if parsed.mistake else mistakes),
         )
-        exact = EXACT if reason and reason != PLACEHOLDER else ""
+        exact = EXACT if is_filled_in(reason) else ""
         # An ignore for one production is not the one that all of them had.
         reach = "shared" if self._shared_file(ignore, system.name) else ""
         for name, target in resolved:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from archlint.engine.acceptance.shared_values import names_all
 from archlint.engine.findings.results import Cause, ReportedFinding
-from archlint.engine.reporting.causes import is_cause_of_target, is_source_line_cause
+from archlint.engine.reporting.causes import is_cause_of_target, is_source_line_cause, shared_value
 from archlint.records import replace
 
 
@@ -52,6 +53,9 @@ def _is_other_place(finding: ReportedFinding, accepted: ReportedFinding, cause: 
         return False
     if (finding.system, finding.rule, finding.key) != (accepted.system, accepted.rule, accepted.key):
         return False
+    # Each component can change its own value, so an ignore covers the others only if it says so.
+    if shared_value(cause):
+        return names_all(accepted.suppressed.reason or "", cause)
     # A line of a template or module takes its own ignore. One at a call or a release is for that alone.
     is_shared_line = is_source_line_cause(cause) and finding.excerpt is not None
     if is_shared_line or finding.module_call != accepted.module_call:

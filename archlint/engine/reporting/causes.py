@@ -26,6 +26,8 @@ if TYPE_CHECKING:
 
 _TARGET_CAUSE_PREFIX = "target."
 """Starts the causes that all callers of one dependency share. They pass from a repeat to its main finding."""
+_VALUE_CAUSE_PREFIX = "value."
+"""Starts the causes that name a value which each component sets for itself, such as a runtime."""
 _SYSTEM_WIDE_FIELDS = frozenset({"failover.proven"})
 """Things that a team does for all components or for none. If they are not stated, that is one gap."""
 _FALLBACK_FIELDS = frozenset({"settings", "limits", "ceilings", "calls", "to"})
@@ -88,6 +90,12 @@ def is_source_line_cause(cause: Cause) -> bool:
 def is_cause_of_target(cause: Cause) -> bool:
     """Return whether all callers of one dependency share the cause."""
     return str(cause[-1]).startswith(_TARGET_CAUSE_PREFIX)
+
+
+def shared_value(cause: Cause) -> str:
+    """Return the value that the components with this cause each set for themselves, or "" for another cause."""
+    name = str(cause[-1])
+    return name.removeprefix(_VALUE_CAUSE_PREFIX) if name.startswith(_VALUE_CAUSE_PREFIX) else ""
 
 
 def _declared_causes(raised: Raised) -> Iterator[Cause]:

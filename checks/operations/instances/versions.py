@@ -5,7 +5,14 @@ from __future__ import annotations
 import datetime
 
 from archlint.analysis.analyses import Analyses
-from archlint.analysis.operations.support import Support, later_versions, support_of, support_of_runtime, withdrawal_of
+from archlint.analysis.operations.support import (
+    Support,
+    is_runtime,
+    later_versions,
+    support_of,
+    support_of_runtime,
+    withdrawal_of,
+)
 from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import known_technology, release_of, running, runs, slug_of, technology_of
 from archlint.checks.assumed_harm import assume_outage_matters
@@ -152,6 +159,8 @@ def version_out_of_support(component: Service | Datastore | Cache | Broker, anal
             remedy=remedy,
             also_assumes=() if is_mild else assume_outage_matters(component, analyses),
             cause=f"{version} retired" if support.is_of_all_versions else f"{kind} out of support",
+            # Each datastore or cluster needs an upgrade plan of its own.
+            shares=(f"value.{version}",) if kind == "runtime" or is_runtime(slug_of(component)) else (),
         )
         if extended_end:
             return  # what else the file says of it is as old

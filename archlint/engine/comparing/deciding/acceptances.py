@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
+from archlint.engine.acceptance.admission import is_filled_in
 from archlint.engine.comparing.matching.risks import is_worse_for_gate
 from archlint.engine.findings.fingerprint import route_steps
-from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.results import EvidenceRow
 from archlint.manifest.text.credentials import without_credentials
 from archlint.plugin import INFO, Trait
@@ -104,7 +104,7 @@ def _without_shared_acceptance(finding: ReportedFinding, change: Comparison) -> 
 
 def _adds_reason(change: Comparison, name: str, reason: str | None) -> bool:
     """Return whether the change writes an ignore with this reason into the file."""
-    if not reason or reason == PLACEHOLDER:
+    if reason is None or not is_filled_in(reason):
         return False
     file = change.file(name)
     old, new = (sum("archlint:" in line and reason in line for line in lines) for lines in (file.old, file.new))
