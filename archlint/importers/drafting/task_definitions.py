@@ -9,7 +9,7 @@ from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.production.values import Value
 
 TASK_DEFINITION = "aws_ecs_task_definition"
-_NAME = re.compile(r"(?:arn:[^:]*:ecs:(?:(?P<region>[\w-]+):)?.*task-definition/)?(?P<family>[\w-]+)(?::.*)?")
+_NAME = re.compile(r"(?:arn:[^:]*:ecs:(?:(?P<region>[\w-]+):)?.*task-definition/)?(?P<family>[^:]+)(?::.*)?")
 
 
 def task_definitions(name: Value, cloud: Cloud) -> list[Resource]:
@@ -20,9 +20,10 @@ def task_definitions(name: Value, cloud: Cloud) -> list[Resource]:
     if referenced := cloud.reached(name, TASK_DEFINITION):
         return referenced
     match = _NAME.fullmatch(name.template() or "")
-    if match is None:
+    # An unknown part, such as the stage, is `${?}` in both names. The rest must identify the family.
+    if match is None or not any(map(str.isalpha, match["family"])):
         return []
-    of_family = [task for task in cloud.of(TASK_DEFINITION) if task.get("family").text() == match["family"]]
+    of_family = [task for task in cloud.of(TASK_DEFINITION) if task.get("family").template() == match["family"]]
     in_region = [task for task in of_family if may_be_in_region(task, match["region"] or "")]
     return in_region if len(in_region) == 1 else []
 

@@ -28,7 +28,8 @@ class ExtensionlessScripts:
     def named_like(self, expression: str) -> list[str]:
         """Return the scripts whose paths would match a regular expression if they ended in `.sh`."""
         matches = re.compile(expression).match
-        return [path for path in self._paths if matches(f"{path}.sh") and self._is_script(path)]
+        named = (path for path in self._paths if matches(f"{path}.sh") and not purpose_of(path))
+        return list(filter(self._is_script, named))
 
     def run_by(self, lines: Iterable[str]) -> Iterator[str]:
         """Yield the scripts that these lines name by a path, or pass to a shell."""

@@ -161,3 +161,36 @@ def test_variables_of_telemetry(name):
 @pytest.mark.parametrize("name", ["DD_WEB_HOST", "DD_DATABASE_URL", "SENTRY_REDIS_HOST", "METRICS_DB_HOST", "ADD_URL"])
 def test_variables_that_only_begin_as_those_of_telemetry(name):
     assert not is_telemetry(name)
+
+
+SITE = {"tools/player/vercel.json": "{}"}
+
+
+@pytest.mark.parametrize(
+    ("service", "others", "is_production"),
+    [
+        ("app: {image: acme/app}", SITE, True),
+        ("app: {build: .}", {"site/netlify.toml": "", "edge/wrangler.toml": ""}, True),
+        ("app: {image: acme/app}", {"site.yml": "- hosts: all\n"}, True),
+        ("app: {image: acme/app}", {"vercel.json": "{}"}, False),
+        ("app: {image: acme/app}", {"deploy/vercel.json": "{}"}, False),
+        ("app: {image: acme/app}", {".chalice/config.json": "{}"}, False),
+        ("app: {image: acme/app}", {"cloud/cdk.json": "{}"}, False),
+        ("app: {image: acme/app}", SITE | {"Procfile": "web: gunicorn app\n"}, False),
+        ("app: {image: acme/app}", SITE | {"deploy.sh": "gcloud run deploy app\n"}, False),
+        ("app: {image: acme/app}", {"hook/zappa_settings.json": "{}", "appspec.yml": "os: linux\n"}, False),
+        ("app: {build: tools/player}", SITE, False),
+        ("app: {build: {dockerfile: tools/player/Dockerfile}}", SITE, False),
+        ("app: {image: node, volumes: ['./tools/player:/app']}", SITE, False),
+        ("player: {image: acme/player}", SITE, False),
+        ("admin: {image: adminer}", SITE, False),
+    ],
+)
+def test_an_unread_deployment_replaces_a_project_only_if_it_may_run_its_code(searched, service, others, is_production):
+    imported = searched({"compose.yaml": f"services:\n  db: {{image: postgres}}\n  {service}\n", **others})
+    assert ("compose.yaml" in paths(imported, "deploys")) == is_production
+
+
+def test_the_file_named_for_development_is_not_offered_as_production(searched, archlint):
+    searched({"vercel.json": "{}", "compose.yml": BASE, "compose-dev.yml": BASE, "compose.override.yml": BASE})
+    assert "Set aside: compose.yml." in archlint("check", "--from", "auto", ".").out
