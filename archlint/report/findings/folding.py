@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.reporting.causes import distinct_findings, is_source_line_cause
+from archlint.engine.reporting.causes import distinct_findings, is_source_line_cause, shared_value
 from archlint.records import dataclass
 from archlint.report.findings.ranking import rank_findings
 from archlint.report.style import visible
@@ -134,11 +134,20 @@ def separate_repeats(findings: Sequence[ReportedFinding]) -> list[ReportedFindin
     seen = {kind_of_fix(findings[0])}
     different: list[ReportedFinding] = []
     similar: list[ReportedFinding] = []
-    for repeat in repeats:
+    for repeat in _once_per_shared_line(repeats):
         kind = kind_of_fix(repeat)
         (similar if kind in seen else different).append(repeat)
         seen.add(kind)
     return sorted([*different, *similar], key=lambda repeat: -repeat.severity)
+
+
+def _once_per_shared_line(repeats: Iterable[ReportedFinding]) -> Iterable[ReportedFinding]:
+    """Return the repeats, with only the first of those that get a shared value from one line, such as a default."""
+    first: dict[object, ReportedFinding] = {}
+    for repeat in repeats:
+        cause = next(filter(shared_value, repeat.causes), None)
+        first.setdefault((cause, repeat.file, repeat.place) if cause else id(repeat), repeat)
+    return first.values()
 
 
 def _should_fold(group: list[ReportedFinding]) -> bool:
