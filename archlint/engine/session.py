@@ -14,6 +14,7 @@ from archlint.engine.findings.other_systems import ACCEPTED, NO_OTHERS
 from archlint.engine.fixes.stage import with_tried_fixes
 from archlint.engine.linting import check_linked, check_sources, load_and_link
 from archlint.engine.registration import load_registry
+from archlint.engine.reporting.causes import shared_value
 from archlint.engine.request import Request, settings_finder
 from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import names_of, read_sources
@@ -54,6 +55,8 @@ def run(request: Request, registry: Registry | None = None) -> Report:
     else:
         request, sources = _read_manifests(request, notes.append, registry)
         report = _check_or_compare(sources, request, settings_of, registry)
+    if report.since is None:
+        report = _with_hints_for_shared_values(report)
     notes += request.configurations.left_out if request.configurations else []
     notes += filter(None, [note_on_age(request.today)]) if report.since is None else ()
     starters = [name for name, text in report.sources.items() if is_starter(text)]
@@ -63,6 +66,14 @@ def run(request: Request, registry: Registry | None = None) -> Report:
         report = replace(report, summary=summary)
     locations = repository_paths(set(_files_named_in(report, request)))
     return replace(report, locations=locations, notes=(*notes, *report.notes))
+
+
+def _with_hints_for_shared_values(report: Report) -> Report:
+    if not any(shared_value(cause) for finding in report.findings for cause in finding.causes):
+        return report
+    from archlint.engine.comparing.accepting.audit_hints import with_ignores_for_all
+
+    return with_ignores_for_all(report)
 
 
 def _files_named_in(report: Report, request: Request) -> Iterator[str]:

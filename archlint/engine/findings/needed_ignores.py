@@ -12,7 +12,7 @@ PLACEHOLDER = "REASON"
 
 @dataclass(frozen=True, slots=True)
 class NeededIgnore:
-    """An ignore that lets a blocked change pass. It goes above `line` of `file`.
+    """An ignore that would suppress a finding. It goes above `line` of `file`.
 
     If it names its `subject`, it may stand in any file that the change touches. A deleted subject has no line.
     """
@@ -21,10 +21,11 @@ class NeededIgnore:
     file: str = ""
     line: int = 0
     subject: str = ""
+    reason: str = PLACEHOLDER
 
     @property
     def comment(self) -> str:
-        reason = f"{self.subject}: {PLACEHOLDER}" if self.subject else PLACEHOLDER
+        reason = f"{self.subject}: {self.reason}" if self.subject else self.reason
         return f"# archlint: ignore[{','.join(self.selectors)}] {reason}"
 
     @property

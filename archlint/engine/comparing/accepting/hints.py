@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from archlint.engine.acceptance.one_cause import AcceptedCauses
+from archlint.engine.acceptance.shared_values import reason_for_all
 from archlint.engine.acceptance.suppression import Suppressor, suppressed
 from archlint.engine.findings.needed_ignores import PLACEHOLDER, NeededIgnore, merge_ignores
 from archlint.engine.findings.priority import by_urgency
@@ -49,7 +50,7 @@ def with_needed_ignores(report: Report, suppressors: Sequence[Suppressor], ignor
     return replace(report, findings=tuple(map(with_ignores, report.findings)))
 
 
-def _fewest_ignores(stopping: Iterable[ReportedFinding], ignore_for: IgnoreFinder) -> dict[str, NeededIgnore]:
+def _fewest_ignores(stopping: Sequence[ReportedFinding], ignore_for: IgnoreFinder) -> dict[str, NeededIgnore]:
     """Return the ignore that accepts each finding, by fingerprint. The places of one cause share that of the worst."""
     ignores: dict[str, NeededIgnore] = {}
     causes = AcceptedCauses()
@@ -59,8 +60,10 @@ def _fewest_ignores(stopping: Iterable[ReportedFinding], ignore_for: IgnoreFinde
         if covering := next(causes.covering(finding), None):
             ignores[finding.fingerprint] = ignores[covering.fingerprint]
         elif ignore := ignore_for(finding):
+            if not ignore.subject and (reason := reason_for_all(finding, stopping)):
+                ignore = replace(ignore, reason=reason)
             ignores[finding.fingerprint] = ignore
-            causes.add(finding)
+            causes.add(replace(finding, suppressed=replace(_TO_WRITE, reason=ignore.reason)))
     return ignores
 
 

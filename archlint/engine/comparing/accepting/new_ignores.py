@@ -74,7 +74,7 @@ class ChangeAcceptances:
         if finding.code in self._codes or self._has_no_own_line(finding):
             line = 0 if finding.is_removed else finding.place.line
             return NeededIgnore((finding.selector,), finding.file, line, _subject_name(finding))
-        if _takes_no_comment(finding):
+        if takes_no_comment(finding):
             return NeededIgnore((finding.selector,), subject=_name_in_its_file(finding))
         return NeededIgnore((finding.selector,), *self._line_for_ignore(finding))
 
@@ -107,7 +107,7 @@ class ChangeAcceptances:
 
     def _acceptances_of(self, finding: ReportedFinding) -> Iterator[_NewAcceptance]:
         """Yield the new ignores and waivers of the finding's check that are on its line or name its subject."""
-        may_be_named = finding.code in self._codes or finding.elsewhere or _takes_no_comment(finding)
+        may_be_named = finding.code in self._codes or finding.elsewhere or takes_no_comment(finding)
         for acceptance in self._acceptances if may_be_named else ():
             is_on_line = not finding.is_removed and (finding.file, finding.place.line) in acceptance.lines
             if finding.names.isdisjoint(acceptance.checks):
@@ -185,7 +185,7 @@ def _owner_of(file: str, site: Site, sites: Iterable[Site]) -> Site:
     return max(around, key=lambda other: (file in other.files, len(os.path.realpath(other.project))), default=site)
 
 
-def _takes_no_comment(finding: ReportedFinding) -> bool:
+def takes_no_comment(finding: ReportedFinding) -> bool:
     """Return whether the finding stands in a deployment file in which `#` starts no comment."""
     return finding.excerpt is not None and finding.file.endswith(_WITHOUT_HASH_COMMENTS)
 
@@ -212,7 +212,7 @@ def _subject_pattern(finding: ReportedFinding) -> re.Pattern[str]:
     `db.orders` matches neither `db.orders2` nor `module.a.db.orders`.
     """
     names = (_subject_name(finding), *([finding.path] if finding.path else ()))
-    if _takes_no_comment(finding):
+    if takes_no_comment(finding):
         names += (_name_in_its_file(finding),)
     return re.compile(rf"(?<![\w./-])({'|'.join(map(re.escape, filter(None, names)))})(?![\w\[/-]|\.\w)")
 

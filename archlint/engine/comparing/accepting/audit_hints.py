@@ -1,0 +1,36 @@
+"""Prints an ignore outside the gate too, where a plain one would cover only one of a finding's many places."""
+
+from __future__ import annotations
+
+from archlint.engine.acceptance.shared_values import reason_for_all
+from archlint.engine.comparing.accepting.hints import with_hints
+from archlint.engine.comparing.accepting.new_ignores import takes_no_comment
+from archlint.engine.findings.needed_ignores import NeededIgnore
+from archlint.engine.findings.results import Report, ReportedFinding
+from archlint.engine.reporting.causes import distinct_findings
+from archlint.plugin import WARNING
+from archlint.records import replace
+
+
+def with_ignores_for_all(report: Report) -> Report:
+    """Return the report with one ignore for each warning or error on a value that several components set."""
+    ignores = {shown.fingerprint: _ignore_for_all(shown) for shown in distinct_findings(report.findings)}
+
+    def with_ignore(finding: ReportedFinding) -> ReportedFinding:
+        ignore = ignores.get(finding.fingerprint)
+        return replace(finding, needed_ignores=(ignore,)) if ignore else finding
+
+    return with_hints(replace(report, findings=tuple(map(with_ignore, report.findings))))
+
+
+def _ignore_for_all(shown: ReportedFinding) -> NeededIgnore | None:
+    """Return the ignore for a finding and its repeats, at the first of their places that takes a comment."""
+    if shown.severity < WARNING:
+        return None
+    findings = (shown, *shown.repeats)
+    for finding in findings:
+        # An ignore covers nothing more severe than its own finding.
+        can_hold_ignore = finding.severity == shown.severity and not takes_no_comment(finding)
+        if can_hold_ignore and (reason := reason_for_all(finding, findings)):
+            return NeededIgnore((finding.selector,), finding.file, finding.place.line, reason=reason)
+    return None
