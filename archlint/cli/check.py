@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime
 import os
-import re
 import sys
 from collections.abc import Sequence
 from pathlib import Path
@@ -42,6 +41,7 @@ from archlint.engine import exit_codes
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.hook import is_hook, is_push
 from archlint.files.tree import DISK
+from archlint.notes import Note
 from archlint.records import replace
 from archlint.report import FORMATS, TEXT_FORMATS, RenderOptions, render
 from archlint.report.style import visible
@@ -55,7 +55,6 @@ PROFILES = ("starter", "standard", "strict")
 FAIL_LEVELS = ("error", "warning", "info", "never")
 STANDARD_INPUT = "-"
 _MAX_NOTES = 2
-_LINE_PREFIX = re.compile(r"[^:]+:\d+: ")
 
 _WITH_OLD_FINDINGS = frozenset({"json", "sarif"})
 """The formats that list suppressed findings too."""
@@ -274,7 +273,7 @@ def command(
     with progress("checking"):
         report = (_pass_unrelated_change(request) if shows_only_verdict else None) or _run_checks(request)
     print_source_errors(report)
-    report = replace(report, notes=(*settings.left_out(report), *report.notes))
+    report = report.with_first_notes(map(Note, settings.left_out(report)))
     if (manual := settings.manual()) is not None:
         from archlint.report.links import with_links
 
@@ -420,10 +419,10 @@ def _refuse_clashing(outputs: tuple[Output, ...]) -> None:
         raise UsageError("--output takes one FILE; write further ones as FORMAT=FILE")
 
 
-def _first_notes(notes: Sequence[str]) -> Sequence[str]:
+def _first_notes(notes: Sequence[Note]) -> Sequence[str]:
     """Return the first two notes and a count of the rest. Notes on single lines come last."""
     # A repository has many notes, and people came for the findings.
-    shown = sorted(notes, key=lambda note: _LINE_PREFIX.match(note) is not None)[:_MAX_NOTES]
+    shown = [note.text for note in sorted(notes, key=lambda note: note.is_on_whole_line)[:_MAX_NOTES]]
     hidden_count = len(notes) - len(shown)
     return (
         [*shown, f"{hidden_count:,} more note{'s' if hidden_count > 1 else ''} on what was read (--format full)"]
@@ -434,9 +433,10 @@ def _first_notes(notes: Sequence[str]) -> Sequence[str]:
 
 def _notes_to_show(report: Report, format: str) -> Sequence[str]:
     """Return the notes to print: for a change only the new ones, and in `text` only the first few."""
-    older = report.since.older_notes if report.since and format != "full" else ()
-    notes = [note for note in report.notes if note not in older]
-    return _first_notes(notes) if format == "text" and report.inventory is not None else notes
+    notes = report.note_records if format == "full" else report.new_notes
+    if format == "text" and report.inventory is not None:
+        return _first_notes(notes)
+    return [note.text for note in notes]
 
 
 def _write_reports(

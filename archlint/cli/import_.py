@@ -194,7 +194,7 @@ def _as_json(imported: Imported) -> str:
         for question in questions_about(imported)
     ]
     remarks = [
-        {"level": remark.level, "message": remark.message, "file": str(remark.origin or remark.file)}
+        {"level": remark.level, "message": remark.message, "file": remark.as_note().where}
         for remark in imported.remarks
     ]
     report = {"version": 1, "manifest": manifest, "origins": fields, "questions": questions, "remarks": remarks}

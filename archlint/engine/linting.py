@@ -29,6 +29,7 @@ from archlint.files.discovery import Source
 from archlint.files.errors import UsageError
 from archlint.files.log import stage
 from archlint.knowledge.catalogue import Catalogue, CatalogueError
+from archlint.notes import Note
 from archlint.plugin import Trait
 from archlint.records import replace
 from archlint.system.elements import Element, System
@@ -103,7 +104,7 @@ def check_linked(
         # Only systems give questions: no manifest can answer for an unknown value of an object.
         report = _add_questions(report, outcomes, linked, settings_of)
         if trial is None:
-            report = replace(report, notes=(*report.notes, *_notes_on_blocks(linked, registry)))
+            report = report.with_notes(_notes_on_blocks(linked, registry))
             own = [system for system in systems if not system.is_other]
             ceilings = [ceiling for system in own for ceiling in uncompared_ceilings(system, analyses)]
             unknown = [name for system in own for name in without_limits(system, analyses)]
@@ -130,7 +131,7 @@ def check_linked(
     return report, checker
 
 
-def _notes_on_blocks(linked: Linked, registry: Registry) -> Iterator[str]:
+def _notes_on_blocks(linked: Linked, registry: Registry) -> Iterator[Note]:
     """Yield the notes on the `x-` keys of the own manifests that may be meant as components."""
     for document in (file.document for file in linked.files):
         if document.extensions and not document.is_other:

@@ -18,12 +18,13 @@ from archlint.engine.request import Request, settings_finder
 from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import names_of, read_sources
 from archlint.engine.trials import Linked
-from archlint.files.discovery import Note, ignore_note, is_manifest, repository_paths, shown_path
+from archlint.files.discovery import NoteCallback, ignore_note, is_manifest, repository_paths, shown_path
 from archlint.files.files import Files
 from archlint.files.live_manifests import is_live
 from archlint.files.starter import is_starter
 from archlint.knowledge.dates import note_on_age
 from archlint.manifest.text.decoding import decode
+from archlint.notes import Note
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -62,7 +63,7 @@ def run(request: Request, registry: Registry | None = None) -> Report:
         summary = replace(report.summary, read_share=0.0, no_verdict="the starter describes nothing yet")
         report = replace(report, summary=summary)
     locations = repository_paths(set(_files_named_in(report, request)))
-    return replace(report, locations=locations, notes=(*notes, *report.notes))
+    return replace(report, locations=locations).with_first_notes(map(Note, notes))
 
 
 def _files_named_in(report: Report, request: Request) -> Iterator[str]:
@@ -99,10 +100,12 @@ def _check_without_others(
     report = _check_or_compare(sources, request, settings_of, registry)
     if report.since is None or not report.since.has_same_systems:
         return None
-    return sources, replace(report, notes=(*notes, *report.notes))
+    return sources, report.with_first_notes(map(Note, notes))
 
 
-def _read_manifests(request: Request, note: Note, registry: Registry | None = None) -> tuple[Request, list[Source]]:
+def _read_manifests(
+    request: Request, note: NoteCallback, registry: Registry | None = None
+) -> tuple[Request, list[Source]]:
     """Return what `read_with_others` does. An audit that has no other system in sight does not import it."""
     if request.revision is None and not _names_others(request, ()):
         sources = read_sources(request, note)

@@ -15,7 +15,7 @@ from archlint.engine.request import Request
 from archlint.files.discovery import (
     STANDARD_INPUT,
     UNNAMED_INPUT,
-    Note,
+    NoteCallback,
     Source,
     discover,
     display_name,
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
 _MAX_KEPT_COPIES = 1000
 
 
-def read_sources(request: Request, note: Note = ignore_note) -> list[Source]:
+def read_sources(request: Request, note: NoteCallback = ignore_note) -> list[Source]:
     """Return the name and content of each manifest of the request: from files, standard input or an editor."""
     sources = _requested_sources(request, note)
     if request.environment and sources and not any(map(is_live, sources)):
@@ -46,7 +46,7 @@ def read_sources(request: Request, note: Note = ignore_note) -> list[Source]:
     return sources
 
 
-def _requested_sources(request: Request, note: Note) -> list[Source]:
+def _requested_sources(request: Request, note: NoteCallback) -> list[Source]:
     if request.stand_in is not None:
         return [request.stand_in]
     if STANDARD_INPUT in request.paths:
@@ -66,7 +66,7 @@ def names_of(request: Request) -> list[str]:
     return [display_name(path) for path in find_manifests(request)]
 
 
-def find_manifests(request: Request, note: Note = ignore_note) -> list[Path]:
+def find_manifests(request: Request, note: NoteCallback = ignore_note) -> list[Path]:
     """Return the paths of the manifests that a run reads.
 
     `note` gets a line for each manifest that is left out because it is a link that may not be followed, or a special
@@ -124,7 +124,7 @@ def join_with_files(manifest: Loaded, request: Request) -> tuple[Loaded, Joined 
     if joined.manifest is None:
         raise UsageError(f"{document.name}: {joined.problems[0].message}")
     draft = drafts.of[document.name]
-    if reason := next(iter(draft.errors), draft.gap):
+    if reason := next((error.text for error in draft.errors), draft.gap):
         raise UsageError(f"the files of {document.name} give no whole system: {reason}")
     return joined, draft
 

@@ -50,16 +50,16 @@ def is_lock_or_metadata_file(name: str) -> bool:
     return name.startswith((".#", "._", "~$"))
 
 
-Note = Callable[[str], None]
+NoteCallback = Callable[[str], None]
 """A callback that gets a line about a file that a search skips and that the user may expect to be read."""
 
 
 def ignore_note(text: str) -> None:
-    """Discard the note. This is the default `Note`."""
+    """Discard the note. This is the default `NoteCallback`."""
 
 
 def discover(
-    paths: Iterable[Path], exclusion: Exclusion | None = None, note: Note = ignore_note, tree: Tree = DISK
+    paths: Iterable[Path], exclusion: Exclusion | None = None, note: NoteCallback = ignore_note, tree: Tree = DISK
 ) -> list[Path]:
     """Return the manifests of the paths: each named file, and the manifests below each folder at any depth.
 
@@ -120,7 +120,7 @@ def _is_skipped_folder(folder: str) -> bool:
     return folder.startswith(".") or folder in _NEVER_ENTERED
 
 
-def _manifests_below(folder: Path, exclusion: Exclusion | None, note: Note, tree: Tree) -> Iterator[Path]:
+def _manifests_below(folder: Path, exclusion: Exclusion | None, note: NoteCallback, tree: Tree) -> Iterator[Path]:
     """Yield the manifests at any depth below a folder. `note` gets a line for each unsafe link or special file."""
     top = str(folder)
     waiting = [(top, os.path.abspath(top))]

@@ -115,7 +115,7 @@ class Imported:
     @property
     def shown_remarks(self) -> list[Remark]:
         """Return the remarks, with notes that differ only in names folded into one."""
-        return fold_notes(self.remarks, self.source_of, self.left_out)
+        return fold_notes(self.remarks, self.source_of)
 
     @property
     def components(self) -> int:

@@ -8,18 +8,20 @@ from archlint.manifest.fast_path.compiled import MODELS
 from archlint.manifest.models import SECTIONS
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
+from archlint.notes import Note
 
 
-def notes_on_unread_parts(document: Document, known_blocks: Container[str]) -> Iterator[str]:
+def notes_on_unread_parts(document: Document, known_blocks: Container[str]) -> Iterator[Note]:
     """Yield a note for each such key that is no anchor. `known_blocks` are the `x-` keys that plug-ins read."""
     for path, block in document.extensions.items():
         name = str(path[-1])
         place = document.spans.key_place(path) if _looks_like_a_part(path, block) else None
         if place is not None and name not in known_blocks and not _holds_anchor(document, path):
-            yield (
-                f"{document.name}:{place.line}: `{name}` under `{path[-2]}` is not read, because it begins with `x-`; "
+            message = (
+                f"`{name}` under `{path[-2]}` is not read, because it begins with `x-`; "
                 f"to have it checked, give it another name, such as `x_{name[2:]}`"
             )
+            yield Note(message, document.name, place.line)
 
 
 def _looks_like_a_part(path: Path, block: object) -> bool:

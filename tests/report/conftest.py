@@ -26,6 +26,7 @@ from archlint.engine.loading import load_workspace
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.manifest.text.problems import Place
+from archlint.notes import Note
 from archlint.plugin import ERROR, INFO, WARNING, Check, Finding, Service, Severity, check
 from archlint.queries.review import Review, review
 
@@ -202,7 +203,7 @@ def everything(
         sources={"shop.archlint.yaml": SOURCE, "clean.archlint.yaml": "archlint: 1\n", odd_file: "archlint: 1\n"},
         rules=rules,
         locations={"shop.archlint.yaml": "deploy/shop.archlint.yaml"},
-        notes=("old.archlint.yaml is a link that leads outside of /shop; left out",),
+        note_records=(Note("old.archlint.yaml is a link that leads outside of /shop; left out"),),
     )  # fmt: skip
 
 

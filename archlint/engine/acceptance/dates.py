@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
+from archlint.notes import Note
 from archlint.system.suppressions import Ignore
 
 _YEAR = r"20\d\d"
@@ -28,10 +29,10 @@ _OF_THE_PAST = re.compile(
 )
 
 
-def notes_on_dates(ignores: Iterable[Ignore]) -> Iterator[str]:
+def notes_on_dates(ignores: Iterable[Ignore]) -> Iterator[Note]:
     """Yield a note for each ignore whose reason has a date, unless that only says when it was decided."""
     for ignore in ignores:
         dates = _DATE.finditer(ignore.reason)
         if end := next((date[0] for date in dates if not _OF_THE_PAST.search(ignore.reason, 0, date.start())), None):
-            place = f"{ignore.system.document.name}:{ignore.place.line}"
-            yield f"{place}: an ignore has no end, so it also holds after {end}; a waiver with `until` ends on its date"
+            message = f"an ignore has no end, so it also holds after {end}; a waiver with `until` ends on its date"
+            yield Note(message, ignore.system.document.name, ignore.place.line, kind="dated-ignore", subjects=())

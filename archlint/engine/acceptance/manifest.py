@@ -55,7 +55,7 @@ def apply_ignores(
 def _with_notes(report: Report, ignores: Ignores) -> Report:
     """Return the report with the notes on the dates in its own ignores."""
     own = (ignore for ignore in ignores.lasting if not ignore.system.is_other)
-    return replace(report, notes=tuple(dict.fromkeys((*report.notes, *notes_on_dates(own)))))
+    return replace(report, note_records=tuple(dict.fromkeys((*report.note_records, *notes_on_dates(own)))))
 
 
 def _check_acceptances(report: Report, checked: Checked, run_checks: RunChecks) -> Report:

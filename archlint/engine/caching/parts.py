@@ -18,6 +18,7 @@ from archlint.engine.reporting.causes import recount_findings
 from archlint.engine.reporting.uncompared_ceilings import uncompared_ceilings, without_limits
 from archlint.engine.running.missing_fields import missing_fields
 from archlint.manifest.text.decoding import decode
+from archlint.notes import Note
 from archlint.records import dataclass
 
 if TYPE_CHECKING:
@@ -71,7 +72,7 @@ class ReportPart:
     verdict: SystemResult | None
     ties: tuple[str, ...]
     faults: tuple[Fault, ...]
-    notes: tuple[str, ...]
+    notes: tuple[Note, ...]
 
 
 def parts_of(
@@ -103,7 +104,7 @@ def parts_of(
             )
         ties = tuple(sorted(other.document.name for source, other in checker.ties if source is system))
         file, name = document.name, system_name_in(document.data)
-        notes = tuple(note for note in report.notes if note.startswith(f"{file}:"))
+        notes = tuple(note for note in report.note_records if note.file == file)
         yield ReportPart(file, name, tuple(findings[file]), tuple(subsumed[file]), verdict, ties, report.faults, notes)
 
 
@@ -148,7 +149,7 @@ def join_parts(
         sources={source.name: quotable_text(decode(source.content)[0]) for source in sources},
         rules=registry.rules(checks),
         scope=_merge_scopes(parts, frozenset(check.code for check in checks), settings_of, sources),
-        notes=tuple(note for part in parts for note in part.notes),
+        note_records=tuple(note for part in parts for note in part.notes),
         subsumed=tuple(finding for part in parts for finding in part.subsumed),
         uncompared_ceilings=tuple(ceiling for verdict in verdicts for ceiling in verdict.uncompared_ceilings),
         without_limits=tuple(name for verdict in verdicts for name in verdict.without_limits),

@@ -38,6 +38,7 @@ from archlint.manifest.loading import load
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.decoding import decode
 from archlint.manifest.text.reader import read
+from archlint.notes import Note
 from archlint.records import dataclass
 
 if TYPE_CHECKING:
@@ -62,10 +63,10 @@ class _CachedReport:
     """Each file, and whether the report quotes it. The text of a manifest is not cached: it may hold a password."""
     questions: tuple[Question, ...] | None
     """None if a gate has cached the report: a gate shows no questions, and their trials take time."""
-    notes: tuple[str, ...]
+    notes: tuple[Note, ...]
     drafted: bool
     inventory: Contents | None
-    source_errors: tuple[str, ...]
+    source_errors: tuple[Note, ...]
     uncompared_ceilings: tuple[str, ...]
     without_limits: tuple[str, ...]
     missing_fields: tuple[MissingFields, ...]
@@ -224,8 +225,8 @@ class ReportCache:
         questions = None if self._request.shows_only_new else tuple(report.questions)
         return _CachedReport(
             report.findings, report.subsumed, report.not_evaluated, report.summary, sources,
-            questions, report.notes, report.drafted, report.inventory, report.source_errors, report.uncompared_ceilings,
-            report.without_limits, tuple(report.missing_fields),
+            questions, report.note_records, report.drafted, report.inventory, report.source_error_records,
+            report.uncompared_ceilings, report.without_limits, tuple(report.missing_fields),
             tuple(scope.systems), None if scope.named is None else tuple(scope.named),
             tuple((system, tuple(codes)) for system, codes in scope.codes_of.items()),
             tuple(scope.undecided(scope.codes)), tuple(scope.sites.items()),
@@ -302,9 +303,9 @@ class ReportCache:
         quoted = {name: decode(contents[name])[0] if is_quoted else "" for name, is_quoted in cached.sources}
         return Report(
             cached.findings, cached.not_evaluated, cached.summary, self._request.today, sources=quoted,
-            rules=self._registry.rules(checks), scope=scope, questions=cached.questions or (), notes=cached.notes,
+            rules=self._registry.rules(checks), scope=scope, questions=cached.questions or (),
             drafted=cached.drafted, inventory=cached.inventory, subsumed=cached.subsumed,
-            source_errors=cached.source_errors, without_limits=cached.without_limits,
+            note_records=cached.notes, source_error_records=cached.source_errors, without_limits=cached.without_limits,
             uncompared_ceilings=cached.uncompared_ceilings, missing_fields=cached.missing_fields,
         )  # fmt: skip
 

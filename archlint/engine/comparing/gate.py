@@ -15,6 +15,7 @@ from archlint.engine.comparing.teams.broken_manifests import without_broken_mani
 from archlint.engine.teams.accounting import with_others_named
 from archlint.files.live_manifests import is_live
 from archlint.files.log import stage
+from archlint.notes import Note
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -66,7 +67,7 @@ def check_change(
     if corrected := with_older_errors_corrected(default_comparison.before, default_comparison.after, request):
         corrected_request, notes = corrected
         report = check_change(sources, corrected_request, checker_for, settings_of, baselines, try_fixes)
-        return replace(report, notes=(*notes, *report.notes))
+        return report.with_first_notes(map(Note, notes))
     report = default_comparison.report
     # Compare the further productions, and give each changed deployment file a verdict.
     if request.revision.commit and any(map(is_live, (*default_comparison.before.sources, *sources))):
@@ -79,7 +80,7 @@ def check_change(
     report = add_unread_files(report, default_comparison, sources, request)
     # Name what the change does to the way in which it and later changes are checked.
     policy = changed_policy(request.revision, sources, request)
-    report = replace(report, notes=(*gate_notes(request.revision, sources, request, report, policy), *report.notes))
+    report = report.with_first_notes(map(Note, gate_notes(request.revision, sources, request, report, policy)))
     if request.revision.commit and (policy or (request.configurations and request.configurations.left_out)):
         from archlint.engine.comparing.accounting.policy import with_policy_changes
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Literal
 
 from archlint.engine.findings.manifest_errors import ManifestError
@@ -11,6 +11,7 @@ from archlint.engine.findings.other_systems import AcceptedRisk, OtherSystem, Un
 from archlint.engine.findings.scope import Scope
 from archlint.fix import join_alternatives
 from archlint.manifest.text.problems import Path, Place
+from archlint.notes import Note
 from archlint.plugin import Check, Citation, Rise, Severity, Trait
 from archlint.production.identity import Address  # at run time too: the cache reads the types of fields
 from archlint.records import dataclass, field, replace
@@ -495,7 +496,7 @@ class Since:
     other_productions: tuple[ProductionPair, ...] = ()
     """The productions after the first that the change touches."""
     fails_if_not_judged: bool = False
-    older_notes: frozenset[str] = frozenset()
+    older_notes: frozenset[Note] = frozenset()
     """The notes of the report that the revision has too."""
     unread_deletions: tuple[Edit, ...] = ()
     """The values that the change deletes, where no check has judged that."""
@@ -567,13 +568,13 @@ class Report:
     locations: Mapping[str, str] = field(default_factory=dict)
     scope: Scope = field(default_factory=Scope)
     questions: Sequence[Question] = ()
-    notes: tuple[str, ...] = ()
+    note_records: tuple[Note, ...] = ()
     since: Since | None = None
     drafted: bool = False
     inventory: Contents | None = None
     subsumed: Sequence[ReportedFinding] = ()
     gaps: tuple[str, ...] = ()
-    source_errors: tuple[str, ...] = ()
+    source_error_records: tuple[Note, ...] = ()
     uncompared_ceilings: tuple[str, ...] = ()
     missing_fields: Sequence[MissingFields] = ()
     without_limits: tuple[str, ...] = ()
@@ -583,6 +584,30 @@ class Report:
     """Those that could not be read. In a comparison, the ones that the change needs are in `not_judged`."""
     accepted: tuple[AcceptedRisk, ...] = ()
     """The risks that are accepted in or by an own system. A run with one system has them only on request."""
+
+    @property
+    def notes(self) -> tuple[str, ...]:
+        """Return the notes as they are printed."""
+        return tuple(note.text for note in self.note_records)
+
+    @property
+    def source_errors(self) -> tuple[str, ...]:
+        """Return the errors in deployment files as they are printed."""
+        return tuple(error.text for error in self.source_error_records)
+
+    @property
+    def new_notes(self) -> tuple[Note, ...]:
+        """Return the notes, without those that the older revision of a comparison has too."""
+        older = self.since.older_notes if self.since else frozenset()
+        return tuple(note for note in self.note_records if note not in older)
+
+    def with_notes(self, notes: Iterable[Note]) -> Report:
+        """Return the report with these notes after its own."""
+        return replace(self, note_records=(*self.note_records, *notes))
+
+    def with_first_notes(self, notes: Iterable[Note]) -> Report:
+        """Return the report with these notes before its own."""
+        return replace(self, note_records=(*notes, *self.note_records))
 
     @property
     def unsuppressed(self) -> tuple[ReportedFinding, ...]:

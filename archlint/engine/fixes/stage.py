@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.engine.findings.results import Report, ReportedAlternative, ReportedFinding, TriedFix
 from archlint.engine.running.trial_budget import FOR_FIXES, FOR_FIXES_IN_GATE, TrialBudget
 from archlint.files.log import debug, stage
+from archlint.notes import Note
 from archlint.plugin import WARNING, Trait
 from archlint.records import replace
 
@@ -47,7 +48,7 @@ def with_tried_fixes(
     budget = TrialBudget(FOR_FIXES if request.revision is None else FOR_FIXES_IN_GATE)
     risks = [finding for finding in report.unsuppressed if finding.harm and finding.remedy]
     if risks and not is_split and components > budget.left:
-        return replace(report, notes=(*report.notes, TOO_LARGE))
+        return report.with_notes([Note(TOO_LARGE)])
     # The Fix for a shared budget gives back what other Fixes take, so it needs no trial.
     fixes = [
         (risk, way) for risk in risks if Trait.SHARED_BUDGET not in risk.traits and (way := alternative_to_try(risk))
@@ -79,7 +80,7 @@ def alternative_to_try(finding: ReportedFinding) -> ReportedAlternative | None:
 def _with_results(report: Report, fixes: Mapping[str, TriedFix]) -> Report:
     """Return the report with the rewritten Fixes, and with notes on the trials that were refused or skipped."""
     findings = []
-    notes = list(report.notes)
+    notes = []
     for finding in report.findings:
         fix = fixes.get(finding.fingerprint)
         findings.append(finding.with_alternatives(fix.alternatives) if fix and not fix.is_skipped else finding)
@@ -88,4 +89,4 @@ def _with_results(report: Report, fixes: Mapping[str, TriedFix]) -> Report:
     skipped = {fingerprint for fingerprint, fix in fixes.items() if fix.is_skipped}
     if any(finding.severity >= WARNING for finding in report.findings if finding.fingerprint in skipped):
         notes.append(TOO_LARGE)
-    return replace(report, findings=tuple(findings), notes=tuple(notes))
+    return replace(report, findings=tuple(findings)).with_notes(map(Note, notes))

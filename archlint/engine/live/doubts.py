@@ -9,6 +9,7 @@ from archlint.engine.findings.results import ReportedFinding
 from archlint.importers.importing import Imported
 from archlint.importers.selection.environments import is_standby, stage_in, words_of
 from archlint.importers.selection.repository import Repository
+from archlint.notes import Note
 from archlint.plugin import INFO, WARNING
 from archlint.production.certainty import Guess
 from archlint.production.identity import TERRAFORM, Address
@@ -105,11 +106,12 @@ def _mark_as_doubted(finding: ReportedFinding, reason: str) -> ReportedFinding:
     return replace(finding, severity=min(finding.severity, INFO), remarks=remarks, is_doubted=True)
 
 
-def doubt_notes(findings: Iterable[ReportedFinding]) -> Iterator[str]:
+def doubt_notes(findings: Iterable[ReportedFinding]) -> Iterator[Note]:
     """Yield one note that names the files of the doubted findings, if there are any."""
     if files := sorted({finding.file for finding in findings if finding.is_doubted}):
         file_names = files[0] + (f" and {len(files) - 1:,} more" if len(files) > 1 else "")
-        yield (
+        message = (
             f"{file_names} may not be what production gets: information only; "
             f"`roles` in the configuration overrules that"
         )
+        yield Note(message, kind="doubted-files" if files[1:] else "doubted-file", subjects=(files[0],))

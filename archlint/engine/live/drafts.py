@@ -56,7 +56,7 @@ class Drafts:
             summary=replace(report.summary, read_share=share, no_verdict=gaps[0] if gaps else ""),
             inventory=contents,
             gaps=_describe_gaps(missing, is_only_system) if allow_empty else gaps,
-            source_errors=tuple(dict.fromkeys(error for draft in self.of.values() for error in draft.errors)),
+            source_error_records=tuple(dict.fromkeys(error for draft in self.of.values() for error in draft.errors)),
         )
 
 

@@ -17,6 +17,7 @@ from archlint.manifest.matching import Matching
 from archlint.manifest.origins import origins_of
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.reader import Document
+from archlint.notes import Note
 from archlint.production.identity import KUBERNETES, Address
 from archlint.production.parts import UNKNOWN_TEXT, Origin
 from archlint.records import replace
@@ -102,9 +103,9 @@ class Joined:
         return "nothing that deploys was read" if is_unread or (self.is_written and not deploys) else ""
 
     @property
-    def errors(self) -> tuple[str, ...]:
-        """Return the messages of the errors in the deployment files."""
-        return tuple(map(str, self.imported.errors))
+    def errors(self) -> tuple[Note, ...]:
+        """Return the errors in the deployment files."""
+        return tuple(error.as_note(with_level=True) for error in self.imported.errors)
 
     @property
     def inventory(self) -> Contents | None:

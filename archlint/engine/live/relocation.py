@@ -82,7 +82,7 @@ class Relocation:
             shown = self._drawn_from.union(finding.file for finding in system_findings)
             sources = {name: "" for name in sources if name in shown}
         files = len(self._drawn_from - report.sources.keys()) + (report.summary.files if self._is_written else 0)
-        notes = (remark.placed for remark in self._imported.shown_remarks if remark.level == "note")
+        notes = (remark.as_note() for remark in self._imported.shown_remarks if remark.level == "note")
         return replace(
             report,
             findings=tuple(findings),
@@ -94,7 +94,7 @@ class Relocation:
             drafted=not self._is_written,
             sources=sources | dict(report.sources) if self._is_written else sources,
             summary=replace(recount_findings(report.summary, findings), files=files),
-            notes=tuple(dict.fromkeys((*report.notes, *doubt_notes(system_findings), *notes))),
+            note_records=tuple(dict.fromkeys((*report.note_records, *doubt_notes(system_findings), *notes))),
         )
 
     def lower_if_doubtful(self, finding: ReportedFinding, origin: Origin, *, is_stated: bool = True) -> ReportedFinding:

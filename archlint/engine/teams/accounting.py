@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from archlint.engine.findings.other_systems import Others, Unread
 from archlint.engine.findings.results import FileVerdict, Report
+from archlint.notes import Note
 from archlint.records import replace
 
 
@@ -23,13 +24,13 @@ def with_others_named(report: Report, others: Others, needed: Sequence[Unread] =
     if since is not None and needed:
         verdicts = (FileVerdict(unread.name, "not-judged", unread.reason, unread.advice) for unread in needed)
         since = replace(since, files=(*since.files, *verdicts))
-    notes = report.notes
+    notes = report.note_records
     if since is not None and since.other_productions and others.read:
         names = ", ".join(pair.name for pair in since.other_productions)
-        notes = (*notes, f"other systems are linked to the first production; judged without them: {names}")
+        notes = (*notes, Note(f"other systems are linked to the first production; judged without them: {names}"))
     return replace(
         report,
-        notes=notes,
+        note_records=notes,
         sources=sources,
         summary=summary,
         since=since,

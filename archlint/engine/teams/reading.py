@@ -16,7 +16,7 @@ from archlint.engine.teams.links import Described, first_of_each_name, joined_wi
 from archlint.engine.teams.paths import exclusions, manifests_in, other_paths
 from archlint.engine.teams.repository import RepositoryManifests
 from archlint.engine.texts import join_with_files, read_sources
-from archlint.files.discovery import Note, Source, ignore_note
+from archlint.files.discovery import NoteCallback, Source, ignore_note
 from archlint.files.errors import NoManifestError, UsageError
 from archlint.files.live_manifests import is_live
 from archlint.records import replace
@@ -27,7 +27,7 @@ _VALIDATED_BYTES = 50_000
 
 
 def read_with_others(
-    request: Request, note: Note = ignore_note, *, with_copies: bool = True, registry: Registry | None = None
+    request: Request, note: NoteCallback = ignore_note, *, with_copies: bool = True, registry: Registry | None = None
 ) -> tuple[Request, list[Source]]:
     """Return the request with its `others`, and the manifests to link: the own ones, then the copies.
 
@@ -63,7 +63,7 @@ def read_with_others(
     return replace(request, others=others), sources
 
 
-def _own_or_deleted_manifests(request: Request, note: Note) -> tuple[Request, list[Source]]:
+def _own_or_deleted_manifests(request: Request, note: NoteCallback) -> tuple[Request, list[Source]]:
     """Return what `own_manifests` does, also for a team that leaves: others may still need its deleted system."""
     try:
         return own_manifests(request, note)
@@ -73,7 +73,7 @@ def _own_or_deleted_manifests(request: Request, note: Note) -> tuple[Request, li
     return own_manifests(replace(request, allow_empty=True), note)
 
 
-def own_manifests(request: Request, note: Note = ignore_note) -> tuple[Request, list[Source]]:
+def own_manifests(request: Request, note: NoteCallback = ignore_note) -> tuple[Request, list[Source]]:
     """Return the request with the paths of `others` excluded, and the manifests that it then finds."""
     request = _excluding_others(request, ())
     sources = read_sources(request, note)

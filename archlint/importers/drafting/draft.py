@@ -14,13 +14,15 @@ from archlint.importers.drafting.copying import may_be_copied
 from archlint.importers.selection.record import StatedCall
 from archlint.manifest.origins import ESTIMATED
 from archlint.manifest.text.credentials import names_a_secret, without_credentials
+from archlint.notes import Note
 from archlint.production.identity import NOWHERE, Address
 from archlint.production.model import Production
 from archlint.production.parts import Origin
-from archlint.records import dataclass
+from archlint.records import dataclass, replace
 
 if TYPE_CHECKING:
     from archlint.importers.drafting.addresses import GivenSetting
+    from archlint.manifest.text.problems import Place
 
 Section = Literal["clients", "services", "datastores", "caches", "brokers", "externals", "networks", "jobs"]
 Level = Literal["error", "note"]
@@ -77,25 +79,31 @@ class Listing:
 
 @dataclass(frozen=True, slots=True)
 class Remark:
-    """A message about an import: an error if something could not be read, or else a note."""
+    """A message about an import: an error if something could not be read, or else a note. See `Draft.note`."""
 
     level: Level
     message: str
     file: str = ""
     origin: Origin | None = None
+    place: Place | None = None
+    """Where `file` stops parsing."""
+    kind: str = ""
+    subjects: tuple[str, ...] | None = None
+    label: str = ""
+    folded: int = 0
 
     def __str__(self) -> str:
-        return f"{self._place_prefix}{self.level}: {self.message}"
+        return self.as_note(with_level=True).text
 
-    @property
-    def placed(self) -> str:
-        """Return the message with its place, but without its level."""
-        return f"{self._place_prefix}{self.message}"
-
-    @property
-    def _place_prefix(self) -> str:
-        where = str(self.origin) if self.origin is not None else self.file
-        return f"{where}: " if where else ""
+    def as_note(self, *, with_level: bool = False) -> Note:
+        """Return the remark as plain data for a report."""
+        message = f"{self.level}: {self.message}" if with_level else self.message
+        note = Note(message, self.file, kind=self.kind, subjects=self.subjects, folded=self.folded)
+        if self.origin is not None:
+            return replace(note, file=self.origin.file.name, line=self.origin.place.line)
+        if self.place is not None:
+            return replace(note, line=self.place.line, column=self.place.column)
+        return note
 
 
 class Statement:
@@ -418,19 +426,38 @@ class Draft:
         """Add a team, unless it exists."""
         self.top.mapping("teams", name, origin)
 
-    def error(self, message: str, origin: Origin | None = None, file: str = "") -> None:
+    def error(self, message: str, origin: Origin | None = None, file: str = "", place: Place | None = None) -> None:
         """Record an error about something that could not be read. Credentials are removed from the message."""
-        self.remarks.append(Remark("error", without_credentials(message), file, origin))
+        self.remarks.append(Remark("error", without_credentials(message), file, origin, place))
 
-    def note(self, message: str, origin: Origin | None = None, file: str = "") -> None:
-        """Record a note for the user. Credentials are removed from the message."""
-        self.remarks.append(Remark("note", without_credentials(message), file, origin))
+    def note(
+        self,
+        message: str,
+        origin: Origin | None = None,
+        file: str = "",
+        place: Place | None = None,
+        *,
+        kind: str = "",
+        subjects: Iterable[object] | None = None,
+        label: str = "",
+    ) -> None:
+        """Record a note for the user. Credentials are removed from the message.
+
+        A message that never varies needs no keyword. Notes of one `kind` are folded; `fold_notes` says when a `label`
+        keeps them apart. Give `subjects` if the message has a count, a line or a component's name: the gate then
+        compares the kind and these names instead of the message.
+        """
+        redacted = without_credentials(message)
+        # Subjects are cached, and one of them may be the credential.
+        names = None if subjects is None or redacted != message else tuple(map(str, subjects))
+        self.remarks.append(Remark("note", redacted, file, origin, place, kind, names, label))
 
     def differs(self, route: str, field: str, existing: Leaf | Branch | Listing, value: Any, origin: Origin) -> None:
         """Add a note that two sources give a field different values, and that the first is kept."""
         verb = f"is `{existing.value}` by" if isinstance(existing, Leaf) else "is stated in parts by"
         path = ".".join(filter(None, (route, _shown_field(field))))
-        self.note(f"{path} {verb} {existing.origin}, `{value}` here; the first is kept", origin)
+        message = f"{path} {verb} {existing.origin}, `{value}` here; the first is kept"
+        self.note(message, origin, kind="other-value", subjects=[path, existing.origin.file.name])
 
     def differs_in_parts(self, route: str, field: str, existing: Leaf | Listing, origin: Origin) -> None:
         """Add a note, once for each field, that one source states a value or list and another a mapping."""
@@ -438,7 +465,8 @@ class Draft:
         if path not in self._noted_in_parts:
             self._noted_in_parts.add(path)
             verb = f"is `{existing.value}` by" if isinstance(existing, Leaf) else "is listed by"
-            self.note(f"{path} {verb} {existing.origin}, and is stated in parts here; the first is kept", origin)
+            message = f"{path} {verb} {existing.origin}, and is stated in parts here; the first is kept"
+            self.note(message, origin, kind="stated-in-parts", subjects=[path, existing.origin.file.name])
 
 
 def _is_guess(origin: Origin) -> bool:

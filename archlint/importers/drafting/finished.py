@@ -133,7 +133,8 @@ def _drop_dangling(draft: Draft, component: Component, name: str, name_field: st
         if _reference_exists(draft, str(leaf.value)):
             kept.append(item)
         else:
-            draft.note(f"{component.name} needs `{leaf.value}`, which no source describes; left out", item.origin)
+            message = f"{component.name} needs `{leaf.value}`, which no source describes; left out"
+            draft.note(message, item.origin, kind="undescribed-target", subjects=[component.name, leaf.value])
     listing.items[:] = kept
     if not kept:
         del component._branch.fields[name]

@@ -40,7 +40,8 @@ def state_flows(draft: Draft, objective: str | None, is_live: bool = False, give
         if objective not in (None, SYSTEM_OBJECTIVE):
             flow.state("slo.availability", objective, entry.origin.noted("given by --objective"))
         if not is_live and not any(_runtime_targets(draft.find(name))):
-            draft.note(f"users reach {name}, and no source says what {name} calls: state its `calls`", entry.origin)
+            message = f"users reach {name}, and no source says what {name} calls: state its `calls`"
+            draft.note(message, entry.origin, kind="entry-without-calls", subjects=[name])
 
 
 def _choose_entries(draft: Draft, *, may_guess: bool) -> dict[str, _Entry]:

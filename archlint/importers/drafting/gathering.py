@@ -15,6 +15,7 @@ from archlint.files.inventory import Contents, Entry
 from archlint.files.tree import Tree
 from archlint.importers.drafting.draft import Draft
 from archlint.importers.drafting.importer import Importer
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.sources import Sources, report
 from archlint.importers.reading.files import TemplateError
 from archlint.importers.selection.evidence import ComposeTemplate
@@ -111,17 +112,20 @@ class Search:
         for repository in repositories:
             for error in repository.closed:
                 report(self._draft, error)
-            for message, origin in repository.notes:
-                self._draft.note(message, origin)
+            for message, origin, kind in repository.notes:
+                self._draft.note(message, origin, kind=kind)
         for pattern in dict.fromkeys(
             text for repository in self._searched_for_all for text in repository.unmatched_roles()
         ):
-            self._draft.note(f"`{pattern}` in `roles` of the configuration matches no file")
+            self._draft.note(f"`{pattern}` in `roles` of the configuration matches no file", kind="unmatched-role")
         skipped = [error for error, is_error in self._refused.items() if not is_error]
         self._note_templates([error.file for error in skipped if isinstance(error, TemplateError)])
         if broken := [error for error in skipped if not isinstance(error, TemplateError)]:
             more = f", and so are {len(broken) - 1} more files" if len(broken) > 1 else ""
-            self._draft.note(f"{broken[0]}; left out{more}", file=broken[0].where)
+            first = broken[0]
+            message = f"{first}; left out{more}"
+            subjects = first_subjects([error.file for error in broken], 1)
+            self._draft.note(message, file=first.file, place=first.place, kind="broken-files", subjects=subjects)
         return left_out
 
     def contents(self, has_deployment: bool) -> Contents:
@@ -263,7 +267,8 @@ class Search:
         if names:
             subject = names[0] if len(names) == 1 else f"{len(names)} files, such as {names[0]},"
             verb = "is a template, which is" if len(names) == 1 else "are templates, which are"
-            self._draft.note(f"{subject} {verb} no data yet; left out: the source `auto` renders templates")
+            message = f"{subject} {verb} no data yet; left out: the source `auto` renders templates"
+            self._draft.note(message, kind="templates", subjects=first_subjects(names, 1))
 
 
 def _looks_like_deployment(text: str, path: str) -> bool:

@@ -9,34 +9,37 @@ from archlint.importers.drafting.draft import Draft, Remark
 from archlint.records import replace
 
 _UNFOLDED = 2
-_WORDS_COMPARED = 6
-"""The first plain words of a note show its kind; later ones differ by singular and plural."""
-_QUOTED = re.compile(r"`[^`]*`")
-_NAME = re.compile(r"\w[-_./:@]\w|\d|[a-z][A-Z]")
+_IDENTIFIER = re.compile(r"\w[-_./:@]\w|\d|[a-z][A-Z]")
+"""Matches a name from the user's files that is no plain word, such as `orders-db` or `SealedSecret`."""
 
 
-def fold_notes(remarks: Iterable[Remark], names: Collection[str], kept: Collection[str] = ()) -> list[Remark]:
-    """Replace notes that differ only in names and figures with the first of them and their count.
+def fold_notes(remarks: Iterable[Remark], components: Collection[str]) -> list[Remark]:
+    """Replace three or more notes of one kind with the first of them and their count. All errors stay.
 
-    All errors stay, and so do the messages in `kept`.
+    A label that is a plain word and names no component, such as `Certificate`, gets a fold of its own.
     """
     groups: dict[object, list[Remark]] = {}
     for remark in dict.fromkeys(remarks):
-        stays = remark.level == "error" or remark.message in kept
-        groups.setdefault(remark if stays else _wording(remark.message, names), []).append(remark)
+        groups.setdefault(_fold_key(remark, components), []).append(remark)
     shown = []
     for first, *others in groups.values():
         if len(others) < _UNFOLDED:
             shown += [first, *others]
         else:
-            shown.append(replace(first, message=f"{first.message} (and {len(others):,} more like it)"))
+            shown.append(replace(first, folded=len(others)))
     return shown
 
 
-def _wording(message: str, names: Collection[str]) -> tuple[str, ...]:
-    """Return the first plain words of a message, without names, numbers and quoted text."""
-    words = (word.strip(",;:()") for word in _QUOTED.sub("", message).split())
-    return tuple(word for word in words if word not in names and not _NAME.search(word))[:_WORDS_COMPARED]
+def _fold_key(remark: Remark, components: Collection[str]) -> object:
+    if remark.level == "error":
+        return remark
+    is_plain_word = remark.label not in components and not _IDENTIFIER.search(remark.label)
+    return remark.kind or remark.message, remark.label if is_plain_word else ""
+
+
+def first_subjects(names: Sequence[object], most: int = 5) -> list[object]:
+    """Return the subjects of a note that prints `most` names and counts the rest. One mark stands for any count."""
+    return [*names[:most], "..."] if len(names) > most else list(names)
 
 
 def join_names(names: Sequence[str], most: int = 5) -> str:
@@ -48,4 +51,5 @@ def note_unresolved_hosts(draft: Draft) -> None:
     """Add one note that lists the settings whose hosts the files do not describe."""
     if settings := list(draft.unresolved_hosts):
         message = f"calls to hosts that these files do not describe are left out: {join_names(settings)}"
-        draft.note(message, draft.unresolved_hosts[settings[0]])
+        subjects = first_subjects(settings)
+        draft.note(message, draft.unresolved_hosts[settings[0]], kind="unresolved-hosts", subjects=subjects)

@@ -40,7 +40,7 @@ class References:
             reason = (
                 "refers to itself" if key in self._in_progress else f"is reached by more than {MAX_DEPTH} references"
             )
-            return self._report_broken(reference, f"`{reference.value}` {reason}", level)
+            return self._report_broken(reference, f"`{reference.value}` {reason}", "endless-ref", level)
         self._in_progress[key] = None
         self._resolved[key] = self._follow(reference, level)
         del self._in_progress[key]
@@ -51,27 +51,31 @@ class References:
         path, _, pointer = reference.value.partition("#")
         steps = [unquote(step).replace("~1", "/").replace("~0", "~") for step in pointer.split("/")[1:]]
         if _REMOTE.match(path):
-            return self._report_broken(reference, f"`{path}` is not fetched; what it says is left out", "note", path)
+            message = f"`{path}` is not fetched; what it says is left out"
+            return self._report_broken(reference, message, "remote-ref", "note", path)
         try:
             file = self._sources.beside(unquote(path), reference.file) if path else reference.file
             part = _document_for_pointer(file, steps)
         except SourceError as error:
-            return self._report_broken(reference, f"`{path}` is not read: {error}", level, path)
+            return self._report_broken(reference, f"`{path}` is not read: {error}", "unread-ref", level, path)
         for step in steps:
             inner = self.resolve(part, level)
             if part and not inner:
                 return inner  # which is remarked on where it refers to what is not to be had
             part = _child_at(inner, step)
         if not part:
-            return self._report_broken(reference, f"`{reference.value}` leads to nothing", level)
+            return self._report_broken(reference, f"`{reference.value}` leads to nothing", "dangling-ref", level)
         return self.resolve(part, level)
 
-    def _report_broken(self, reference: Part, message: str, level: Level, subject: str = "") -> Part:
+    def _report_broken(self, reference: Part, message: str, kind: str, level: Level, subject: str = "") -> Part:
         """Report a broken reference, once for each subject, and return an empty part."""
         subject = subject or f"{reference.file.name} {reference.value}"
         if subject not in self._reported:
             self._reported.add(subject)
-            (self._draft.error if level == "error" else self._draft.note)(message, reference.origin)
+            if level == "error":
+                self._draft.error(message, reference.origin)
+            else:
+                self._draft.note(message, reference.origin, kind=kind)
         return reference["nothing"]
 
 

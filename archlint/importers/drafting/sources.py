@@ -80,4 +80,4 @@ class Sources:
 
 def report(draft: Draft, error: SourceError) -> None:
     """Add a reading error to the draft, with its place."""
-    draft.error(str(error), file=error.where)
+    draft.error(str(error), file=error.file, place=error.place)

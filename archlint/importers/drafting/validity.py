@@ -42,7 +42,9 @@ def _drop_field(path: Path, reason: str, finished: Finished, draft: Draft) -> No
             holder = holder.get(step) if isinstance(holder, dict) else None
     if len(path) < 3 or not isinstance(holder, dict) or path[-1] not in holder:
         return
-    draft.note(f"a manifest cannot say {format_route(path, finished.data)} ({reason}); left out", finished.origin(path))
+    route = format_route(path, finished.data)
+    message = f"a manifest cannot say {route} ({reason}); left out"
+    draft.note(message, finished.origin(path), kind="refused-field", subjects=[route])
     del holder[path[-1]]
     for inner_path in [origin_path for origin_path in finished.origins if origin_path[: len(path)] == path]:
         del finished.origins[inner_path]

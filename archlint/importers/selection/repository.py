@@ -36,7 +36,7 @@ class Repository(Layout):
         self, folder: str, opened: Files, inventory: Inventory, exclude: Sequence[Rules] = (), *, chooses: bool = True
     ) -> None:
         super().__init__(folder, opened, inventory, exclude, chooses=chooses)
-        self.notes: dict[tuple[str, Origin | None], None] = {}
+        self.notes: dict[tuple[str, Origin | None, str], None] = {}
         self.components: list[str] = []
         """The files that describe the components of the draft, once that is made."""
         self.production = Production()
@@ -178,9 +178,9 @@ class Repository(Layout):
         """Record that a file is encrypted."""
         self._record(path, Entry(self.shown(path), "encrypted", rule="encrypted"))
 
-    def note(self, message: str, origin: Origin | None = None) -> None:
+    def note(self, message: str, origin: Origin | None = None, *, kind: str = "") -> None:
         """Keep a note for the draft, once."""
-        self.notes[message, origin] = None
+        self.notes[message, origin, kind] = None
 
     def select(
         self, paths: Iterable[str], form: str, evidence: Evidence = NO_EVIDENCE, *, are_read: bool = True

@@ -11,6 +11,7 @@ from archlint.importers.drafting.draft import Component, Draft, Statement
 from archlint.importers.drafting.importer import Importer
 from archlint.importers.drafting.methods import draft_stated_calls, matches_a_write
 from archlint.importers.drafting.names import as_name
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.quantities import duration, seconds_of, share
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.sources.envoy.words import resends, retried_on
@@ -72,7 +73,7 @@ class _Calls:
     """The calls of a draft by their target. It also records the hosts of rules that are unknown or not called."""
 
     def __init__(self, draft: Draft) -> None:
-        self._draft = draft
+        self.draft = draft
         self._is_draft_empty = next(iter(draft), None) is None
         self._by_target: dict[str, list[tuple[Component, Statement]]] = {}
         self._unknown_hosts: dict[str, Origin] = {}
@@ -84,10 +85,10 @@ class _Calls:
     def component(self, host: Part, namespace: str) -> Component | None:
         """Return the component at a host, or None. If the draft was empty, add a service of that name."""
         text = host.text() or ""
-        component = self._draft.reached_by(text, namespace)
+        component = self.draft.reached_by(text, namespace)
         if component is None and self._is_draft_empty and text and not text.startswith("*"):
             name = as_name(text.partition(".")[0])
-            return self._draft.component("services", name, host.origin) if name else None
+            return self.draft.component("services", name, host.origin) if name else None
         if component is None and text:
             self._unknown_hosts.setdefault(text, host.origin)
         return component
@@ -110,12 +111,12 @@ class _Calls:
         component = self.component(host, namespace)
         if component is None:
             return []
-        clients = self._draft.component("clients", OUTSIDE, host.origin)
+        clients = self.draft.component("clients", OUTSIDE, host.origin)
         clients.state("description", "whatever calls from outside the cluster", host.origin)
         call = clients.call(component.name, host.origin)
-        if self._draft.is_whole and call.stated("through") is None:
+        if self.draft.is_whole and call.stated("through") is None:
             name = (gateway.text() or "").rpartition("/")[2]
-            call.state("through", [state_network(name, "gateway", gateway.origin, self._draft).name], gateway.origin)
+            call.state("through", [state_network(name, "gateway", gateway.origin, self.draft).name], gateway.origin)
         return [call]
 
     def tell(self) -> None:
@@ -130,10 +131,8 @@ class _Calls:
             if origins:
                 names, origin = ", ".join(list(origins)[:5]), next(iter(origins.values()))
                 more = f" and {len(origins) - 5} more" if len(origins) > 5 else ""
-                self._draft.note(f"rules of Istio are about calls to {names}{more}, {reason}; left out", origin)
-
-    def note(self, message: str, origin: Origin) -> None:
-        self._draft.note(message, origin)
+                message = f"rules of Istio are about calls to {names}{more}, {reason}; left out"
+                self.draft.note(message, origin, kind=reason, subjects=first_subjects(list(origins)))
 
 
 # VirtualService
@@ -166,21 +165,21 @@ def _state_routes(rule: Object, calls: _Calls) -> None:
     for route in rule.spec["http"].each():
         if route["delegate"] or (_is_for_some_callers(route) and _timeout_and_retries_text(route).strip()):
             reason = "delegates a route" if route["delegate"] else "has a route for some callers only"
-            calls.note(f"VirtualService {rule.name} {reason}; left out", route.origin)
+            message = f"VirtualService {rule.name} {reason}; left out"
+            calls.draft.note(message, route.origin, kind=reason, subjects=[rule.name], label=rule.name)
     faults = next((route.part["fault"] for route in routes if route.part["fault"]), None)
     if faults is not None:
-        calls.note(
-            f"VirtualService {rule.name} injects faults, a test that is none of the design; left out", faults.origin
-        )
+        message = f"VirtualService {rule.name} injects faults, a test that is none of the design; left out"
+        calls.draft.note(message, faults.origin, kind="fault-injection", subjects=[rule.name], label=rule.name)
     hosts = dict.fromkeys(route.host.text() or "" for route in routes)
     for host in hosts:
         to_host = [route for route in routes if route.host.text() == host]
         chosen = next((route for route in to_host if route.is_default), to_host[0])
         chosen = next((route for route in to_host if _repeats_a_write(route.part)), chosen)
         if len({_timeout_and_retries_text(route.part) for route in to_host}) > 1:
-            calls.note(
-                f"VirtualService {rule.name} says other things for some requests to {host}; left out",
-                chosen.part.origin,
+            message = f"VirtualService {rule.name} says other things for some requests to {host}; left out"
+            calls.draft.note(
+                message, chosen.part.origin, kind="differing-routes", subjects=[rule.name, host], label=rule.name
             )
         statements = (
             calls.to(chosen.host, rule.namespace, bool(_timeout_and_retries_text(chosen.part).strip()))
@@ -276,12 +275,14 @@ def _state_policy(rule: Object, calls: _Calls) -> None:
     """State the connection pool and outlier detection of a DestinationRule on the calls to its host."""
     policy = rule.spec["trafficPolicy"]
     if selector := rule.spec["workloadSelector"]:
-        calls.note(f"DestinationRule {rule.name} holds for some callers only; left out", selector.origin)
+        message = f"DestinationRule {rule.name} holds for some callers only; left out"
+        calls.draft.note(message, selector.origin, kind="rule-for-some-callers", subjects=[rule.name], label=rule.name)
         return
     with_policy = [subset for subset in rule.spec["subsets"].each() if subset["trafficPolicy"]]
     if with_policy or policy["portLevelSettings"]:
         scope = "subsets" if with_policy else "ports"
-        calls.note(f"DestinationRule {rule.name} says other things for some {scope}; left out", rule.origin)
+        message = f"DestinationRule {rule.name} says other things for some {scope}; left out"
+        calls.draft.note(message, rule.origin, kind="differing-policies", subjects=[rule.name, scope], label=rule.name)
     pool, outliers = policy["connectionPool"], policy["outlierDetection"]
     for call in calls.to(rule.spec["host"], rule.namespace, bool(pool or outliers)):
         _state_pool(call, pool)
@@ -333,7 +334,8 @@ def _note_unknown_kinds(rules: list[Object], draft: Draft) -> None:
             unknown.setdefault(rule.kind, []).append(rule)
     for kind, objects in unknown.items():
         count = f"{len(objects)} objects" if len(objects) > 1 else "one object"
-        draft.note(f"objects of kind {kind} (Istio) are not understood; {count} left out", objects[0].origin)
+        message = f"objects of kind {kind} (Istio) are not understood; {count} left out"
+        draft.note(message, objects[0].origin, kind="unknown-istio-kind", subjects=[kind], label=kind)
 
 
 IMPORTER = Importer(

@@ -10,6 +10,7 @@ from archlint.importers.drafting.addresses import named_hosts
 from archlint.importers.drafting.contracts import draft_application
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.importer import Importer
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.sources import Sources
 from archlint.production.parts import Part, SourceFile
 
@@ -70,11 +71,12 @@ def _note_deprecated_operations(document: Part, component: Component, draft: Dra
     if deprecated:
         names = ", ".join(name for name, _ in deprecated[:_MAX_SHOWN])
         more = f" and {len(deprecated) - _MAX_SHOWN} more" if len(deprecated) > _MAX_SHOWN else ""
-        draft.note(
+        message = (
             f"{component.name} has deprecated operations, {names}{more}: "
-            "until when they stay, the document does not say (api.deprecation_window)",
-            deprecated[0][1]["deprecated"].origin,
+            "until when they stay, the document does not say (api.deprecation_window)"
         )
+        subjects = [component.name, *first_subjects([name for name, _ in deprecated], _MAX_SHOWN)]
+        draft.note(message, deprecated[0][1]["deprecated"].origin, kind="deprecated-operations", subjects=subjects)
 
 
 def _note_callbacks(document: Part, component: Component, draft: Draft) -> None:
@@ -82,10 +84,8 @@ def _note_callbacks(document: Part, component: Component, draft: Draft) -> None:
     callbacks = [part["callbacks"] for _, part in _operations(document) if any(part["callbacks"].items())]
     callbacks += [document[key] for key in ("webhooks", "x-webhooks") if any(document[key].items())]
     if callbacks:
-        draft.note(
-            f"{component.name} calls addresses that its callers give (callbacks or webhooks); they are left out",
-            callbacks[0].origin,
-        )
+        message = f"{component.name} calls addresses that its callers give (callbacks or webhooks); they are left out"
+        draft.note(message, callbacks[0].origin, kind="callbacks", subjects=[component.name])
 
 
 IMPORTER = Importer(

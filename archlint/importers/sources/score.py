@@ -128,7 +128,8 @@ def _draft_resource(component: Component, key: str, resource: Part, draft: Draft
         return None
     kind = kinds.kind_of_type(type_)
     if kind is None:
-        draft.note(f"the type `{type_}` of a resource is not known; taken for a service of others", resource.origin)
+        message = f"the type `{type_}` of a resource is not known; taken for a service of others"
+        draft.note(message, resource.origin, kind="unknown-score-type")
     existing, section = draft.find(name), kind.section if kind else "externals"
     # Resources are one only where type, class and id agree.
     if existing is not None and (
@@ -147,7 +148,8 @@ def _referenced_workload(resource: Part, draft: Draft) -> str | None:
     """Return the name of the workload that a resource refers to. Add a note and return None if it is unknown."""
     name = resource.at("params", "workload").text() or resource.at("params", "name").text() or ""
     if draft.find(as_name(name)) is None:
-        draft.note(f"the workload `{name}` is in no file that was read; left out", resource.origin)
+        message = f"the workload `{name}` is in no file that was read; left out"
+        draft.note(message, resource.origin, kind="unread-workload", subjects=[name])
         return None
     return as_name(name)
 

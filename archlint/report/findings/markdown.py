@@ -211,7 +211,7 @@ class _Change(_Comment):
 
     def _new_notes(self) -> list[str]:
         report = self.report
-        notes = [note for note in report.notes if note not in self.since.older_notes]
+        notes = [note.text for note in report.new_notes]
         return [*unused_lines(report), *closing.unread_system_lines(report), *notes]
 
     @cached_property

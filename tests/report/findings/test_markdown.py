@@ -17,6 +17,7 @@ from archlint.engine.findings.results import (
     Since,
     Suppressed,
 )
+from archlint.notes import Note
 from archlint.plugin import Severity
 from archlint.report import RenderOptions, render
 from archlint.report.findings.comment_text import text_of
@@ -114,7 +115,7 @@ def test_findings_are_ordered_by_severity_and_information_is_folded(
 )
 def test_text_is_shown_as_it_is(text: str, make_report: MakeReport, make_finding: MakeFinding) -> None:
     finding = make_finding(message=text, remedy=text, remarks=(text,), formula=text)
-    page = page_of(markdown(make_report(finding, notes=(text,))))
+    page = page_of(markdown(make_report(finding, note_records=(Note(text),))))
     assert page.text.count(text.strip()) == 5
     assert not {"b", "script", "em", "s", "a", "img", "h1", "ol", "pre", "blockquote"} & set(page.tags)
     assert (page.tags.count("details"), page.tags.count("ul")) == (1, 3)
@@ -145,7 +146,7 @@ def test_a_route_or_a_file_cannot_end_its_code(make_report: MakeReport, make_fin
 )
 def test_each_path_starts_at_the_repository(text: str, shown: str, make_report: MakeReport) -> None:
     locations = {"main.tf": "pay/main.tf", "/runner/db/main.tf": "db/main.tf", "k8s": "pay/k8s"}
-    assert f"\n- {shown}\n" in markdown(make_report(notes=(text,), locations=locations))
+    assert f"\n- {shown}\n" in markdown(make_report(note_records=(Note(text),), locations=locations))
 
 
 def test_nobody_is_notified(make_report: MakeReport, make_finding: MakeFinding) -> None:
@@ -190,7 +191,7 @@ def test_a_large_report_fits_into_a_comment_and_says_what_it_leaves_out(
     findings = [make_finding(message=f"{n} " + "x" * 150, remedy="y" * 300, formula="z" * 200) for n in range(1000)]
     files = tuple(FileVerdict(f"{n}.bicep", "not-judged", f"reason {n}", "advice") for n in range(1000))
     since = Since("main", files=files, switched_off=tuple(f"check {n} is off" for n in range(1000)))
-    text = markdown(make_report(*findings, since=since, notes=("n" * 100,) * 1000))
+    text = markdown(make_report(*findings, since=since, note_records=(Note("n" * 100),) * 1000))
     assert LARGEST_COMMENT * 0.8 < len(text) < LARGEST_COMMENT - 1000
     assert f"No room for {1000 - text.count('**error**')} findings, none worse than these" in text
     assert f"Not judged for {1000 - text.count('Not judged:')} more reasons" in text

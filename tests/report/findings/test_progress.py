@@ -3,6 +3,7 @@
 import pytest
 
 from archlint.cli.guard.old_reports import is_report
+from archlint.notes import Note
 from archlint.records import replace
 from archlint.report import RenderOptions, render
 from archlint.report.findings.progress import CLOSING_LINE, ONLY_FINDINGS_LEFT
@@ -36,7 +37,7 @@ def test_it_is_provisional_while_a_warning_is_open():
 def test_it_needs_all_files():
     report = lint(ANSWERED, select=None)
     assert CLOSING_LINE not in screen(replace(report, summary=replace(report.summary, read_share=0.5)))
-    assert CLOSING_LINE not in screen(replace(report, source_errors=("compose.yaml",)))
+    assert CLOSING_LINE not in screen(replace(report, source_error_records=(Note("error", "compose.yaml"),)))
 
 
 def test_it_needs_the_checks_of_the_three_risks():

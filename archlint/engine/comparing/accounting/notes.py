@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import os
-import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from archlint.engine.configuration.search import Configuration
@@ -17,13 +16,11 @@ from archlint.files.old_manifests import old_manifests
 from archlint.files.revision import Revision
 from archlint.files.tree import DISK
 from archlint.manifest.loading import load
+from archlint.notes import Note
 from archlint.records import replace
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.deciding.change import JudgedChange
-
-_NUMBER = re.compile(r"\d+")
-_PLACE = re.compile(r"^[^:]+:\d+: ")
 
 
 def gate_notes(
@@ -117,23 +114,33 @@ def mark_older_notes(report: Report, change: JudgedChange) -> Report:
     A note counts as the same even if its line, its count, its file or the name of its component has changed.
     """
     assert report.since is not None
-    older = (*change.before.report.notes, *change.before.report.source_errors)
-    old = set(map(_without_numbers, older))
-    new = set(map(_without_numbers, report.notes))
-    # Only a note that has left its place can have moved. The same words on a second file are news.
-    vanished = [note for note in older if _without_numbers(note) not in new]
+    before = change.before.report
+    older = (*before.note_records, *before.source_error_records)
+    old = set(map(_identity_in_file, older))
+    new = set(map(_identity_in_file, report.note_records))
+    # Only a note that has left its place can have moved. The same note on a second file is new.
+    vanished = [note for note in older if _identity_in_file(note) not in new]
     pairs = map(change.matching.pair, report.scope.systems)
-    moved = {_without_place(pair.renamed(note)) for pair in pairs for note in vanished}
+    moved = {_identity(_renamed(note, pair.renamed)) for pair in pairs for note in vanished}
     repeated = frozenset(
-        note for note in report.notes if _without_numbers(note) in old or _without_place(note) in moved
+        note for note in report.note_records if _identity_in_file(note) in old or _identity(note) in moved
     )
     return replace(report, since=replace(report.since, older_notes=repeated))
 
 
-def _without_numbers(note: str) -> str:
-    return _NUMBER.sub("", note)
+def _identity(note: Note) -> Hashable:
+    """Return what a note is about, without its line and its counts."""
+    content = note.message if note.subjects is None else (note.kind, note.subjects)
+    # A line can move to another file. Any other note is about the file itself.
+    file = "" if note.is_on_whole_line else note.file
+    return content, file, bool(note.folded)
 
 
-def _without_place(note: str) -> str:
-    """Return a note without its leading `file:line:` and without numbers."""
-    return _without_numbers(_PLACE.sub("", note))
+def _identity_in_file(note: Note) -> Hashable:
+    return note.file, _identity(note)
+
+
+def _renamed(note: Note, rename: Callable[[str], str]) -> Note:
+    """Return a note of the older revision with today's component names in its path and subjects."""
+    subjects = None if note.subjects is None else tuple(map(rename, note.subjects))
+    return replace(note, file=rename(note.file), subjects=subjects)

@@ -14,6 +14,7 @@ from archlint.files.live_manifests import is_live
 from archlint.files.revision import Revision
 from archlint.importers.selection.purposes import purpose_of
 from archlint.knowledge.words import word_list
+from archlint.notes import Note
 from archlint.plugin import ERROR
 from archlint.records import replace
 
@@ -42,7 +43,7 @@ def account_for_partial_clone(report: Report, comparison: Compared, revision: Re
         if is_in_doubt:
             verdicts[name] = FileVerdict(name, "not-judged", _REASON, _ADVICE, has_old_state=False)
     since = replace(report.since, files=tuple(verdicts[name] for name in sorted(verdicts)))
-    report = replace(report, since=since, notes=(*report.notes, f"{_REASON}; {_ADVICE}"))
+    report = replace(report, since=since).with_notes([Note(f"{_REASON}; {_ADVICE}")])
     return _without_failures(report, live) if is_broken else report
 
 
@@ -64,4 +65,4 @@ def _without_failures(report: Report, live: Collection[str]) -> Report:
     )
     errors = sum(finding.severity == ERROR for finding in distinct_findings(findings))
     summary = replace(report.summary, no_verdict="", error=errors)
-    return replace(report, findings=findings, summary=summary, gaps=(), source_errors=())
+    return replace(report, findings=findings, summary=summary, gaps=(), source_error_records=())

@@ -16,6 +16,7 @@ from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
 from archlint.engine.findings.results import EvidenceRow, Report, ReportedFinding, Since, Suppressed, UnjudgedFinding
 from archlint.engine.reporting.causes import distinct_findings
+from archlint.notes import Note
 from archlint.plugin import ERROR, WARNING
 from archlint.records import replace
 
@@ -134,14 +135,14 @@ class Comparison(JudgedChange):
             expired_waivers=tuple(waivers.expired),
             fails_if_not_judged=self.request.fail_on_not_judged,
         )
-        # A file that was broken before stops no change. Each error begins with its file.
-        broken = {error.partition(":")[0] for error in self.before.report.source_errors}
-        old = [error for error in report.source_errors if error.partition(":")[0] in broken]
-        errors = tuple(error for error in report.source_errors if error not in old)
+        # A file that was broken before stops no change.
+        broken = {error.file for error in self.before.report.source_error_records}
+        old = [error for error in report.source_error_records if error.file in broken]
+        errors = tuple(error for error in report.source_error_records if error not in old)
         # Reports show the others next to their edits.
-        unexplained = (unjudged.text for unjudged in since.no_longer_judged if not unjudged.edits)
-        notes = (*report.notes, *old, *unexplained)
-        return replace(report, findings=findings, since=since, source_errors=errors, notes=notes)
+        unexplained = (Note(unjudged.text) for unjudged in since.no_longer_judged if not unjudged.edits)
+        notes = (*report.note_records, *old, *unexplained)
+        return replace(report, findings=findings, since=since, source_error_records=errors, note_records=notes)
 
     def has_new_harm(self, finding: ReportedFinding) -> bool:
         """Return whether an existing finding harms a flow, write or successor that it spared before."""

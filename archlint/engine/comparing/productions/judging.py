@@ -31,6 +31,7 @@ from archlint.files.live_manifests import is_live
 from archlint.files.log import debug
 from archlint.files.revision import Revision
 from archlint.manifest.text.reader import read
+from archlint.notes import Note
 from archlint.records import replace
 
 Compare = Callable[[Sequence[Source], Sequence[ProductionPair]], Compared]
@@ -76,7 +77,7 @@ def check_deployments(
     report = with_environments(report, [pair.after for pair in further if pair.after and pair not in failed])
     touched = tuple(pair for pair, _ in others if pair.name)
     since = report.since and replace(report.since, displaced=tuple(displaced), other_productions=touched)
-    report = replace(report, since=since, notes=(*report.notes, *_notes_on_load(others, sources)))
+    report = replace(report, since=since).with_notes(map(Note, _notes_on_load(others, sources)))
     return account_for_partial_clone(_add_file_verdicts(report, default, comparisons, request), default, revision)
 
 
@@ -169,6 +170,6 @@ def _add_file_verdicts(report: Report, default: Compared, comparisons: Sequence[
         files=tuple(verdicts[path] for path in sorted(verdicts)),
         is_same=report.since.is_same and not revision.moved_submodules,
     )
-    notes = (*report.notes, *notes_on_private_inputs(revision, older))
+    notes = map(Note, notes_on_private_inputs(revision, older))
     since = replace(since, unread_deletions=unread_deletions(comparisons, replace(report, since=since), revision))
-    return mark_uncompared(replace(report, since=since, notes=notes))
+    return mark_uncompared(replace(report, since=since).with_notes(notes))

@@ -11,6 +11,7 @@ from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Report, ReportedFinding, Since, Suppressed
 from archlint.files.inventory import ProductionPair
 from archlint.importers.selection.environments import production_of
+from archlint.notes import Note
 from archlint.plugin import ERROR, INFO, Trait
 from archlint.records import replace
 
@@ -48,8 +49,7 @@ def results_of_further(report: Report) -> list[object]:
     since = report.since
     assert since is not None
     findings = (*report.unsuppressed, *report.newly_accepted, *since.fixed, *since.revealed, *since.accepted_worse)
-    notes = (note for note in report.notes if note not in since.older_notes)
-    return [*map(_equality_key, findings), *notes, *report.faults, *report.source_errors]
+    return [*map(_equality_key, findings), *report.new_notes, *report.faults, *report.source_error_records]
 
 
 def _findings_of_first(
@@ -155,7 +155,7 @@ def _with_results_of(report: Report, pair: ProductionPair, other: Report) -> Rep
     assert report.since is not None
     assert other.since is not None
     is_paired = pair.before is not None and pair.after is not None
-    notes = [note for note in other.notes if is_paired and note not in other.since.older_notes]
+    notes = other.new_notes if is_paired else ()
     files = report.summary.files + len(other.sources.keys() - report.sources.keys())
     components = report.summary.components + other.summary.components
     return replace(
@@ -163,18 +163,18 @@ def _with_results_of(report: Report, pair: ProductionPair, other: Report) -> Rep
         summary=replace(report.summary, files=files, components=components) if pair.after else report.summary,
         since=_merge_since(report.since, other.since) if is_paired else report.since,
         sources={**other.sources, **report.sources},
-        notes=tuple(dict.fromkeys((*report.notes, *notes))),
+        note_records=tuple(dict.fromkeys((*report.note_records, *notes))),
         faults=tuple(dict.fromkeys((*report.faults, *other.faults))),
-        source_errors=tuple(dict.fromkeys((*report.source_errors, *_new_errors(other, report)))),
+        source_error_records=tuple(dict.fromkeys((*report.source_error_records, *_new_errors(other, report)))),
     )
 
 
-def _new_errors(other: Report, first: Report) -> list[str]:
+def _new_errors(other: Report, first: Report) -> list[Note]:
     """Return the file errors of a further production that are not already notes of the first.
 
     A file that was broken before is such a note, even if a new production reads it.
     """
-    return [error for error in other.source_errors if error not in first.notes]
+    return [error for error in other.source_error_records if error not in first.note_records]
 
 
 def _merge_since(since: Since, other: Since) -> Since:

@@ -20,6 +20,7 @@ from archlint.engine.teams.moving import is_their_own_matter, moved, remark_on_o
 from archlint.engine.teams.own_acceptances import waivers_of, ways_between
 from archlint.manifest.text.credentials import without_credentials
 from archlint.manifest.text.problems import Place
+from archlint.notes import Note
 from archlint.plugin import WARNING
 from archlint.records import replace
 from archlint.system.elements import Component
@@ -96,8 +97,9 @@ class Authors:
         placed = filter(None, map(self._place_for_author, report.findings))
         # What has not moved out of a copy is the other team's alone.
         findings = [finding for finding in placed if finding.file not in self._copies]
-        notes = dict.fromkeys((*report.notes, *filter(None, map(self._note_on_old_error, report.findings))))
-        return replace(with_findings(report, findings), notes=tuple(notes), subsumed=tuple(self._place_hidden(report)))
+        notes = dict.fromkeys((*report.note_records, *filter(None, map(self._note_on_old_error, report.findings))))
+        subsumed = tuple(self._place_hidden(report))
+        return replace(with_findings(report, findings), note_records=tuple(notes), subsumed=subsumed)
 
     def _place_hidden(self, report: Report) -> Iterator[ReportedFinding]:
         """Yield the subsumed findings. Those that an ignore can uncover are placed as the shown ones are."""
@@ -248,11 +250,11 @@ class Authors:
             return False
         return self._is_bystander(error.system) or reference_of(error, self._comparison.after) is not None
 
-    def _note_on_old_error(self, finding: ReportedFinding) -> str:
-        """Return the line that replaces an excused error of a manifest in the repository, or ""."""
+    def _note_on_old_error(self, finding: ReportedFinding) -> Note | None:
+        """Return the note that replaces an excused error of a manifest in the repository, or None."""
         if finding.code not in MANIFEST_ERRORS or finding.file in self._copies or not self._is_excused(finding):
-            return ""
-        return f"{finding.file}:{finding.place.line}: {finding.message}; it was so before this change"
+            return None
+        return Note(f"{finding.message}; it was so before this change", finding.file, finding.place.line)
 
     def _at_removal(self, error: ReportedFinding) -> ReportedFinding:
         """Return a reference to another system at the edit that breaks it, and any other error as it is."""

@@ -59,7 +59,7 @@ class PulledCharts:
                 metadata = ParsedFile("", decode("", files["Chart.yaml"])).documents[0]
             except (ArchiveError, SourceError, OSError, LookupError) as error:
                 cause = error if isinstance(error, ArchiveError) else "it is no chart"
-                self._repository.note(f"--charts: {os.path.basename(place)} is left out: {cause}")
+                self._repository.note(f"--charts: {os.path.basename(place)} is left out: {cause}", kind="unread-chart")
                 continue
             chart = Pulled(self._path_of(place), metadata["version"].text() or "", files)
             charts.setdefault(metadata["name"].text() or "", []).append(chart)

@@ -208,7 +208,8 @@ class Charts:
         """Return the layers of values of a release, with those of `--values` last."""
         cli_values = self._cli_values_for(chart)
         for values in (values for values in cli_values if not self._values_files.fit(chart, values)):
-            self._repository.note(f"--values {values.file.name} has no effect: no chart knows any of its keys")
+            message = f"--values {values.file.name} has no effect: no chart knows any of its keys"
+            self._repository.note(message, kind="unused-values")
         missing = [part for part in release.values if part.is_unknown and not _names_secret(part)]
         if cli_values or not missing:
             return [*release.values, *cli_values]

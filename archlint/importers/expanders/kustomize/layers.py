@@ -203,7 +203,8 @@ class Layer:
         path = self._repository.resolve(self._folder, text) if text else None
         if path is not None and (self._repository.is_file(path) or self._builder.kustomization(path)):
             if "\\" in text:
-                self._repository.note(f"Kustomize finds `{text}` only on Windows; write forward slashes", entry.origin)
+                message = f"Kustomize finds `{text}` only on Windows; write forward slashes"
+                self._repository.note(message, entry.origin, kind="windows-path")
             return path
         if "://" in text or text.startswith(_REMOTE):
             lines = tuple(sorted(extent_of_block(entry.origin)))

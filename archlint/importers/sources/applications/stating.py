@@ -288,8 +288,10 @@ class Stating:
             self._draft.offers.setdefault(route, message)
         is_minor = str(figure.setting.gives).startswith(("calls.timeout", *use.library.common))
         if not is_minor and (figure.per_core or (default_text and figure.doubt.endswith("change it"))):
+            kind = "default-per-core" if figure.per_core else "default-tries" if tries else "default-value"
             doubt = f", but {figure.doubt}" if figure.doubt else ""
-            self._draft.note(f"{message}{doubt}: state {route}", figure.origin)
+            note = f"{message}{doubt}: state {route}"
+            self._draft.note(note, figure.origin, kind=kind, subjects=[route, library, name], label=library)
 
 
 def _retries_jobs(use: Use) -> bool:

@@ -189,14 +189,16 @@ class Drafting:
         ]
         if left_out:
             keys = ", ".join(channel.key for channel in left_out)
-            self._draft.note(f"channels without a broker are left out: {keys}", left_out[0].part.origin)
+            message = f"channels without a broker are left out: {keys}"
+            self._draft.note(message, left_out[0].part.origin, kind="channels-without-broker", subjects=[keys])
 
     def _note_direct_peers(self) -> None:
         """Add a note for each address at which several components exchange messages without a broker."""
         for address, names in self._direct_peers.items():
             if len(names) > 1:
                 peers = ", ".join(sorted(names))
-                self._draft.note(f"{peers} exchange messages at {address} without a broker; who calls whom is not said")
+                message = f"{peers} exchange messages at {address} without a broker; who calls whom is not said"
+                self._draft.note(message, kind="direct-peers", subjects=[peers, address])
 
     def _note_left_out(self, document: Document) -> None:
         """Add notes on the operations, servers and channels of a document that cannot be drafted."""
@@ -208,19 +210,19 @@ class Drafting:
         left_out = [server for server in document.servers if server.family and id(server) not in drafted]
         if left_out:
             names = ", ".join(server.key for server in left_out)
-            self._draft.note(f"servers of other environments are left out: {names}", left_out[0].part.origin)
+            message = f"servers of other environments are left out: {names}"
+            self._draft.note(message, left_out[0].part.origin, kind="other-servers", subjects=[names])
         for server in document.servers:
             if not server.family and server.protocol not in DIRECT:
                 subject = f"the protocol `{server.protocol}`" if server.protocol else "a server without a protocol"
-                self._draft.note(
-                    f"{subject} is not known: whether {server.key} is a broker, cannot be said", server.part.origin
-                )
+                message = f"{subject} is not known: whether {server.key} is a broker, cannot be said"
+                kind = "unknown-protocol" if server.protocol else "no-protocol"
+                self._draft.note(message, server.part.origin, kind=kind, subjects=[server.key, server.protocol])
         unknown = [channel for channel in document.channels if channel.address is None]
         if unknown:
             keys = ", ".join(channel.key for channel in unknown)
-            self._draft.note(
-                f"channels whose address is not known beforehand are left out: {keys}", unknown[0].part.origin
-            )
+            message = f"channels whose address is not known beforehand are left out: {keys}"
+            self._draft.note(message, unknown[0].part.origin, kind="dynamic-channels", subjects=[keys])
 
 
 def _brokers_to_draft(servers: Iterable[Server]) -> list[Server]:

@@ -78,7 +78,8 @@ class Catalogue:
                             waiting.append(located_file)
         for kind, parts in self._unknown_kinds.items():
             count = f"{len(parts)} entities" if len(parts) > 1 else "an entity"
-            self._draft.note(f"{count} of kind {kind}, which says nothing of components; left out", parts[0].origin)
+            message = f"{count} of kind {kind}, which says nothing of components; left out"
+            self._draft.note(message, parts[0].origin, kind="unknown-entity-kind", subjects=[kind], label=kind)
         return self._entities
 
     def _add_entity(self, part: Part) -> None:
@@ -91,13 +92,16 @@ class Catalogue:
         name = metadata["name"].text()
         reference = parse_reference(name or "", kind, metadata["namespace"].text() or "default") if name else None
         if name is not None and "${{" in name:
-            self._draft.note(f"`{name}` is to be filled in from a template; left out", metadata["name"].origin)
+            message = f"`{name}` is to be filled in from a template; left out"
+            self._draft.note(message, metadata["name"].origin, kind="templated-entity")
         elif reference is None or not as_name(name or ""):
             reason = f"has a name that Backstage does not take: `{name}`" if name else "has no `metadata.name`"
             self._draft.error(f"an entity of kind {kind} {reason}; left out", (metadata or part).origin)
         elif reference in self._entities:
             first = self._entities[reference].origin
-            self._draft.note(f"{kind} `{name}` stands in {first} already; the first is kept", metadata["name"].origin)
+            message = f"{kind} `{name}` stands in {first} already; the first is kept"
+            subjects = [name, first.file.name]
+            self._draft.note(message, metadata["name"].origin, kind=f"duplicate-{kind}", subjects=subjects)
         else:
             self._entities[reference] = Entity(reference, part)
             self._note_invalid_fields(kind, name or "", part)
@@ -107,15 +111,18 @@ class Catalogue:
         for key in ("apiConsumedBy", "apiProvidedBy"):
             if part["spec"][key]:
                 origin = part["spec"][key].origin
-                self._draft.note(
-                    f"`{key}` of {kind} {name} is no field of Backstage's model; read all the same", origin
-                )
+                message = f"`{key}` of {kind} {name} is no field of Backstage's model; read all the same"
+                self._draft.note(message, origin, kind=f"unknown-field-of-{kind}", subjects=[name, key], label=name)
         if kind.lower() in ("component", "resource", "api") and not part.at("spec", "type").text():
-            self._draft.note(f"{kind} {name} has no `spec.type`, which Backstage asks for", part["spec"].origin)
+            message = f"{kind} {name} has no `spec.type`, which Backstage asks for"
+            self._draft.note(message, part["spec"].origin, kind=f"untyped-{kind}", subjects=[name], label=name)
         for key in _TYPED_LOCATIONS:
             value = part["metadata"]["annotations"][key]
             if (value.text() or "").startswith(("http://", "https://")):
-                self._draft.note(f"`{key}` of {kind} {name} has no type, such as `url:`", value.origin)
+                message = f"`{key}` of {kind} {name} has no type, such as `url:`"
+                self._draft.note(
+                    message, value.origin, kind=f"untyped-location-of-{kind}", subjects=[name, key], label=name
+                )
 
 
 def _files_of_location(part: Part, sources: Sources, draft: Draft) -> Iterator[SourceFile]:
@@ -134,6 +141,6 @@ def _files_of_location(part: Part, sources: Sources, draft: Draft) -> Iterator[S
         try:
             yield sources.beside(posixpath.normpath(path), part.file)
         except SourceError as error:
-            draft.note(f"the location `{path}` is not read: {error}", target.origin)
+            draft.note(f"the location `{path}` is not read: {error}", target.origin, kind="unread-location")
     if elsewhere:
         draft.note("locations that lie elsewhere, or are patterns, are not read", elsewhere[0].origin)

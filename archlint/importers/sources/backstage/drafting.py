@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from archlint.importers.drafting import kinds
 from archlint.importers.drafting.draft import Component, Draft, Section
 from archlint.importers.drafting.names import as_name
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.sources.backstage.catalogue import Entity, Reference, parse_reference
 from archlint.production.parts import Part
 
@@ -42,7 +43,9 @@ class Drafting:
             types = ", ".join(sorted({entity.spec["type"].text() or "" for entity in left_out}))
             more = f" and {len(left_out) - 6} more" if len(left_out) > 6 else ""
             runs = "runs only inside another component" if len(left_out) == 1 else "run only inside other components"
-            self._draft.note(f"{names}{more} {runs} ({types}); left out", left_out[0].origin)
+            message = f"{names}{more} {runs} ({types}); left out"
+            subjects = first_subjects([entity.reference.name for entity in left_out], 6)
+            self._draft.note(message, left_out[0].origin, kind="embedded-entities", subjects=subjects)
         self._find_providers()
         for entity in self._entities_of_kind("component", "resource", "api"):
             self._draft_dependencies(entity)
@@ -56,7 +59,8 @@ class Drafting:
         systems = list(self._entities_of_kind("system"))
         if len(systems) > 1:
             names = ", ".join(entity.reference.name for entity in systems[:6])
-            self._draft.note(f"{len(systems)} systems ({names}) in one draft", systems[1].origin)
+            message = f"{len(systems)} systems ({names}) in one draft"
+            self._draft.note(message, systems[1].origin, kind="several-systems", subjects=[names])
         if not systems:
             self._state_common_system()
         if len(systems) != 1:
@@ -159,10 +163,9 @@ class Drafting:
                 return "services", None
             return kind.section, kind
         if kind is None:
-            self._draft.note(
-                f"the type `{type_}` of {entity.reference.name} is not known; taken for a service of others",
-                entity.spec["type"].origin,
-            )
+            message = f"the type `{type_}` of {entity.reference.name} is not known; taken for a service of others"
+            subjects = [entity.reference.name, type_]
+            self._draft.note(message, entity.spec["type"].origin, kind="unknown-entity-type", subjects=subjects)
             return "externals", None
         return kind.section, kind
 
@@ -210,7 +213,8 @@ class Drafting:
             if reference is not None:
                 yield part, reference
             elif part and not part.is_list:
-                self._draft.note(f"an entry of `{field}` is no reference to an entity; left out", part.origin)
+                message = f"an entry of `{field}` is no reference to an entity; left out"
+                self._draft.note(message, part.origin, kind="invalid-entity-reference")
 
     def _draft_api_calls(self, component: Component, api: Reference, part: Part) -> None:
         """Draft a call to each provider of the API. If it has none, draft the API as an external and call that."""
@@ -242,7 +246,8 @@ class Drafting:
             self._note_missing_entity(component, part)
 
     def _note_missing_entity(self, component: Component, part: Part) -> None:
-        self._draft.note(f"{component.name} needs `{part.text()}`, which no file describes; left out", part.origin)
+        message = f"{component.name} needs `{part.text()}`, which no file describes; left out"
+        self._draft.note(message, part.origin, kind="undescribed-entity", subjects=[component.name, part.text()])
 
     def _note_unused_apis(self) -> None:
         unused = [
@@ -252,7 +257,9 @@ class Drafting:
         ]
         if unused:
             names = _join_names([entity.reference.name for entity in unused])
-            self._draft.note(f"no component provides or consumes the API {names}; left out", unused[0].origin)
+            message = f"no component provides or consumes the API {names}; left out"
+            subjects = first_subjects([entity.reference.name for entity in unused], 6)
+            self._draft.note(message, unused[0].origin, kind="unused-apis", subjects=subjects)
 
 
 def _state_technology(entity: Entity, component: Component) -> None:

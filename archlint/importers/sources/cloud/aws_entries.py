@@ -436,7 +436,8 @@ def _add_client_call(
     if not clients.holds("calls", target.name):
         clients.call(target.name, origin, through=names or None, async_=not waits or None)
     elif names and names != clients.call(target.name, origin).stated("through"):
-        draft.note(f"clients also reach {target.name} through {', '.join(names)}; one way is drafted", origin)
+        message = f"clients also reach {target.name} through {', '.join(names)}; one way is drafted"
+        draft.note(message, origin, kind="several-entries", subjects=[target.name, *names])
 
 
 def _routes_from(

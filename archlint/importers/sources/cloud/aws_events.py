@@ -128,7 +128,8 @@ def draft_scheduled_job(
     reached = [pair for target in targets for pair in cloud.components(_target_reference(target))]
     tasks = [target for target in targets if target.get("ecs_target", "ecs_parameters").block()]
     if not reached and not tasks and started is None:
-        draft.note(f"the schedule {label} starts nothing that is a component here; left out", expression.origin)
+        message = f"the schedule {label} starts nothing that is a component here; left out"
+        draft.note(message, expression.origin, kind="schedule-without-target", subjects=[label], label=label)
         return
     origin = expression.origin
     base_name = as_name(label)  # empty for a credential
@@ -215,7 +216,8 @@ def _relate_pipe(resource: Resource, cloud: Cloud, draft: Draft) -> None:
     enrichers = cloud.components(resource.get("enrichment"))
     targets = cloud.components(resource.get("target")) or cloud.components(resource.get("target_parameters"))
     if source is None or source.component is None or not targets:
-        draft.note(f"the pipe {resource.label} has an end that is no component here; left out", resource.origin)
+        message = f"the pipe {resource.label} has an end that is no component here; left out"
+        draft.note(message, resource.origin, kind="pipe-without-end", subjects=[resource.label], label=resource.label)
         return
     for _, component in targets:
         consume(component, source, resource.origin, cloud)

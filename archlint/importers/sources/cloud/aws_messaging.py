@@ -262,7 +262,8 @@ def source_of(consumer: Component, source_arn: Value, cloud: Cloud, draft: Draft
     source = cloud.single(source_arn) or _draft_foreign_source(source_arn, cloud, draft)
     if source is None or source.component is None:
         problem = f"{consumer.name} takes events from a source that these files do not describe"
-        draft.note(f"{problem}: state what it consumes", source_arn.origin)
+        message = f"{problem}: state what it consumes"
+        draft.note(message, source_arn.origin, kind="undescribed-event-source", subjects=[consumer.name])
     return source
 
 

@@ -34,8 +34,9 @@ def _relate_topic(broker: Component, topic: Resource, cloud: Cloud, draft: Draft
         for consumer, origin in receivers:
             _state_subscription(consumer.item("consumes", f"{broker.name}/{name}", origin), subscription)
         if not receivers:
-            message = f"no file says who receives the subscription {bus_topic_name(subscription)}"
-            draft.note(f"{message}: state it under `consumes`", subscription.origin)
+            subscription_name = bus_topic_name(subscription)
+            message = f"no file says who receives the subscription {subscription_name}: state it under `consumes`"
+            draft.note(message, subscription.origin, kind="no-receiver", subjects=[subscription_name])
 
 
 def _subscriptions_of(topic: Resource, cloud: Cloud) -> list[Resource]:

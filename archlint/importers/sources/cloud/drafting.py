@@ -6,6 +6,7 @@ from collections.abc import Callable, Mapping
 
 from archlint.importers.drafting.draft import Component, Draft
 from archlint.importers.drafting.lone_copies import state_lone_copies
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.resource_kinds import KINDS, NETWORK_KINDS, is_worth_a_note
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.drafting.verdicts import state_alarms
@@ -124,5 +125,8 @@ def _note_unknown_types(cloud: Cloud, draft: Draft) -> None:
         if resource.type not in KINDS and resource.type not in RELATIONS and is_worth_a_note(resource.type):
             unknown.setdefault(resource.type, []).append(resource)
     for type, resources in sorted(unknown.items()):
+        labels = [resource.label for resource in resources]
         more = f", and {len(resources) - 1} more" if len(resources) > 1 else ""
-        draft.note(f"{type} is not understood: {resources[0].label}{more}", resources[0].origin)
+        message = f"{type} is not understood: {resources[0].label}{more}"
+        subjects = [type, *first_subjects(labels, 1)]
+        draft.note(message, resources[0].origin, kind="unknown-resource-type", subjects=subjects, label=type)

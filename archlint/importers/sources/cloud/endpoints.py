@@ -142,7 +142,9 @@ def _addressed(
                 yield setting, fitting[0]
             else:
                 names = " or ".join(endpoint.component.name for endpoint in fitting)
-                draft.note(f"a call of {caller.name} is left out: its address may mean {names}", setting.origin)
+                message = f"a call of {caller.name} is left out: its address may mean {names}"
+                subjects = [caller.name, *(endpoint.component.name for endpoint in fitting)]
+                draft.note(message, setting.origin, kind="ambiguous-address", subjects=subjects)
 
 
 def _strongest_need_first(addressed: tuple[GivenSetting, Endpoint]) -> tuple[bool, ...]:

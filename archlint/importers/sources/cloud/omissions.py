@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator
 
 from archlint.importers.drafting.draft import Component, Draft
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.resources import Cloud, Resource
 from archlint.importers.sources.cloud.access import edge_targets
 from archlint.importers.sources.cloud.aws_entries import LEADING, names_behind
@@ -62,4 +63,6 @@ def _note_list(draft: Draft, sentence: str, cases: list[tuple[str, Origin]]) -> 
     """Add one note that lists the first few cases in `sentence`; add none if there are no cases."""
     if cases:
         more = f" and {len(cases) - MOST_NAMED} more" if len(cases) > MOST_NAMED else ""
-        draft.note(sentence.format(", ".join(text for text, _ in cases[:MOST_NAMED]) + more), cases[0][1])
+        message = sentence.format(", ".join(text for text, _ in cases[:MOST_NAMED]) + more)
+        subjects = first_subjects([text for text, _ in cases], MOST_NAMED)
+        draft.note(message, cases[0][1], kind=sentence, subjects=subjects)

@@ -109,7 +109,8 @@ def _note_unexpanded_resources(template: Template, cloud: Cloud, draft: Draft) -
             cloud.may_hide_alarms = True  # its condition is mostly a topic that is given when the stack is deployed
         if name.startswith("Fn::"):
             processed = "give what `aws cloudformation get-template --template-stage Processed` has as TemplateBody"
-            draft.note(f"the resources of {name} are left out: {processed}", part.origin)
+            message = f"the resources of {name} are left out: {processed}"
+            draft.note(message, part.origin, kind="unprocessed-resources", label=name)
 
 
 def _leave_out_helpers(cloud: Cloud, draft: Draft) -> None:
@@ -134,10 +135,8 @@ def _leave_out_helpers(cloud: Cloud, draft: Draft) -> None:
     for function in cloud.of("aws_lambda_function"):
         if function.id in helpers - used:
             function.count = 0
-            draft.note(
-                f"{function.label} serves CloudFormation alone, by custom resources or macros; left out",
-                function.origin,
-            )
+            message = f"{function.label} serves CloudFormation alone, by custom resources or macros; left out"
+            draft.note(message, function.origin, kind="custom-resource-function", label=function.label)
 
 
 def _is_custom_or_macro(resource: Resource) -> bool:

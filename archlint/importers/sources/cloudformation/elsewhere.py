@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.importers.drafting.draft import Draft
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.sources.cloudformation import sam
 from archlint.importers.sources.cloudformation.intrinsics import function_of
 from archlint.importers.sources.cloudformation.template import Template
@@ -43,9 +44,9 @@ def note_values_from_other_stacks(template: Template, draft: Draft) -> None:
                 shown_keys = ", ".join(f"`{key}`" for key in keys[:_MAX_SHOWN]) + (
                     " and more" if keys[_MAX_SHOWN:] else ""
                 )
-                draft.note(
-                    f"{name} takes values from other stacks, so calls may be missing: {shown_keys}", resource.origin
-                )
+                message = f"{name} takes values from other stacks, so calls may be missing: {shown_keys}"
+                subjects = [name, *first_subjects(keys, _MAX_SHOWN)]
+                draft.note(message, resource.origin, kind="values-of-other-stacks", subjects=subjects)
 
 
 def _keys_from_other_stacks(part: Part, key: str, template: Template) -> Iterator[str]:

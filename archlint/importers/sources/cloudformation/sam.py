@@ -174,7 +174,9 @@ def _draft_event(event: _Event) -> None:
     handler = _EVENT_HANDLERS.get(event.type)
     if handler is None and event.type:
         subject = f"the event {event.name} ({event.type}) starts {event.component.name}"
-        event.draft.note(f"{subject}; archlint does not read that type: state what it consumes", event.origin)
+        message = f"{subject}; archlint does not read that type: state what it consumes"
+        subjects = [event.component.name, event.name, event.type]
+        event.draft.note(message, event.origin, kind="unknown-event-type", subjects=subjects, label=event.name)
     switches = (event.properties.get("Enabled"), event.properties.get("SqsSubscription").get("Enabled"))
     if handler is not None and all(switch.flag() is not False for switch in switches):
         handler(event)
@@ -196,7 +198,8 @@ def _draft_sns_event(event: _Event) -> None:
         if (item := topics.consume(event.component, queue, queued.origin, event.cloud)) is not None:
             state_count(item, "batch", queued.get("BatchSize"), 1)
     elif queued and queued.flag() is not False:
-        event.draft.note(f"the queue that SAM puts before {event.component.name} is left out", queued.origin)
+        message = f"the queue that SAM puts before {event.component.name} is left out"
+        event.draft.note(message, queued.origin, kind="implicit-queue", subjects=[event.component.name])
     subscriber = (queue and queue.component) or event.component
     item = topics.consume(subscriber, topic, event.origin, event.cloud) if topic is not None else None
     policy = event.properties.get("RedrivePolicy")

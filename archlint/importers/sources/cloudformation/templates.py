@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from archlint.importers.drafting.draft import Draft
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.expanded import Deployed
 from archlint.importers.sources.cloudformation.exports import Exports
@@ -55,7 +56,8 @@ def _link_nested_stacks(
             file = sources.beside(path, parent.file)
             documents = [part for part in file.documents if is_template(part)]
         except SourceError as error:
-            draft.note(f"the nested template of {name} cannot be read: {error}", location.origin)
+            message = f"the nested template of {name} cannot be read: {error}"
+            draft.note(message, location.origin, kind="unread-nested-template", label=name)
             continue
         for part in documents:
             child = next((template for template in templates if template.file is file), None) or _append_template(
@@ -64,8 +66,10 @@ def _link_nested_stacks(
             _nest_child(parent, name, resource, child, templates)
     if not_found:
         more = f" and {len(not_found) - 1} more" if len(not_found) > 1 else ""
+        message = f"the nested template {not_found[0].name}{more} is no file in this folder; left out"
+        subjects = first_subjects([missing.name for missing in not_found], 1)
         draft.note(
-            f"the nested template {not_found[0].name}{more} is no file in this folder; left out", not_found[0].origin
+            message, not_found[0].origin, kind="missing-nested-templates", subjects=subjects, label=not_found[0].name
         )
 
 

@@ -11,6 +11,7 @@ from itertools import chain
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft, Exposure
 from archlint.importers.drafting.lone_copies import state_lone_copies
 from archlint.importers.drafting.names import as_name
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.drafting.technologies import collects_telemetry, is_for_operators, of_slug, store_behind
 from archlint.importers.sources.compose.clusters import cluster_name, clusters_of
@@ -162,7 +163,8 @@ class Drafting:
             names = ", ".join(sorted({name for key in dropped for name in profiles[key]}))
             verb = "starts" if len(dropped) == 1 else "start"
             origin = self._services[dropped[0]].spec["profiles"].origin
-            self._draft.note(f"{_join_names(dropped)} {verb} only with a profile ({names}); left out", origin)
+            message = f"{_join_names(dropped)} {verb} only with a profile ({names}); left out"
+            self._draft.note(message, origin, kind="needs-profile", subjects=[names, *first_subjects(dropped)])
         self._services = {key: self._services[key] for key in self._services if key in starting}
 
     def _is_described(self, service: Service) -> bool:
@@ -170,9 +172,13 @@ class Drafting:
         if any(part.is_mapping for part in service.spec.parts):
             if service.is_layer:
                 problem = "says neither `image` nor `build`: a layer over another file, which is not among those given"
-                self._draft.note(f"{service.key} {problem}", service.origin)
+                message = f"{service.key} {problem}"
+                self._draft.note(
+                    message, service.origin, kind="only-a-layer", subjects=[service.key], label=service.key
+                )
             return bool(as_name(service.key))
-        self._draft.note(f"{service.key} is not described", service.origin)
+        message = f"{service.key} is not described"
+        self._draft.note(message, service.origin, kind="empty-service", subjects=[service.key], label=service.key)
         return False
 
     def _name_components(self) -> None:
@@ -287,7 +293,8 @@ class Drafting:
         port = self._services[nodes[0]].fixed_port
         if known[0][0] > 1 and port is not None and not self._in_swarm:
             problem = f"{component.name} has {known[0][0]} replicas and one port of the host: only the first can start"
-            self._draft.note(f"{problem}; publish a proxy instead", port.origin)
+            message = f"{problem}; publish a proxy instead"
+            self._draft.note(message, port.origin, kind="replicas-share-port", subjects=[component.name])
         is_default = len(known) == 1 and not known[0][2]
         has_several_profiles = (
             self._is_split_by_profiles and len(_known_texts(self._services[key].spec["profiles"])) > 1
@@ -306,7 +313,8 @@ class Drafting:
                 continue
             if not directory.share_a_network(service, self._services[reach.to]):
                 other = self._names[reach.to]
-                self._draft.note(f"{component.name} names `{other}`, but they share no network; left out", reach.origin)
+                message = f"{component.name} names `{other}`, but they share no network; left out"
+                self._draft.note(message, reach.origin, kind="no-shared-network", subjects=[component.name, other])
                 continue
             if reach.to not in by_target or (by_target[reach.to].telemetry and not reach.telemetry):
                 by_target[reach.to] = reach
@@ -336,7 +344,8 @@ class Drafting:
         origin, reaches = stated.origin, connections.addresses
         if name not in self._services:
             if stated["required"].flag() is not False:
-                self._draft.note(f"{component.name} depends on `{name}`, which no file describes; left out", origin)
+                message = f"{component.name} depends on `{name}`, which no file describes; left out"
+                self._draft.note(message, origin, kind="undescribed-dependency", subjects=[component.name, name])
             return
         if self._first_member(name) == self._first_member(service.key) or origin is None:
             return
@@ -414,10 +423,13 @@ class Drafting:
         unconnected = [key for key in self._components if key not in connected_components]
         if unconnected and len(self._components) > 1:
             reach, pronoun = ("reaches", "it") if len(unconnected) == 1 else ("reach", "them")
-            self._draft.note(
+            message = (
                 f"nothing says what {_join_names(unconnected)} {reach}, or what reaches {pronoun}: "
-                "connections that stand in code or in other files are not known",
-                self._services[unconnected[0]].origin,
+                "connections that stand in code or in other files are not known"
+            )
+            subjects = first_subjects(unconnected)
+            self._draft.note(
+                message, self._services[unconnected[0]].origin, kind="unconnected-services", subjects=subjects
             )
 
     def _note_unset_addresses(self) -> None:
@@ -426,11 +438,11 @@ class Drafting:
         if names:
             origin = self._project.section("services").origin
             verb = "has" if len(names) == 1 else "have"
-            self._draft.note(
+            message = (
                 f"{_join_names(list(names))} {verb} no value here or in a `.env` in the same folder: "
-                "what is reached by them is not known",
-                origin,
+                "what is reached by them is not known"
             )
+            self._draft.note(message, origin, kind="unset-addresses", subjects=first_subjects(list(names)))
 
 
 def _kind_by_addresses(kind: Kind, service: Service, reaches: Sequence[Reach]) -> Kind:

@@ -132,7 +132,7 @@ class Project:
         try:
             env_file = self._sources.beside(relative_path(full_path, _folder(file) or "."), file)
         except SourceError as error:
-            self._draft.note(f"{path} is not read: {error}", file=file.name)
+            self._draft.note(f"{path} is not read: {error}", file=file.name, kind="unread-compose-file")
             return {}
         return {key: text.value for key, text, _ in variables_of(env_file, {}) if text is not None and not text.missing}
 

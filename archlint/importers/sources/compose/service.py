@@ -169,7 +169,8 @@ class Service:
         except SourceError as error:
             self.misses_env_file = True
             if item["required"].flag() is not False:
-                self._draft.note(f"the env file `{text.known}` is not read ({error}); it may show more", part.origin)
+                message = f"the env file `{text.known}` is not read ({error}); it may show more"
+                self._draft.note(message, part.origin, kind="unread-env-file")
             return {}
         known = self.spec.scope.of(item.file)
         return {key: Variable(key, text, origin, own=False) for key, text, origin in variables_of(file, known)}

@@ -112,10 +112,12 @@ def _note_gaps(document: Part, uses: Sequence[Use], clusters: dict[str, Cluster]
     unused = [name for name in clusters if name not in used]
     if unused:
         names = ", ".join(unused[:5]) + (" ..." if len(unused) > 5 else "")
-        draft.note(f"no static route leads to {names}: what uses it is not known", static["clusters"].origin)
+        message = f"no static route leads to {names}: what uses it is not known"
+        draft.note(message, static["clusters"].origin, kind="unused-clusters", subjects=[names])
     undefined = sorted(name for name in used if name not in clusters)
     if undefined:
-        draft.note(f"routes lead to {', '.join(undefined[:5])}, which is no static cluster; left out", static.origin)
+        message = f"routes lead to {', '.join(undefined[:5])}, which is no static cluster; left out"
+        draft.note(message, static.origin, kind="undefined-clusters", subjects=undefined[:5])
     if "ocal_ratelimit" in document.file.text or "ocalRateLimit" in document.file.text:
         draft.note("a local rate limit holds for each proxy alone, whose number is not known; left out", static.origin)
 

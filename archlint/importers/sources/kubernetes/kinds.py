@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from archlint.importers.drafting.draft import Draft
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.sources.kubernetes import operators
 from archlint.importers.sources.kubernetes.annotations import BACKEND_CONFIG, MIDDLEWARES
 from archlint.importers.sources.kubernetes.entries import INGRESS_ROUTES, OPENSHIFT_ROUTE, ROUTES
@@ -52,11 +53,12 @@ def note_duplicates(objects: Objects, draft: Draft) -> None:
         dropped, kept = duplicates[0]
         more = f", and so are {len(duplicates) - 1} more objects" if len(duplicates) > 2 else ""
         more = f", and so is {duplicates[1][0]}" if len(duplicates) == 2 else more
-        draft.note(
+        message = (
             f"{dropped} is described twice, also in {kept.origin}{more}; the fuller is read, "
-            "unless a kustomization chooses one (`--from kustomize`)",
-            dropped.origin,
+            "unless a kustomization chooses one (`--from kustomize`)"
         )
+        subjects = [kept.origin.file.name, *first_subjects([item for item, _ in duplicates], 1)]
+        draft.note(message, dropped.origin, kind="duplicate-objects", subjects=subjects)
 
 
 def _is_ignored_kind(kind: str) -> bool:
@@ -104,4 +106,5 @@ def note_unknown_kinds(objects: Objects, draft: Draft) -> None:
             continue
         name = f"{plain} ({group})" if group else plain
         count = f"{len(items)} objects" if len(items) > 1 else "one object"
-        draft.note(f"objects of kind {name} are not understood; {count} left out", items[0].origin)
+        message = f"objects of kind {name} are not understood; {count} left out"
+        draft.note(message, items[0].origin, kind="unknown-kind", subjects=[kind], label=plain)

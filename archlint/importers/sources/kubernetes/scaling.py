@@ -335,9 +335,9 @@ def state_budgets(
     seen: set[tuple[object, ...]] = set()
     for budget in objects.of("PodDisruptionBudget"):
         if (part := _share_above_100(budget)) is not None:
-            draft.note(
-                f"Kubernetes refuses {budget}: `{part.name}: {part.text()}` is above 100%; left out", part.origin
-            )
+            message = f"Kubernetes refuses {budget}: `{part.name}: {part.text()}` is above 100%; left out"
+            subjects = [budget.name, part.name]
+            draft.note(message, part.origin, kind="refused-budget", subjects=subjects, label=budget.name)
             continue
         selector = _budget_selector(budget)
         selected = _workloads_of_budget(budget, selector, pods)
@@ -429,13 +429,19 @@ def state_budget(component: Component, budget: Object) -> None:
 def _note_unmatched_budgets(budgets: list[Object], draft: Draft) -> None:
     """Add notes on budgets that select no pod of these files, and on those that block evictions or have no selector."""
     names = ", ".join(budget.name for budget in budgets[:5]) + (" ..." if len(budgets) > 5 else "")
-    draft.note(f"no pods of these files are selected by PodDisruptionBudget {names}", budgets[0].origin)
+    message = f"no pods of these files are selected by PodDisruptionBudget {names}"
+    draft.note(message, budgets[0].origin, kind="unmatched-budgets", subjects=[names])
     for budget in budgets:
         blocking = blocking_field(budget)
         if blocking is not None:
-            draft.note(f"{budget} lets no pod be evicted: `{blocking.name}: {blocking.text()}`", blocking.origin)
+            message = f"{budget} lets no pod be evicted: `{blocking.name}: {blocking.text()}`"
+            subjects = [budget.name, blocking.name]
+            draft.note(message, blocking.origin, kind="blocking-budget", subjects=subjects, label=budget.name)
         elif _budget_selector(budget) is None:
-            draft.note(f"{budget} has no selector, so it protects no pod", budget.origin)
+            message = f"{budget} has no selector, so it protects no pod"
+            draft.note(
+                message, budget.origin, kind="budget-without-selector", subjects=[budget.name], label=budget.name
+            )
 
 
 def blocking_field(budget: Object) -> Part | None:

@@ -41,9 +41,11 @@ def state_consumers(objects: Objects, workloads: Sequence[Workload], directory: 
                 broker.topic(name, queue.origin)
                 consumed = workload.at.item("consumes", f"{broker.name}/{name}", queue.origin)
                 consumed.state("group", metadata["consumerGroup"].text(), metadata["consumerGroup"].origin)
-            elif TRIGGERS.get(trigger["type"].text() or "") == "queue":
-                problem = f"{workload.name} scales by a queue ({trigger['type'].text()}) that is not drafted"
-                draft.note(f"{problem}: state what it consumes", trigger.origin)
+            elif TRIGGERS.get(trigger_type := trigger["type"].text() or "") == "queue":
+                problem = f"{workload.name} scales by a queue ({trigger_type}) that is not drafted"
+                message = f"{problem}: state what it consumes"
+                subjects = [workload.name, trigger_type]
+                draft.note(message, trigger.origin, kind="undrafted-queue", subjects=subjects, label=trigger_type)
         triggers = list(scaled_object.spec["triggers"].each())
         if triggers and all(map(_stops_at_partitions, triggers)):
             workload.at.entry("settings", "allowIdleConsumers", False, triggers[0].origin.noted("as KEDA works"))

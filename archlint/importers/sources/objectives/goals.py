@@ -49,8 +49,10 @@ def state_goal(draft: Draft, flow: Statement, target: Part, share: float | None,
     `share` is the share of requests that must be good.
     """
     if share is None or not 0 < share <= 1:
+        kind = "invalid-target"
         reason = f"`{target.text()}` is no target"
     elif isinstance(indicator, Unclassified):
+        kind = ""
         reason = indicator.why
     elif isinstance(indicator, Availability):
         flow.state("slo.availability", quantities.share(round(share, 9)), target.origin)
@@ -59,9 +61,10 @@ def state_goal(draft: Draft, flow: Statement, target: Part, share: float | None,
         flow.state(f"slo.latency_{quantile}", quantities.duration(indicator.seconds), target.origin)
         return True
     else:
+        kind = "unsupported-quantile"
         supported = ", ".join(f"{100 * float(known_quantile):g}%" for known_quantile in QUANTILES)
         reason = f"a latency for {100 * (indicator.quantile or share):g}% of requests; the manifest knows {supported}"
-    draft.note(f"{reason}; left out", target.origin)
+    draft.note(f"{reason}; left out", target.origin, kind=kind)
     return False
 
 
@@ -78,7 +81,7 @@ def state_window(draft: Draft, flow: Statement, text: str | None, origin: Origin
     if seconds and not _WINDOW_PART.sub("", text).strip():
         flow.state("slo.window", quantities.duration(seconds), origin)
     else:
-        draft.note(f"`{text}` is no window; left out", origin)
+        draft.note(f"`{text}` is no window; left out", origin, kind="invalid-window")
 
 
 def texts_below(part: Part) -> str:

@@ -255,7 +255,7 @@ def _draft_bound_service(component: Component, service: Part, draft: Draft) -> N
     if kind is None or kind.section not in ("datastores", "caches", "brokers"):
         message = f"the name of the service {name} does not show what it is; left out"
         if name and all(remark.message != message for remark in draft.remarks):
-            draft.note(message, service.origin)
+            draft.note(message, service.origin, kind="unknown-service", subjects=[name], label=name)
         return
     target = draft.component(kind.section, name, service.origin)
     target.state("technology", kind.technology, service.origin.noted("by its name"))

@@ -204,7 +204,8 @@ def _state_hosts(component: Component, hosts: list[str], stated: Part, draft: Dr
         component.state(INSTANCES, len(names), stated.origin.noted("one container on each host"))
         component.state("domains.host", names[0] if len(names) == 1 else names, stated.origin)
     elif hosts:
-        draft.note(f"ERB chooses the hosts of {component.name}: state its `replicas`", stated.origin)
+        message = f"ERB chooses the hosts of {component.name}: state its `replicas`"
+        draft.note(message, stated.origin, kind="computed-hosts", subjects=[component.name])
 
 
 def _state_options(component: Component, stated: Part) -> None:

@@ -132,7 +132,8 @@ def read_series(series: Iterable[Series], graph: Graph, draft: Draft) -> None:
         elif counter.value:
             _add_call(counter, *ends, graph)
     if incomplete:
-        draft.note(f"{incomplete} series name only one end of a call, or none; left out")
+        message = f"{incomplete} series name only one end of a call, or none; left out"
+        draft.note(message, kind="incomplete-series", subjects=[])
 
 
 def _add_call(series: Series, client: str, server: str, graph: Graph) -> None:
