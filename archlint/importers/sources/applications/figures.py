@@ -52,6 +52,14 @@ Plain = str | int | bool | list[str]
 
 
 @dataclass(frozen=True, slots=True)
+class Doubt:
+    """Why the value of a setting is unknown."""
+
+    reason: str
+    code_may_change_default: bool = False
+
+
+@dataclass(frozen=True, slots=True)
 class Figure:
     """The value of one setting, as the manifest writes it.
 
@@ -62,7 +70,7 @@ class Figure:
     setting: Setting
     value: Plain | None
     origin: Origin
-    doubt: str = ""
+    doubt: Doubt | None = None
     usual: str = ""
     per_core: float | None = None
     is_read: bool = False
@@ -120,16 +128,16 @@ class Figures:
             str(converted) for text in defaults if (converted := _to_manifest_value(text, setting)) is not None
         )
         if holds is None or self.applies is None:
-            return Figure(setting, None, use.origin, "the files do not show all of its settings", default_text)
+            return Figure(setting, None, use.origin, Doubt("the files do not show all of its settings"), default_text)
         if stated is not None and setting.words.get(stated.text) == "per-core":
             return Figure(setting, None, stated.origin, per_core=1)
         if stated is not None and stated.text.endswith(CORES):
             factor = stated.text.removesuffix(CORES) or "1"
             return Figure(setting, None, stated.origin, per_core=float(factor) if _NUMBER.fullmatch(factor) else None)
         if stated is not None and not stated.is_known:
-            return Figure(setting, None, stated.origin, f"the files do not show `{setting.name}`", default_text)
+            return Figure(setting, None, stated.origin, Doubt(f"the files do not show `{setting.name}`"), default_text)
         if stated is not None and (overriding_file := self._overriding_source(setting)):
-            return Figure(setting, None, stated.origin, f"{overriding_file} may override `{setting.name}`")
+            return Figure(setting, None, stated.origin, Doubt(f"{overriding_file} may override `{setting.name}`"))
         if stated is not None:
             return Figure(
                 setting, _to_manifest_value(stated.text, setting), stated.origin, is_read=not stated.origin.basis
@@ -148,19 +156,19 @@ class Figures:
             origin = use.origin.noted(f"as {use.library.name} works")
         return Figure(setting, value, origin, per_core=setting.per_core)
 
-    def _why_default_is_uncertain(self, setting: Setting, defaults: tuple[str, ...]) -> str:
-        """Return why a setting's default may not hold, or "" if it is certain."""
+    def _why_default_is_uncertain(self, setting: Setting, defaults: tuple[str, ...]) -> Doubt | None:
+        """Return why a setting's default may not hold, or None if it is certain."""
         library = self.use.library
         is_call_read = library.calls == "python-sites" or (
             library.calls == "store" and setting.gives == "calls.timeout"
         )
         if defaults == ("none",) and setting.gives in _WAIT_FIELDS and not is_call_read:
-            return "no setting was found"
+            return Doubt("no setting was found")
         if veto := self._why_code_may_change(setting):
             return veto
         if library.producers and not self._has_all_producers():
-            return "jobs that are added elsewhere may change it"
-        return "its version is not known" if len(defaults) > 1 or "" in defaults else ""
+            return Doubt("jobs that are added elsewhere may change it", code_may_change_default=True)
+        return Doubt("its version is not known") if len(defaults) > 1 or "" in defaults else None
 
     def _has_all_producers(self) -> bool:
         """Return whether this application's folder has all source files of the repository that add jobs."""
@@ -180,13 +188,13 @@ class Figures:
         texts = code.having((*library.veto_words, *setting.veto_words))
         return next((text.name for text in texts if _BINDS not in text.code), "")
 
-    def _why_code_may_change(self, setting: Setting) -> str:
-        """Return why the source code may change a setting, or "" if it cannot."""
+    def _why_code_may_change(self, setting: Setting) -> Doubt | None:
+        """Return why the source code may change a setting, or None if it cannot."""
         code, words = self.use.application.code, (*self.use.library.veto_words, *setting.veto_words)
         if (words or "source" in self.use.library.reads) and (code is None or code.sources is None):
-            return "its source was not read"
+            return Doubt("its source was not read")
         texts = code.having(words) if code else []
-        return f"{texts[0].name} may change it" if texts else ""
+        return Doubt(f"{texts[0].name} may change it", code_may_change_default=True) if texts else None
 
     def _any_condition_holds(self, when: tuple[Mapping[str, str], ...]) -> bool | None:
         """Return whether one of the conditions holds, or there are none. Return None if that is unknown."""

@@ -287,9 +287,10 @@ class Stating:
         if default_text:
             self._draft.offers.setdefault(route, message)
         is_minor = str(figure.setting.gives).startswith(("calls.timeout", *use.library.common))
-        if not is_minor and (figure.per_core or (default_text and figure.doubt.endswith("change it"))):
+        may_be_changed = figure.doubt is not None and figure.doubt.code_may_change_default
+        if not is_minor and (figure.per_core or (default_text and may_be_changed)):
             kind = "default-per-core" if figure.per_core else "default-tries" if tries else "default-value"
-            doubt = f", but {figure.doubt}" if figure.doubt else ""
+            doubt = f", but {figure.doubt.reason}" if figure.doubt else ""
             note = f"{message}{doubt}: state {route}"
             self._draft.note(note, figure.origin, kind=kind, subjects=[route, library, name], label=library)
 
