@@ -21,11 +21,10 @@ from urllib.parse import quote
 from urllib.request import HTTPRedirectHandler, Request, build_opener
 
 from archlint.records import dataclass
+from archlint.report.comment_heading import HEADING_START, QUIET_HEADINGS
 
-QUIET_HEADINGS = ("### archlint: passed, nothing to report", "### archlint: passed, no findings in ")
-"""A report with one of these headings is worth no new comment."""
 NO_REPORT = (
-    "### archlint: this change was not judged\n\narchlint ended without a report. The log of the job says why.\n"
+    f"{HEADING_START}this change was not judged\n\narchlint ended without a report. The log of the job says why.\n"
 )
 MAX_COMMENT_LENGTH = 65_000
 """Characters: GitHub takes 65,536, GitLab a million."""

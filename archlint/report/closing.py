@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from archlint.engine import exit_codes
 from archlint.phrases import listed
 from archlint.plugin import ERROR, INFO, WARNING
+from archlint.report.comment_heading import NO_FINDINGS_IN, PASSED
 from archlint.report.findings.changed_files import not_judged_lines, unused_lines
 from archlint.report.findings.not_checked import HEADING, missing_field_lines, not_checked_line
 from archlint.report.style import paint, visible, wrapped
@@ -46,26 +47,31 @@ def offer_to_fix(options: RenderOptions) -> str:
 
 def outcome(report: Report, fail_on: str) -> str:
     """Return whether the run has passed, as a sentence."""
+    return verdict_and_outcome(report, fail_on)[1]
+
+
+def verdict_and_outcome(report: Report, fail_on: str) -> tuple[str, str]:
+    """Return whether the run has passed, as a word for a heading and as a sentence."""
     summary = report.summary
     if report.faults:
-        return "Failed: not all checks could run."
+        return "failed", "Failed: not all checks could run."
     if summary.no_verdict:
-        return "No verdict."
+        return "no verdict", "No verdict."
     if report.gaps:
-        return "Failed: a system has no verdict."
+        return "failed", "Failed: a system has no verdict."
     if report.source_errors:
-        return "Failed: a file has a mistake, and could not be read."
+        return "failed", "Failed: a file has a mistake, and could not be read."
     if exit_codes.fails_as_not_judged(report, fail_on):
-        return "Failed: a file that is not judged fails this run."
+        return "failed", "Failed: a file that is not judged fails this run."
     if exit_codes.exit_code(report, fail_on) != exit_codes.CLEAN:
-        return f"Failed: {_WHAT_FAILS[fail_on]} this run."
+        return "failed", f"Failed: {_WHAT_FAILS[fail_on]} this run."
     if report.not_judged:
-        return "Incomplete."
+        return "incomplete", "Incomplete."
     if report.since is None and not summary.has_workload:
-        return "Passed, but no workload (a service or a job) was read."
+        return PASSED, "Passed, but no workload (a service or a job) was read."
     if fail_on == "never" and (summary.error or summary.warning):
-        return "Passed: no finding fails this run (--fail-on never)."
-    return "Passed: only errors fail (--fail-on warning changes that)." if summary.warning else "Passed."
+        return PASSED, "Passed: no finding fails this run (--fail-on never)."
+    return PASSED, "Passed: only errors fail (--fail-on warning changes that)." if summary.warning else "Passed."
 
 
 def _count_lines(report: Report, options: RenderOptions) -> list[str]:
@@ -153,7 +159,8 @@ def counts_line(summary: Summary, color: bool = False) -> str:
     files = counted(summary.files, "file")
     if summary.read_share < 1 and not findings:
         files = f"what was read: {files}"
-    return f"{findings or 'no findings'} in {files}, {counted(summary.components, 'component')}"
+    start = f"{findings} in " if findings else NO_FINDINGS_IN
+    return f"{start}{files}, {counted(summary.components, 'component')}"
 
 
 def scope_line(report: Report) -> str:

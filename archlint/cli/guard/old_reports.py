@@ -14,6 +14,7 @@ from archlint.cli.output import is_stream
 from archlint.files.boundary import refuse_link_out
 from archlint.files.errors import UsageError
 from archlint.manifest.text.decoding import encoding_of
+from archlint.report.comment_heading import HEADING_START
 
 _COLOUR = re.compile(r"\x1b\[[\d;]*m")
 _SEVERITY, _CODE = r"(?:error|warning|info)", r"[A-Z]{2,}\d{3}"
@@ -129,7 +130,7 @@ def _is_github_report(text: str) -> bool:
 
 def _is_markdown_report(text: str) -> bool:
     end = rf"</sub>(?:\n\n\*\*{_OUTCOME}\*\*|\n\n</details>)?\Z"
-    return text.startswith("### archlint: ") and re.search(end, text) is not None
+    return text.startswith(HEADING_START) and re.search(end, text) is not None
 
 
 _SHAPES: dict[str, Callable[[str], bool]] = {

@@ -5,7 +5,6 @@ It says each thing once. In the open are the verdict, the findings, and what els
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING
@@ -16,6 +15,7 @@ from archlint.plugin import INFO
 from archlint.records import NamedTuple
 from archlint.report import closing
 from archlint.report.closing import counted
+from archlint.report.comment_heading import NOTHING_TO_REPORT, PASSED, comment_heading
 from archlint.report.findings import comment_change
 from archlint.report.findings.changed_files import not_judged_lines, unused_lines
 from archlint.report.findings.changes import accepted_by_change, change_counts, revealed_findings
@@ -71,8 +71,7 @@ class _Comment:
         self.finding_blocks += self._core_risks(folded_groups)
         folded_blocks, self.mentioned_in_fold = self.findings.blocks(folded_groups, _ROOM_FOR_A_LIST)
         self.information = _Part(counted(len(folded_groups), "info finding"), folded_blocks)
-        self.outcome = closing.outcome(report, options.fail_on)
-        self.verdict = re.split(r"[:,.]", self.outcome)[0].lower()
+        self.verdict, self.outcome = closing.verdict_and_outcome(report, options.fail_on)
 
     def _is_only_information(self, group: Fold) -> bool:
         finding = group.finding
@@ -98,7 +97,7 @@ class _Comment:
         return [*start, *_fold(listed([part.name for part in parts]) if parts else "", parts), end]
 
     def heading(self, counts: str) -> str:
-        return f"### archlint: {self.verdict}, {self.writer.text(counts)}"
+        return comment_heading(self.verdict, self.writer.text(counts))
 
     def small(self, text: str) -> str:
         return f"<sub>{self.writer.text(text.strip())}</sub>"
@@ -166,7 +165,7 @@ class _Change(_Comment):
             *self.notes(self._new_notes()),
         ]
         not_checked = self.not_checked(comment_change.with_touched_fields(report, self.since))
-        if self.verdict == "passed" and not shown and not (self.options.show_unknown and not_checked):
+        if self.verdict == PASSED and not shown and not (self.options.show_unknown and not_checked):
             return self._two_lines(not_checked)
         edits = f"{summary_line(self.since.edits)}." if self.since.edits else ""
         lead = f"{edits} {_sentence(report.summary.no_verdict)}".strip()
@@ -180,7 +179,7 @@ class _Change(_Comment):
         if not parts:
             # `archlint.cli.comment` writes no comment with this heading.
             line = "No file differs." if since.is_same else "No finding is new."
-            return [self.heading("nothing to report"), f"{line} {footer}"]
+            return [self.heading(NOTHING_TO_REPORT), f"{line} {footer}"]
         heading = self.heading(self._counts())
         if len(parts) == 1 and 0 < len(self.other_edits) <= _EDITS_IN_ONE_LINE:
             return [heading, " ".join([*self._edit_lines(self.other_edits), footer])]

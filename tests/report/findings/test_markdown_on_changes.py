@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from archlint.cli.comment import QUIET_HEADINGS
 from archlint.cli.guard.old_reports import is_report
 from archlint.cli.main import main
+from archlint.report.comment_heading import QUIET_HEADINGS
 
 pytestmark = pytest.mark.tier("ci")
 
