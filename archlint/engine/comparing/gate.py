@@ -40,15 +40,11 @@ def check_change(
     """Compare the working tree with the older revision, and return a report in which only new findings count."""
     assert request.revision is not None
 
-    def compare(manifests: Sequence[Source], pairs: Sequence[ProductionPair]) -> Compared:
-        """Compare the two revisions for these manifests and productions, and try the Fixes of the new findings."""
-        pair_request = replace(request, productions=tuple(pairs))
-        is_first = all(pair.is_first for pair in pairs)
-        if not is_first:
-            # `--set` and `--scale-load` are about the first production.
-            pair_request = replace(pair_request, allow_empty=True, overrides=(), scale_load=None)
+    def compare(manifests: Sequence[Source], pair_request: Request) -> Compared:
+        """Compare the two revisions for these manifests, and for the productions of the request."""
+        is_first = all(pair.is_first for pair in pair_request.productions)
         with stage("compare (with both revisions)"):
-            comparison = compare_production(
+            return compare_production(
                 manifests,
                 pair_request,
                 checker_for(manifests, pair_request),
@@ -56,11 +52,16 @@ def check_change(
                 # An entry that names no production is for the first.
                 baselines if is_first else [baseline.with_known_places() for baseline in baselines],
             )
-        return replace(
-            comparison, report=try_fixes(comparison.report, manifests, pair_request, comparison.after.report)
-        )
 
-    default_comparison = compare(sources, ())
+    def with_tried_fixes(compared: Compared, manifests: Sequence[Source], pair_request: Request) -> Compared:
+        return replace(compared, report=try_fixes(compared.report, manifests, pair_request, compared.after.report))
+
+    def compare_and_try_fixes(manifests: Sequence[Source], pairs: Sequence[ProductionPair]) -> Compared:
+        pair_request = _request_for(pairs, request)
+        return with_tried_fixes(compare(manifests, pair_request), manifests, pair_request)
+
+    default_request = _request_for((), request)
+    default_comparison = compare(sources, default_request)
     if request.stand_in is None and (readable := without_broken_manifests(default_comparison, sources, request)):
         readable_request, readable_sources = readable
         return check_change(readable_sources, readable_request, checker_for, settings_of, baselines, try_fixes)
@@ -68,13 +69,15 @@ def check_change(
         corrected_request, notes = corrected
         report = check_change(sources, corrected_request, checker_for, settings_of, baselines, try_fixes)
         return report.with_first_notes(map(Note, notes))
+    # Fixes are tried only now, because both cases above discard this comparison.
+    default_comparison = with_tried_fixes(default_comparison, sources, default_request)
     report = default_comparison.report
     # Compare the further productions, and give each changed deployment file a verdict.
     if request.revision.commit and any(map(is_live, (*default_comparison.before.sources, *sources))):
         from archlint.engine.comparing.productions.judging import check_deployments
 
         named = {entry.production for baseline in baselines for entry in baseline.entries.values()}
-        report = check_deployments(default_comparison, sources, request, compare, settings_of, named)
+        report = check_deployments(default_comparison, sources, request, compare_and_try_fixes, settings_of, named)
     else:
         report = add_uncompared(report, request.revision, request)
     report = add_unread_files(report, default_comparison, sources, request)
@@ -86,3 +89,12 @@ def check_change(
 
         report = with_policy_changes(report, policy, default_comparison, request, settings_of)
     return with_others_named(report, request.others, default_comparison.needed)
+
+
+def _request_for(pairs: Sequence[ProductionPair], request: Request) -> Request:
+    """Return the request that compares these productions."""
+    request = replace(request, productions=tuple(pairs))
+    if all(pair.is_first for pair in pairs):
+        return request
+    # `--set` and `--scale-load` are about the first production.
+    return replace(request, allow_empty=True, overrides=(), scale_load=None)
