@@ -15,6 +15,7 @@ from archlint.engine.findings.places import Located, concrete_path, route_of
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding, Summary
 from archlint.engine.running.visiting import is_built_in
+from archlint.phrases import abridged
 from archlint.plugin import Broker, Call, Component, Consume, Element, Publish, Severity, Topic
 from archlint.production.identity import KUBERNETES
 from archlint.records import replace
@@ -132,7 +133,7 @@ def merge_repeats(
 
     A format that lists repeats itself passes `in_remarks`, to choose those that the remarks still name.
     """
-    repeats = _repeats_by_main_finding(findings)
+    repeats = repeats_by_main_finding(findings)
     return tuple(
         _with_repeats(finding, repeats[id(finding)], in_remarks) if id(finding) in repeats else finding
         for finding in _without_repeats(findings, repeats)
@@ -149,7 +150,7 @@ def distinct_findings(
 def recount_findings(summary: Summary, findings: Sequence[ReportedFinding]) -> Summary:
     """Return the summary with the counts of these findings: the `distinct_findings` by severity, and the suppressed."""
     unsuppressed = [finding for finding in findings if finding.suppressed is None]
-    distinct = _without_repeats(unsuppressed, _repeats_by_main_finding(unsuppressed))
+    distinct = _without_repeats(unsuppressed, repeats_by_main_finding(unsuppressed))
     counts = Counter(finding.severity for finding in distinct)
     return replace(
         summary,
@@ -160,7 +161,8 @@ def recount_findings(summary: Summary, findings: Sequence[ReportedFinding]) -> S
     )
 
 
-def _repeats_by_main_finding(findings: Sequence[ReportedFinding]) -> _Repeats:
+def repeats_by_main_finding(findings: Sequence[ReportedFinding]) -> _Repeats:
+    """Return the repeats of each finding that has any, by its `id`."""
     candidates = [finding for finding in findings if finding.causes and finding.suppressed is None]
     root_causes = {finding.causes[0] for finding in candidates if finding.is_consequence}
 
@@ -225,9 +227,9 @@ def _same_cause_remarks(finding: ReportedFinding, repeats: list[ReportedFinding]
         elif (repeat.summary or repeat.message) != (finding.summary or finding.message):
             risks[repeat.summary or repeat.message] = None
     if places:
-        yield f"Also in {_join_first_few(list(places), ', ')}"
+        yield f"Also in {abridged(list(places), MAX_NAMED_REPEATS)}"
     if risks:
-        yield f"Also: {_join_first_few(list(risks), '; ')}"
+        yield f"Also: {abridged(list(risks), MAX_NAMED_REPEATS, '; ')}"
 
 
 def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> str:
@@ -247,11 +249,3 @@ def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> 
     if field not in _ITEM_LABELS or "[" in name:
         return route
     return f"its {_ITEM_LABELS[field]} {'/'.join(dict.fromkeys(name.strip(chr(34)).split('/')))}"
-
-
-def _join_first_few(texts: list[str], separator: str) -> str:
-    """Join the texts. If there are many, join the first few and add "and N more"."""
-    omitted_count = len(texts) - MAX_NAMED_REPEATS
-    if omitted_count <= 1:
-        return separator.join(texts)
-    return f"{separator.join(texts[:MAX_NAMED_REPEATS])}{separator.strip(', ')} and {omitted_count:,} more"

@@ -89,10 +89,6 @@ def _escape_markup(text: str) -> str:
     return _MENTION.sub("@<!-- -->", escape(_MARKUP.sub(r"\\\1", text), quote=False))
 
 
-def with_full_stop(text: str) -> str:
-    return text if text.endswith((".", "?", "!")) else f"{text}."
-
-
 def size_of(blocks: Iterable[str]) -> int:
     """Return the characters that the blocks take, each with an empty line after it."""
     return sum(len(block) + 2 for block in blocks)

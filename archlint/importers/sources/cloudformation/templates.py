@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from archlint.importers.drafting.draft import Draft
-from archlint.importers.drafting.notes import first_subjects
+from archlint.importers.drafting.notes import first_subjects, join_names
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.expanded import Deployed
 from archlint.importers.sources.cloudformation.exports import Exports
@@ -65,12 +65,10 @@ def _link_nested_stacks(
             )
             _nest_child(parent, name, resource, child, templates)
     if not_found:
-        more = f" and {len(not_found) - 1} more" if len(not_found) > 1 else ""
-        message = f"the nested template {not_found[0].name}{more} is no file in this folder; left out"
-        subjects = first_subjects([missing.name for missing in not_found], 1)
-        draft.note(
-            message, not_found[0].origin, kind="missing-nested-templates", subjects=subjects, label=not_found[0].name
-        )
+        names = [str(template.name) for template in not_found]
+        message = f"the nested template {join_names(names, most=1)} is no file in this folder; left out"
+        subjects = first_subjects(names, 1)
+        draft.note(message, not_found[0].origin, kind="missing-nested-templates", subjects=subjects, label=names[0])
 
 
 def _nest_child(parent: Template, name: str, resource: Part, child: Template, templates: list[Template]) -> None:
