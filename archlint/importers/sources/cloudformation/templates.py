@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from archlint.importers.drafting.draft import Draft
-from archlint.importers.drafting.notes import join_names
+from archlint.importers.drafting.notes import first_subjects, join_names
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.reading.expanded import Deployed
 from archlint.importers.sources.cloudformation.exports import Exports
@@ -56,7 +56,8 @@ def _link_nested_stacks(
             file = sources.beside(path, parent.file)
             documents = [part for part in file.documents if is_template(part)]
         except SourceError as error:
-            draft.note(f"the nested template of {name} cannot be read: {error}", location.origin)
+            message = f"the nested template of {name} cannot be read: {error}"
+            draft.note(message, location.origin, kind="unread-nested-template", label=name)
             continue
         for part in documents:
             child = next((template for template in templates if template.file is file), None) or _append_template(
@@ -64,8 +65,10 @@ def _link_nested_stacks(
             )
             _nest_child(parent, name, resource, child, templates)
     if not_found:
-        names = join_names([str(template.name) for template in not_found], most=1)
-        draft.note(f"the nested template {names} is no file in this folder; left out", not_found[0].origin)
+        names = [str(template.name) for template in not_found]
+        message = f"the nested template {join_names(names, most=1)} is no file in this folder; left out"
+        subjects = first_subjects(names, 1)
+        draft.note(message, not_found[0].origin, kind="missing-nested-templates", subjects=subjects, label=names[0])
 
 
 def _nest_child(parent: Template, name: str, resource: Part, child: Template, templates: list[Template]) -> None:
