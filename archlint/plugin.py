@@ -315,10 +315,10 @@ class Finding:
     `mistake` means that two stated facts contradict each other. It comes before choices of the same severity.
     `needs_objective` is False if an unstated control does harm whatever the objective is. It then stays a warning.
     `assumes` names the default or estimate that the finding depends on ("the default of PostgreSQL for
-    max_connections"). The finding is then at most a warning. It is only information if that text begins with "the
-    default", and another of its figures is an estimate. `also_assumes` are assumptions that do not change its severity
-    ("the keys are spread evenly"). Reports print both after "Assumes:", and `source` after "Source:", so `message` is
-    one sentence.
+    max_connections"). The finding is then at most a warning. It is only information if it has the trait
+    `ASSUMED_DEFAULT`, and another of its figures is an estimate. `also_assumes` are assumptions that do not change its
+    severity ("the keys are spread evenly"). Reports print both after "Assumes:", and `source` after "Source:", so
+    `message` is one sentence.
     `caused_by` is the field of another element that causes the finding. Reports show one finding for all that such a
     field causes, and one for all findings at one field. `covers` means that this remedy removes the others there, so
     this finding is the one that is shown.

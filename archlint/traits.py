@@ -79,6 +79,13 @@ class Trait(StrEnum):
     ASSUMED_HARM = auto()
     """Nothing that is stated, or known of the technology, shows that it does harm."""
 
+    # Assumptions.
+    ASSUMED_DEFAULT = auto()
+    """It depends on a technology's default, which `assumes` names.
+
+    It is only information if it also depends on an estimate, because then neither side of the comparison is known.
+    """
+
     # Changes.
     WEAKENING = auto()
     """The change takes away a safeguard or a reserve.

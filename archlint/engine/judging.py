@@ -96,7 +96,9 @@ class SystemChecker:
         self.ties.update(_tied_systems(outcomes.raised, settings.checks))
         if self._origins is not None:
             outcomes = self._origins.annotate_findings(
-                outcomes, lambda fired_codes: self._rerun_without_assumed(settings, systems, fired_codes)
+                outcomes,
+                partial(self._rerun_without_assumed, settings, systems),
+                partial(self._rerun_without_figures, settings, systems),
             )
         outcomes = _apply_configured_profile(settings, systems[0], outcomes, self._analyses)
         if self._origins is not None and (guessed := self._origins.guessed):
@@ -153,6 +155,13 @@ class SystemChecker:
         if self._without_assumed_figures is None:
             return None
         return self._run_selected_checks(settings, systems, codes, self._without_assumed_figures)
+
+    def _rerun_without_figures(
+        self, settings: Settings, systems: list[System], codes: Collection[str], figures: Mapping[System, list[Path]]
+    ) -> Outcomes | None:
+        """Run the checks on copies of the systems without these figures; None if there are no such copies."""
+        analyses = self._analyses_without(figures) if self._analyses_without else None
+        return None if analyses is None else self._run_selected_checks(settings, systems, codes, analyses)
 
     def _rerun_without_guessed(
         self, settings: Settings, systems: list[System], codes: Collection[str]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.plugin import ERROR, Unknown, check, either
 from archlint.production.certainty import is_certain
 from archlint.production.findings import FileFinding
@@ -68,6 +69,7 @@ def sleep_longer_than_grace_period(workload: Workload, production: Production) -
                     quoted=(str(seconds), str(grace)),
                     remedy=either("Shorten the sleep", f"Set `terminationGracePeriodSeconds` to {seconds + GRACE}"),
                     assumes="" if stated else "the default of Kubernetes for terminationGracePeriodSeconds",
+                    traits=default_trait_if(not stated),
                     related=((stated.origin, "the grace period"),) if stated else (),
                 )
     if unknown := list(_unknown_fields(workload)):

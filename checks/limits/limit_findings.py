@@ -15,6 +15,7 @@ from archlint.analysis.load.callers import connects_each_time
 from archlint.analysis.technology import is_search_index, known_tier_in
 from archlint.analysis.values import Unknown
 from archlint.checks.alternatives import quoted_on_each, with_step_in_each
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.citations import cite_limit
 from archlint.checks.limits.sentences import sentence
 from archlint.checks.limits.unit_repairs import repair_of_unit
@@ -105,6 +106,7 @@ def plain_finding_of(breach: Breach, today: datetime.date) -> Finding:
         remedy=remedy_of(breach),
         key=breach.bound.limit.name,
         assumes=breach.measured.assumes or assumed_default(breach),
+        traits=default_trait_if(not breach.measured.assumes and is_plain_default(breach)),
     )
 
 
@@ -129,8 +131,14 @@ def assumed_default(breach: Breach) -> str:
     if not words or breach.bound.said:
         return ""
     default = f"{words} of {technology_name(breach)}"
-    is_by_machine = breach.bound.amount < breach.bound.limit.amount  # a stated size decides it, so it is no guess
-    return f"its instance class, by {default}" if is_by_machine else default
+    return default if is_plain_default(breach) else f"its instance class, by {default}"
+
+
+def is_plain_default(breach: Breach) -> bool:
+    """Return whether the limit is a default or a default quota that nothing in the manifest changes."""
+    bound = breach.bound
+    is_by_machine = bound.amount < bound.limit.amount  # a stated size decides it, so it is no guess
+    return bound.limit.kind in ("default", "quota") and not bound.said and not is_by_machine
 
 
 def use(breach: Breach) -> str:

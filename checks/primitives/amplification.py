@@ -13,6 +13,7 @@ from archlint.analysis.memo import once
 from archlint.analysis.operations.settable import can_be_set
 from archlint.analysis.timing.balancers import assumed_of, balancer_of, most_behind, tries_on_the_path
 from archlint.analysis.timing.retry_policy import LONG_WAIT, attempts, backs_off, is_retried, retries_errors
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.primitives.retries import (
     is_patient,
     is_retried_at_run_time,
@@ -212,6 +213,8 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
         remedy = f"Let {call.label} try only twice (" + quoted_edit("retries.attempts: 2", call) + ")."
     if overload is not None and isinstance(hit.target, Service):
         remedy += f" Let {hit.target.label} drop requests whose callers have given up (`queue.timeout`)."
+    assumed_count = _instance_count_assumption(storm)
+    assumed_retries = _balancer_retry_assumption(balancers, overload)
     return Finding(
         at=subject,
         field="retries.budget" if is_retried(call) else "through" if call.through else "retries",
@@ -233,7 +236,8 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
         ),
         concerns=(subject, *other_layers),
         shares=tuple(f"retries of {layer.label}" for layer in multiplying),
-        assumes=_instance_count_assumption(storm) or _balancer_retry_assumption(balancers, overload),
+        assumes=assumed_count or assumed_retries,
+        traits=default_trait_if(bool(assumed_retries) and not assumed_count),
     )
 
 

@@ -12,6 +12,7 @@ from archlint.analysis.primitives.messages import is_spread_at_random, sequences
 from archlint.analysis.settings.configuration import time
 from archlint.analysis.technology import runs
 from archlint.checks.alternatives import quoted_on_each, with_alternative
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.default_round_trips import with_default_round_trips
 from archlint.checks.summaries import fitted
 from archlint.plugin import (
@@ -329,7 +330,8 @@ def order_claimed_not_provided(topic: Topic, analyses: Analyses) -> Iterator[Fin
         if gap is not None:
             cause_text = f" ({gap.cause})" if gap.cause else ""
             finding = _broken_order_finding(topic, f"in {gap.technology} {gap.otherwise}{cause_text}", "", gap)
-            yield replace(finding, assumes=f"the default of {gap.technology}" if gap.is_default else "")
+            assumes = f"the default of {gap.technology}" if gap.is_default else ""
+            yield replace(finding, assumes=assumes, traits=default_trait_if(gap.is_default))
 
 
 def _advise_order(topic: Topic, field: str) -> Remedy:

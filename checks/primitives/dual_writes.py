@@ -28,6 +28,7 @@ from archlint.analysis.settings.configuration import flag
 from archlint.analysis.technology import behaves, reached_by
 from archlint.analysis.timing.library_defaults import LibraryDefault, worker_default
 from archlint.checks.alternatives import ID_FROM_SENDER
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.assumed_harm import assume_data_matters, assume_messages_matter, traits_for
 from archlint.checks.outbox_advice import change_log_of, place_of_outbox
 from archlint.checks.primitives.leases import advise_lease_for_late_commit
@@ -439,6 +440,7 @@ def _lost_job_finding(consume: Consume, early: LibraryDefault, analyses: Analyse
     is_harmful = must_be_kept(consume.consumer, consume.topic) and not is_disposable(consume.topic, consume.consumer)
     is_stated = consume.spec.commit is not None or early.setting is not None
     is_harmful = is_harmful or (is_stated and cause_that_needs(consume, analyses) is not None)
+    is_default = not early.setting and not consume.spec.commit
     return Finding(
         at=consume,
         field="commit",
@@ -447,8 +449,8 @@ def _lost_job_finding(consume: Consume, early: LibraryDefault, analyses: Analyse
         message=f"{library} takes a job from {consume.name} before its work is done: if {name} is killed, it is lost",
         remedy=f"Turn on `{key}` in {library}. " + _commit_later_remedy(consume, analyses),
         also_assumes=assume_messages_matter(consume.topic) if is_harmful else (),
-        traits=traits_for(assume_messages_matter(consume.topic)),
-        assumes="" if early.setting or consume.spec.commit else f"the default of {library} for `{key}` (off)",
+        traits=traits_for(assume_messages_matter(consume.topic)) + default_trait_if(is_default),
+        assumes=f"the default of {library} for `{key}` (off)" if is_default else "",
     )
 
 

@@ -20,6 +20,7 @@ from archlint.analysis.duplicates.causes import (
     Retry,
     SecondStart,
     Timer,
+    is_technology_default,
 )
 from archlint.analysis.duplicates.detection import Coverage, Duplicate, RepeatedCall, RepeatedMessage
 from archlint.analysis.duplicates.harm import Harm, harm_of_call
@@ -43,6 +44,7 @@ from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import keeps_objects
 from archlint.analysis.timing.retries import key_of
 from archlint.checks.alternatives import ID_FROM_SENDER, quoted_on_each, with_alternative
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.assumed_harm import assume_duplicate_matters
 from archlint.checks.scheduler_advice import advise_leader_lock, serves_requests
 from archlint.checks.summaries import fitting
@@ -104,7 +106,7 @@ def describe(duplicate: Duplicate) -> Finding:
             *_unstated_protections(duplicate),
             *_assumed_cause_of_write(duplicate),
         ),
-        traits=_traits_of_harm(duplicate),
+        traits=finding.traits + _traits_of_harm(duplicate),
     )
 
 
@@ -314,6 +316,7 @@ def _resent_call_finding(call: Call, resend: Resend, lack: str) -> Finding:
         summary=f"{target} may do the same write of {caller} twice",
         remedy=_fix_of_resend(call, resend),
         assumes="" if isinstance(resend, Hedge) else resend.default,
+        traits=default_trait_if(is_technology_default(resend)),
         caused_by=_shared_setting(call, resend),
     )
 
@@ -430,6 +433,7 @@ def _provider_switch_finding(call: Call, repeat: Resend | RepeatedWork, lack: st
         summary=f"two providers may do one write of {caller}",
         remedy=remedy,
         assumes=assumes,
+        traits=default_trait_if(isinstance(repeat, RepeatedWork) and repeat.is_default),
     )
 
 
@@ -575,6 +579,7 @@ def _repeated_message_finding(duplicate: RepeatedMessage) -> Finding:
         remedy=_fix_of_message(duplicate),
         unstated=_unstated_field(duplicate),
         assumes="" if isinstance(cause, Crash) else cause.default,
+        traits=default_trait_if(is_technology_default(cause)),
         mistake=isinstance(cause, Redelivery) and bool(cause.refuted),
         related=tuple(Related(write, "needs a key", "idempotency") for write in duplicate.needs_key),
         shares=(f"dedupe of {consumer}", *map(_shared_fix, duplicate.writes)),

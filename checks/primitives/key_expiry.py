@@ -16,6 +16,7 @@ from archlint.analysis.primitives.unsafe_writes import has_only_safe_effects
 from archlint.analysis.requests.kinds import calls_of_message, consumes_causing
 from archlint.analysis.timing.retries import time_of_deliveries
 from archlint.checks.alternatives import ID_FROM_SENDER
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.citations import cite_limit
 from archlint.checks.summaries import fitted
 from archlint.fix import joined, manual_step
@@ -167,6 +168,7 @@ def _expired_key_finding(
         remedy=remedy,
         assumes=repeats.default or window.default,
         source=None if limit is None else cite_limit(limit, is_verified=limit.is_verified),
+        traits=default_trait_if(bool(repeats.default or window.default)),
     )
 
 

@@ -22,6 +22,7 @@ from archlint.analysis.technology import behaves, does, runs, technology_of
 from archlint.analysis.timing.library_defaults import default_visibility_timeout
 from archlint.analysis.timing.retry_policy import try_limit
 from archlint.analysis.timing.usual_times import time_in_calls
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.citations import cite_limit
 from archlint.checks.setting_advice import set_settings
 from archlint.checks.summaries import fitting
@@ -216,7 +217,7 @@ def _consumer_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding
     elif (initial := _lease_without_renewal(consume, lease, analyses)) and (worst := _worst_beyond(initial, work)):
         finding = _redelivery_finding(consume, initial, worst, analyses)
         assumes = f"'{consume.consumer.label}' doesn't extend the lease (if it does, set `{lease.key}`)"
-        yield replace(finding, assumes=assumes)
+        yield replace(finding, assumes=assumes, traits=())
     elif not work and _time_limit_of_task(consume, analyses) == "none":
         yield _endless_task_finding(consume, lease)
     elif _has_no_margin(consume, lease, analyses):
@@ -274,6 +275,7 @@ def _endless_task_finding(consume: Consume, lease: _Lease) -> Finding:
         ),
         remedy=_remedy_of_worker("none", lease.time),
         assumes="the default lease of the broker" if lease.by_default else "",
+        traits=default_trait_if(lease.by_default),
         key=consume.name,
         mistake=True,
     )
@@ -308,6 +310,7 @@ def _delayed_message_finding(consume: Consume, analyses: Analyses) -> Finding | 
         formula="retry_delay <= lease",
         remedy=either(_set_lease(consume, delay / NEAR), "Keep long delays in a database"),
         assumes="the default lease of the broker" if lease.by_default else "",
+        traits=default_trait_if(lease.by_default),
         key="delay",
     )
 
@@ -384,6 +387,7 @@ def _worker_findings(worker: Service) -> Iterator[Finding]:
             formula="timeout <= visibility_timeout",
             remedy=_remedy_of_worker(longest, lease),
             assumes="" if setting else "the default of Celery for visibility_timeout",
+            traits=default_trait_if(not setting),
             mistake=True,
         )
 
@@ -578,6 +582,7 @@ def _redelivery_finding(consume: Consume, lease: _Lease, work: _Work, analyses: 
         remedy=_remedy(consume, lease, work, analyses),
         explains=(lease.limit,) if lease.limit else (),
         assumes="the default lease of the broker" if lease.by_default else "",
+        traits=default_trait_if(lease.by_default),
     )
 
 
@@ -683,6 +688,7 @@ def _no_margin_finding(consume: Consume, lease: _Lease, severity: Severity) -> F
         evidence=(Evidence("timeout of the function", lease.time, "s"), Evidence("lease", lease.time, "s")),
         remedy=_set_lease(consume, MARGIN * lease.time) + f", {MARGIN} times the timeout of the function.",
         assumes="the default lease of the broker" if lease.by_default else "",
+        traits=default_trait_if(lease.by_default),
         cause="lease without a margin",
         harm=3,
         when=2,

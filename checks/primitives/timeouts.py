@@ -18,6 +18,7 @@ from archlint.analysis.technology import stays_open, technology_of
 from archlint.analysis.timing.library_defaults import client_retries
 from archlint.analysis.timing.proxies import longest_wait
 from archlint.analysis.timing.retry_policy import request_limit, retries_timeouts
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.bulkhead_sizes import limit_waiting
 from archlint.checks.citations import cite_limit
 from archlint.checks.outbox_advice import advise_outbox
@@ -191,6 +192,7 @@ def _client_timeout_finding(call: Call, client: Bound, analyses: Analyses) -> Fi
         remedy=_remedy(call, analyses),
         assumes="" if client.said else f"the default of its SDK for `{client.limit.key}`",
         source=cite_limit(client.limit, is_verified=client.is_verified),
+        traits=default_trait_if(not client.said),
     )
 
 

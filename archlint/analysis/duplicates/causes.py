@@ -50,10 +50,14 @@ class Fallback:
 
 @dataclass(frozen=True, slots=True)
 class RepeatedWork:
-    """The caller gets a message of this `consume` again. `default` says why, unless the manifest states it."""
+    """The caller gets a message of this `consume` again. `default` says why, unless the manifest states it.
+
+    `is_default` is as for a `Redelivery`.
+    """
 
     consume: Consume
     default: str = ""
+    is_default: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,11 +110,13 @@ class SecondStart:
 class Redelivery:
     """The consumer gets a message again. `default` says why, unless the manifest states it.
 
-    `refuted` says why the stated `delivery` cannot be true.
+    `refuted` says why the stated `delivery` cannot be true. `is_default` is true if the reason is a default that can
+    be changed, and false if the broker always works that way.
     """
 
     default: str = ""
     refuted: Shortfall | None = None
+    is_default: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -142,3 +148,10 @@ Resend = Retry | Hedge | Restart
 CallCause = Resend | Fallback | ProviderSwitch | Conflict | ResentRequest | Timer | SecondStart | JobRetry
 MessageCause = Redelivery | SecondCopy | Crash | Restart
 Cause = CallCause | MessageCause
+
+
+def is_technology_default(cause: Resend | MessageCause) -> bool:
+    """Return whether the repeat comes from a default of a broker, platform or library."""
+    if isinstance(cause, Redelivery):
+        return cause.is_default
+    return isinstance(cause, Retry | Restart) and bool(cause.default)

@@ -5,7 +5,15 @@ from __future__ import annotations
 from contextlib import suppress
 
 from archlint.analysis.capabilities.guaranteed import Answer, answer_of, missing
-from archlint.analysis.duplicates.causes import Crash, MessageCause, Redelivery, RepeatedWork, Restart, SecondCopy
+from archlint.analysis.duplicates.causes import (
+    Crash,
+    MessageCause,
+    Redelivery,
+    RepeatedWork,
+    Restart,
+    SecondCopy,
+    is_technology_default,
+)
 from archlint.analysis.duplicates.resending import restart_of
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.primitives.effects import effects_of_messages
@@ -133,7 +141,8 @@ def redelivery_behind(call: Call, analyses: HasMeasures) -> RepeatedWork | None:
             cause = repeat_of_message(consume, analyses)
             is_handled_once = verdict_of_deliveries(consume) is ONE_DELIVERY or acknowledges_late(consume) is False
             if isinstance(cause, Restart | SecondCopy) or not is_handled_once:
-                return RepeatedWork(consume, "" if isinstance(cause, Crash) else cause.default)
+                reason = "" if isinstance(cause, Crash) else cause.default
+                return RepeatedWork(consume, reason, is_default=is_technology_default(cause))
     return None
 
 
@@ -161,12 +170,12 @@ def _unstated_redelivery(consume: Consume, topic: Topic, analyses: HasMeasures) 
         return None
     if redelivers_by_default(topic):
         default = f"the default delivery of {_kind_of_broker(topic)} (at least once)"
-        return Redelivery(default, _impossible_delivery(topic))
+        return Redelivery(default, _impossible_delivery(topic), is_default=True)
     if answer.given or acknowledges_late(consume):
         return Redelivery(f"{topic.broker.label} delivers a message again until it is acknowledged")
     # A draft of job queues states `delivery` where the source retries the jobs.
     if does(consume.consumer, "delivers-again") and not runs_jobs(consume):
-        return Redelivery(f"the default retries of {slug_of(consume.consumer)}")
+        return Redelivery(f"the default retries of {slug_of(consume.consumer)}", is_default=True)
     raise Unknown(DELIVERY)
 
 

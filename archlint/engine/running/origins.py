@@ -1,12 +1,12 @@
 """Finds which findings rest on an estimate or a default, and where the figures of a finding come from.
 
 Checks do not have to name their inputs for this. The checks that fired run again without the assumed figures. A finding
-that is then gone, or milder, rests on these figures.
+that is then gone, or milder, rests on these figures. If neither run shows on which of them, the checks run without one
+field at a time.
 """
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache, cached_property
@@ -16,12 +16,13 @@ from archlint.analysis.formulas.graph import postorder
 from archlint.engine.findings.places import concrete_path, route_of
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.engine.running.readings import lowered_for_guess
+from archlint.engine.running.visiting import is_built_in
 from archlint.manifest.origins import FigureOrigin, imported_origin, origins_of
 from archlint.manifest.routes import format_route
 from archlint.manifest.text.problems import Path
 from archlint.manifest.text.tree import value_at
 from archlint.phrases import listed
-from archlint.plugin import ERROR, INFO, WARNING, Element, Evaluation, Finding, Related
+from archlint.plugin import ERROR, INFO, WARNING, Element, Evaluation, Finding, Related, Trait
 from archlint.records import replace
 
 if TYPE_CHECKING:
@@ -31,6 +32,8 @@ Identity = tuple[str, str, str]
 """The code of a check, a system and the route of a subject. It is the same in both runs."""
 Figure = tuple["System", FigureOrigin]
 """A system, and the origin of one of its figures."""
+FieldGroup = tuple[str | int, bool, bool]
+"""Assumed figures that are removed together: their key, and whether they are estimates or common defaults."""
 _MAX_NAMED_FIGURES = 3
 """How many figures a message names."""
 
@@ -50,10 +53,15 @@ class Origins:
     @property
     def assumed(self) -> Mapping[System, list[Path]]:
         """Return the paths of the figures that are estimates or defaults, by system."""
+        return self._assumed_paths(None)
+
+    def _assumed_paths(self, group: FieldGroup | None) -> Mapping[System, list[Path]]:
+        """Return the paths of the assumed figures of a group, or of all groups, by system."""
         paths: dict[System, list[Path]] = defaultdict(list)
-        for (system, _), origins in self._by_holder.items():
-            paths[system] += [origin.path for _, origin in origins]
-            paths[system] += _default_retry_policies([origin for _, origin in origins], system)
+        for (system, _), figures in self._by_holder.items():
+            if origins := [origin for _, origin in figures if group is None or _group_of(origin) == group]:
+                paths[system] += [origin.path for origin in origins]
+                paths[system] += _default_retry_policies(origins, system)
         return paths
 
     @cached_property
@@ -65,19 +73,31 @@ class Origins:
         }
         return {system: calls for system, calls in paths.items() if calls}
 
-    def annotate_findings(self, outcomes: Outcomes, without_assumed: Callable[[set[str]], Outcomes | None]) -> Outcomes:
+    def annotate_findings(
+        self,
+        outcomes: Outcomes,
+        without_assumed: Callable[[set[str]], Outcomes | None],
+        without_figures: Callable[[set[str], Mapping[System, list[Path]]], Outcomes | None],
+    ) -> Outcomes:
         """Return the outcomes with the origins of each finding's figures, and with the assumptions that it rests on.
 
         `without_assumed` runs the checks of some codes without the assumed figures, or returns None if it cannot.
+        `without_figures` does the same for only some of them.
         Findings of one check and system that rest on a common default become one finding.
         """
         codes = {raised.check.code for raised in outcomes.raised if not isinstance(raised.subject, Evaluation)}
         second_outcomes = without_assumed(codes) if self._by_holder and codes else None
         second_run = None if second_outcomes is None else _SecondRun(second_outcomes)
+
+        @cache
+        def run_without(code: str, group: FieldGroup) -> _SecondRun | None:
+            rerun = without_figures({code}, self._assumed_paths(group))
+            return None if rerun is None else _SecondRun(rerun)
+
         annotated: list[Raised] = []
         first_index: dict[tuple[System, str], int] = {}
         for raised in outcomes.raised:
-            current, is_common = self._annotate(raised, second_run)
+            current, is_common = self._annotate(raised, second_run, run_without)
             index = (
                 first_index.setdefault((current.subject.system, current.check.code), len(annotated))
                 if is_common
@@ -89,7 +109,7 @@ class Origins:
                 annotated.append(current)
         return replace(outcomes, raised=annotated)
 
-    def _annotate(self, raised: Raised, second_run: _SecondRun | None) -> tuple[Raised, bool]:
+    def _annotate(self, raised: Raised, second_run: _SecondRun | None, run_without: _RunWithout) -> tuple[Raised, bool]:
         """Return the finding with its origins and assumptions, and whether it rests on a common default.
 
         Such a default must be of the finding's own component. Nearly every system has that finding, so it becomes info.
@@ -103,9 +123,11 @@ class Origins:
             # A figure that is read at the place of the finding is not looked for among strangers.
             read_paths = [figure[1].path for figure in figures if not figure[1].is_assumed]
             needs = {need for need in second_run.needs(raised) if not any(_is_field(path, need) for path in read_paths)}
-            assumed = self._decisive_figures(raised, assumed, needs)
+            rings = list(self._figures_by_distance(raised))
+            assumed = list(dict.fromkeys([*_needed_figures(rings, needs), *assumed]))
+            assumed = assumed or _decisive_figures(raised, rings, run_without)
             estimate = next((origin for _, origin in assumed if origin.is_estimate), None)
-            if finding.assumes.startswith("the default") and estimate is not None:
+            if estimate is not None and _assumes_default(raised):
                 raised = lowered_for_guess(raised, None, estimate.path)  # against a default: neither side is known
                 finding = raised.finding
         elif second_run is not None:
@@ -134,23 +156,6 @@ class Origins:
             ]
             imported = None if overlapping else imported_origin(element.system.document, path)
             yield from ((element.system, origin) for origin in ([imported] if imported else overlapping))
-
-    def _decisive_figures(self, raised: Raised, named: list[Figure], needs: set[str]) -> list[Figure]:
-        """Return the assumed figures that a finding most likely rests on.
-
-        These are the nearest figures that the check missed in the second run, and the figures in `named`. Without any,
-        they are the nearest that its formula or message mentions, or else the nearest of all.
-        """
-        rings = list(self._figures_by_distance(raised))
-        figures: list[Figure] = []
-        for need in sorted(needs):
-            searched_rings = rings[:1] if need == "nodes" else rings  # those of a neighbour decide nothing here
-            matches = ([figure for figure in ring if _is_field(figure[1].path, need)] for ring in searched_rings)
-            figures += next(filter(None, matches), [])
-        nearest = next(filter(None, rings), [])
-        words = f"{raised.finding.formula} {raised.finding.message}"
-        mentioned = ([figure for figure in ring if _is_named_in(figure[1].path, words)] for ring in rings)
-        return list(dict.fromkeys([*figures, *named])) or next(filter(None, mentioned), nearest)
 
     def _figures_by_distance(self, raised: Raised) -> Iterator[list[Figure]]:
         """Yield lists of assumed figures: first of the finding's elements, then of their neighbours, and so on.
@@ -200,6 +205,62 @@ class _SecondRun:
     def needs(self, raised: Raised) -> set[str]:
         """Return the fields that the finding's check missed on the same subject in this run."""
         return self._needs.get(_identity(raised.check.code, raised.subject), set())
+
+
+_RunWithout = Callable[[str, FieldGroup], _SecondRun | None]
+"""Runs the check of a code without one group of figures. Returns None if it cannot."""
+
+
+def _assumes_default(raised: Raised) -> bool:
+    """Return whether the finding depends on a default that its check supplied."""
+    if Trait.ASSUMED_DEFAULT in (*raised.check.traits, *raised.finding.traits):
+        return True
+    if is_built_in(raised.check):
+        return False
+    from archlint.compat.plain_assumptions import names_default
+
+    return names_default(raised.finding)
+
+
+def _needed_figures(rings: list[list[Figure]], needs: set[str]) -> Iterator[Figure]:
+    """Yield the nearest figures for each field that the check missed in the second run."""
+    for need in sorted(needs):
+        searched_rings = rings[:1] if need == "nodes" else rings  # those of a neighbour decide nothing here
+        matches = ([figure for figure in ring if _is_field(figure[1].path, need)] for ring in searched_rings)
+        yield from next(filter(None, matches), [])
+
+
+def _decisive_figures(raised: Raised, rings: list[list[Figure]], run_without: _RunWithout) -> list[Figure]:
+    """Return the nearest figures without which the finding is gone or milder, or else the nearest of all."""
+    nearest = next(filter(None, rings), [])
+    if not is_built_in(raised.check):
+        from archlint.compat.plain_assumptions import mentions_field
+
+        return _nearest_matches(rings, lambda origin: mentions_field(raised.finding, origin.path)) or nearest
+    if len({_group_of(origin) for ring in rings for _, origin in ring}) == 1:
+        return nearest
+
+    def is_decisive(origin: FigureOrigin) -> bool:
+        run = run_without(raised.check.code, _group_of(origin))
+        return run is not None and not run.has(raised)
+
+    # A common default lowers the finding to information, so being near is not enough for it.
+    return (
+        _nearest_matches(rings, is_decisive) or _nearest_matches(rings, lambda origin: not origin.is_common) or nearest
+    )
+
+
+def _nearest_matches(rings: list[list[Figure]], matches: Callable[[FigureOrigin], bool]) -> list[Figure]:
+    """Return the matching figures of the first ring that has any."""
+    for ring in rings:
+        if figures := [figure for figure in ring if matches(figure[1])]:
+            return figures
+    return []
+
+
+def _group_of(origin: FigureOrigin) -> FieldGroup:
+    key = "retries" if "retries" in origin.path else origin.path[-1]  # a retry policy is removed whole
+    return key, origin.is_estimate, origin.is_common
 
 
 def _default_retry_policies(origins: list[FigureOrigin], system: System) -> Iterator[Path]:
@@ -261,11 +322,6 @@ def _is_field(path: Path, field: str) -> bool:
     """Return whether the figure at `path` is, or is part of, the field. A flow's `peak` counts as `load.peak`."""
     keys = ".".join(step for step in path[len(_holder_path(path)) :] if isinstance(step, str))
     return f".{field}." in f".{keys}." or f".{field}".endswith(f".{keys}")
-
-
-def _is_named_in(path: Path, text: str) -> bool:
-    """Return whether the text has the last word of the path's field: "surge" for `deploy.max_surge`."""
-    return str(path[-1]).rpartition("_")[2] in re.findall(r"[a-z0-9]+", text)
 
 
 def _figure_route(figure: Figure) -> str:

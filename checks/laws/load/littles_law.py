@@ -12,6 +12,7 @@ from archlint.analysis.load.instances import Scale, is_function, most_runs, rate
 from archlint.analysis.load.slots import default_slots, slots_of_triggers
 from archlint.analysis.timing.balancers import method_before
 from archlint.analysis.timing.usual_times import slot_time_field, time_by_operations
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.harms import overload_harm
 from archlint.checks.replica_counts import run_replicas
 from archlint.plugin import (
@@ -140,6 +141,7 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
         remedy=_advise_more_slots(service, offered, slots, count),
         harm=overload_harm(offered / available) if is_certain else 2,
         assumes=assumed_default,
+        traits=default_trait_if(bool(assumed_default)),
     )
     is_by_default = is_function(service) and stated(service.spec, "capacity.concurrency") is None
     yield _adapt_for_function(finding, service, offered) if is_by_default else finding

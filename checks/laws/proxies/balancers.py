@@ -17,6 +17,7 @@ from archlint.analysis.timing.balancers import Balancer, Failure, as_balancer, a
 from archlint.analysis.timing.proxies import passes_on
 from archlint.analysis.timing.slow_targets import time_waited
 from archlint.checks.alternatives import ID_FROM_SENDER
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.timeouts import timeout_advice
 from archlint.plugin import (
     ERROR,
@@ -237,6 +238,7 @@ def _repeated_write_finding(
         ),
         related=(Related(write, "the write", "idempotency"),),
         assumes=assumed_of(network, "retries.on"),
+        traits=default_trait_if(bool(assumed_of(network, "retries.on"))),
         key=service.name,
     )
 
@@ -383,5 +385,6 @@ def _ejection_finding(
         remedy=_ejection_remedy(balancer, call, analyses),
         related=(Related(network, "ejects instances", _field_or_settings(network, "outlier_ejection")),),
         assumes=assumed or ("" if is_stated else f"the default timeout of {network.label}"),
+        traits=default_trait_if(bool(assumed) or not is_stated),
         key=network.name,
     )

@@ -7,6 +7,7 @@ from archlint.analysis.limits.connections import lasting_pools
 from archlint.analysis.load.callers import calls_at, is_pooler, opened_by
 from archlint.analysis.load.instances import greatest, serving_nodes
 from archlint.analysis.load.poolers import keeps_sessions, pool_mode, sessions_of_a_node, stated_pool_mode
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.pool_sizes import lower_pools, smaller_pools
 from archlint.checks.purposes import WITHIN_CONNECTION_LIMIT
 from archlint.fix import manual_step
@@ -128,4 +129,5 @@ def sessions_exceed_pooler(pooler: Component, analyses: Analyses) -> Iterator[Fi
         ),
         related=tuple(Related(pool.call, f"keeps {show(pool.usual)} open", "pool.size") for pool in pools if pool.size),
         assumes=", and ".join(assumed),
+        traits=default_trait_if(bool(defaults)),
     )

@@ -24,6 +24,7 @@ from archlint.analysis.timing.retry_policy import (
 )
 from archlint.analysis.timing.slow_targets import SlowTargets, time_held
 from archlint.checks.alternatives import quoted_on_each, with_alternative
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.later_calls import answer_is_needed
 from archlint.checks.summaries import fitting
 from archlint.checks.timeouts import EXECUTION, UPSTREAM, NewTimeouts, healthy_calls_must_fit, timeout_advice
@@ -467,6 +468,7 @@ def _abandoned_work_findings(
                                 f"{target.label} outlasts its gateway"),
                 severity=WARNING if is_near else INFO, mistake=True,
                 assumes=f"the default timeout of {network.label}" if cutoff.basis == "default" else "",
+                traits=default_trait_if(cutoff.basis == "default"),
             )  # fmt: skip
     else:
         yield from _unknown_waits(wait_times)

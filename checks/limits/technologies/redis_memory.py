@@ -12,6 +12,7 @@ from archlint.analysis.primitives.message_loss import holds_only_disposable
 from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.settings.configuration import Setting, named_setting, size
 from archlint.analysis.technology import runs_itself, runs_on_one_of, technology_of
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.setting_advice import set_settings
 from archlint.fix import manual_step
 from archlint.plugin import (
@@ -131,6 +132,7 @@ def _shared_memory_findings(server: Component, policy: Setting | None, analyses:
         summary=f"{cache.label} can fill the memory of {queue.label}",
         evidence=(Evidence(POLICY, policy_name),),
         assumes="" if policy else f"the default of `{POLICY}`",
+        traits=default_trait_if(not policy),
         remedy=either(
             f"Run {cache.label} and {queue.label} on separate servers, and remove `runs_on`",
             f"Give {cache.label} a `ttl`, and " + set_settings(server, {POLICY: "volatile-lru"}),

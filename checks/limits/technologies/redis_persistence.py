@@ -15,6 +15,7 @@ from archlint.analysis.limits.crash_loss import (
     scopes_without_copy,
 )
 from archlint.analysis.settings.configuration import named_setting
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.assumed_harm import assume_data_matters, traits_for
 from archlint.checks.limits.technologies.redis_memory import is_redis
 from archlint.checks.setting_advice import set_settings
@@ -154,7 +155,7 @@ def _lost_jobs_findings(queue: Component, analyses: Analyses) -> Iterator[Findin
         related=(Related(queue, "holds jobs", "holds_jobs"),) if isinstance(queue, Cache) else (),
         unstated="" if loss.said else f"settings.{loss.key}",
         also_assumes=assume_data_matters(queue),
-        traits=traits_for(assume_data_matters(queue)),
+        traits=traits_for(assume_data_matters(queue)) + default_trait_if(not loss.said),
         cause="jobs in memory",
         mistake=True,
         harm=4,
@@ -177,6 +178,7 @@ def _crash_loss_finding(
         field="replication.factor" if loss.key == IN_MEMORY else f"settings.{loss.key}",
         severity=ERROR if is_certain else WARNING,
         assumes="" if loss.said or loss.key == IN_MEMORY else f"the default of `{loss.key}`",
+        traits=default_trait_if(not loss.said and loss.key != IN_MEMORY),
         message=f"{name} loses {figure} if {failure}, but its RPO is {rpo}: {cause}",
         summary=f"{name} loses {short_figure} in a crash, RPO {rpo}",
         exposure=lost / allowed if allowed and not loss.is_total else None,

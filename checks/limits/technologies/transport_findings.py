@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from archlint.analysis.limits.comparison import Breach
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.limits.limit_findings import (
     SEND_A_REFERENCE,
     advise_larger_plan,
@@ -19,6 +20,7 @@ from archlint.checks.limits.limit_findings import (
     field_of,
     figure_of,
     how_to_raise,
+    is_plain_default,
     key_of_setting,
     limit_name,
     note_on_plan,
@@ -42,6 +44,7 @@ def finding_of(breaches: Sequence[Breach]) -> Finding:
     further_limits = "".join(f"; {_describe_further_limit(other)}" for other in breaches[1:])
     size, limit = figure_of(breach, breach.measured.value), bare_figure(breach, breach.bound.amount)
     name = breach.subject.component.label
+    are_defaults = all(map(assumed_default, breaches))
     return Finding(
         at=breach.measured.at,
         field=field_of(breach),
@@ -58,7 +61,8 @@ def finding_of(breaches: Sequence[Breach]) -> Finding:
         remedy=_message_size_remedy(breaches),
         explains=_replaced_limit_names(breaches),
         key=breach.bound.limit.name,
-        assumes=assumed_default(breach) if all(map(assumed_default, breaches)) else "",
+        assumes=assumed_default(breach) if are_defaults else "",
+        traits=default_trait_if(are_defaults and is_plain_default(breach)),
     )
 
 

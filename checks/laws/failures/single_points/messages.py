@@ -19,6 +19,7 @@ from archlint.analysis.replication.members import is_classic_by_default
 from archlint.analysis.replication.redundancy import redundancy
 from archlint.analysis.requests.covers import cover_of_failover
 from archlint.checks.alternatives import accept_risk, with_alternative
+from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.grading import Grade
 from archlint.checks.laws.failures.single_points.causes import (
     BlocksStarts,
@@ -79,6 +80,7 @@ from archlint.plugin import (
     Service,
     Severity,
     Topic,
+    Trait,
     either,
     need,
     show,
@@ -144,6 +146,7 @@ def _stopped_flows_finding(loss: StopsFlows, severity: Severity) -> Finding:
     component = point.place
     remedy = remedy_for_instance(component)
     verb = "stops" if share_of_one_node(component) == 1 else "hits"
+    reach_traits = traits_of_reach(point) if share_of_one_node(component) == 1 else ()
     return Finding(
         at=component,
         field=remedy.field,
@@ -159,7 +162,7 @@ def _stopped_flows_finding(loss: StopsFlows, severity: Severity) -> Finding:
         assumes=_assumed_queue_type(component) or guess_in_words(point),
         also_assumes=(*_default_recovery_assumption(point, loss.bridged), *_all_shards_assumption(point)),
         caused_by=_related_single_host(component),
-        traits=traits_of_reach(point) if share_of_one_node(component) == 1 else (),
+        traits=reach_traits + default_trait_if(bool(_assumed_queue_type(component))),
     )
 
 
@@ -216,11 +219,11 @@ def _with_missed_lag(finding: Finding, loss: StopsFlows) -> Finding:
     failure = loss.point.failure
     if lag is None or failure is None or surely_exceeds_budget(loss):
         return finding
+    if finding.severity == ERROR:  # a stated recovery breaks the promise at any rate
+        traits = tuple(trait for trait in finding.traits if trait is not Trait.ASSUMED_DEFAULT)
+        finding = replace(finding, assumes="", traits=traits)
     return replace(
         finding,
-        assumes=finding.assumes
-        if finding.severity != ERROR
-        else "",  # a stated recovery breaks the promise at any rate
         message=f"{finding.message}; {_wait_in_words(failure, lag)}",
         related=(*finding.related, Related(lag.at, "promises this time", lag.field)),
     )
@@ -260,6 +263,7 @@ def _lost_messages_finding(loss: LosesMessages, severity: Severity) -> Finding:
         remedy=remedy.fix,
         related=() if loss.cause is None else (Related(loss.cause, "needs these messages"),),
         assumes=_assumed_queue_type(topic),
+        traits=default_trait_if(bool(_assumed_queue_type(topic))),
     )
 
 
