@@ -254,7 +254,7 @@ def _ceilings_of_key(component: Component, key: str, ceilings: list[KeyCeiling])
     stated_key = key_of(component, key)
     # If an even share of the data is too much already, that is a finding and no threshold.
     least = 1 / stated_key.count if stated_key.count else 0.0
-    loaded = [ceiling for ceiling in ceilings if ceiling.load and (ceiling.what != "data" or ceiling.share > least)]
+    loaded = [ceiling for ceiling in ceilings if ceiling.load and (ceiling.unit != "B" or ceiling.share > least)]
     idle = [ceiling for ceiling in ceilings if not ceiling.load]
     if loaded:
         tightest = min(loaded, key=lambda ceiling: ceiling.share)

@@ -50,5 +50,5 @@ def _write_limits(store: Component, rate: float, measures: Measures) -> Iterator
         bounds = measures.limits_on(store, measure)
         yield from (bound.usable - writes for bound in bounds if bound.limit.kind != "tested")
     if (key := hot_key(store)) is not None and key.share:
-        lanes = (lane for lane in lanes_of_keys(store, measures) if lane.what.startswith("write") and lane.unit == "/s")
+        lanes = (lane for lane in lanes_of_keys(store, measures) if lane.is_of_writes and lane.unit == "/s")
         yield from (lane.limit / key.share - lane.load for lane in lanes)

@@ -17,7 +17,7 @@ from archlint.analysis.load.busiest_units import is_keyed_by_prefix, key_share_a
 from archlint.analysis.load.consumers import is_read_in_sequence
 from archlint.analysis.load.hot_keys import hot_key, partitions_of
 from archlint.analysis.load.key_data import data_shared_by_load, size_limits
-from archlint.analysis.load.lanes import Lane, lanes_of
+from archlint.analysis.load.lanes import Lane, LaneAccess, lanes_of
 from archlint.analysis.load.partition_keys import splits_by_range
 from archlint.analysis.load.row_locks import may_have_many_rows, row_lane
 from archlint.analysis.technology import keeps_objects, mode_of
@@ -73,7 +73,7 @@ def key_ceilings(component: Component, measures: Measures) -> Iterator[KeyCeilin
         if parts != 1:
             is_of_record = _limits_one_record(component, lane)
             # It is not known which reads use an index, but each write reaches it. It is no write of one record.
-            of_indexes = lane.what.startswith("write") and not is_of_record
+            of_indexes = lane.is_of_writes and not is_of_record
             part: Literal["partition", "record"] = "record" if is_of_record else "partition"
             yield KeyCeiling(lane.what, lane.unit, lane.load, lane.limit, parts, of_indexes, part)
     if isinstance(component, Datastore) and (size := data_shared_by_load(component, measures.load)):
@@ -99,7 +99,7 @@ def unit_uses(component: Component, measures: Measures, surge: float) -> list[fl
     uses = []
     lanes = [*lanes_of_keys(component, measures), *_lanes_without_count(component, measures)]
     for lane in lanes:
-        key = hot_key(component, of_writes=lane.what != "reads" or isinstance(component, Topic))
+        key = hot_key(component, of_writes=lane.access != "reads" or isinstance(component, Topic))
         if key is None or not lane.limit:
             continue
         sharing = (count, count and int(lane.parts(count).figure), None)  # its partition, its consumer, the key alone
@@ -134,7 +134,7 @@ def documented_lanes(component: Component, measures: Measures) -> Iterator[Docum
     subject = measures.subject(component)
     if subject is None:
         return
-    for measure, (what, unit, load_of) in _TOTALS_BY_MEASURE.items():
+    for measure, (access, unit, load_of) in _TOTALS_BY_MEASURE.items():
         if not has_measure(subject, measure) or not _limits_one_key(measure, component):
             continue
         # A tested limit is somebody's benchmark, and a measured capacity is better than advice.
@@ -143,7 +143,8 @@ def documented_lanes(component: Component, measures: Measures) -> Iterator[Docum
         if bounds:
             lowest = min(bounds, key=lambda bound: bound.usable)
             yield DocumentedLane(
-                what=what,
+                what=access,
+                access=access,
                 load=load_of(subject),
                 limit=lowest.usable,
                 unit=unit,
@@ -205,7 +206,7 @@ def _bytes_read_per_second(subject: Subject) -> float:
     return _bytes_written_per_second(subject) * count_polling_groups(as_topic(subject))
 
 
-_TOTALS_BY_MEASURE: Mapping[str, tuple[str, str, Callable[[Subject], float]]] = {
+_TOTALS_BY_MEASURE: Mapping[str, tuple[LaneAccess, str, Callable[[Subject], float]]] = {
     "partition_message_rate": ("messages", "/s", _record_rate),
     "key_message_rate": ("messages", "/s", _request_rate),
     "partition_write_throughput": ("throughput", "B/s", _bytes_written_per_second),

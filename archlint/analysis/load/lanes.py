@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
+from typing import Literal
 
 from archlint.analysis.load.busiest_units import Busiest, with_other_keys
 from archlint.analysis.load.consumer_demand import peak_for_consumer
@@ -30,6 +31,11 @@ from archlint.analysis.values import Known, Unknown
 from archlint.records import dataclass, replace
 from archlint.system.elements import Component, Consume, Topic, stated
 
+LaneAccess = Literal[
+    "reads", "writes", "requests", "read units", "write units", "request units", "messages", "calls", "throughput"
+]
+"""What a lane counts. These are identifiers, and name its evidence in machine formats."""
+
 
 @dataclass(frozen=True, slots=True)
 class Lane:
@@ -38,6 +44,8 @@ class Lane:
     `field` states the limit. `consumer` is the service that reads the partition, if its pace is the limit. It does so
     by `consume`, with so many `consumers`. With `is_of_key`, each key has the limit for itself. `shortfall` says why a
     higher limit that is stated does not count.
+
+    `what` is only for sentences: decide by `access`. `surge` is the kind of surge that the load includes, if any.
     """
 
     what: str
@@ -51,6 +59,13 @@ class Lane:
     consumers: int | None = None
     is_of_key: bool = False
     shortfall: Shortfall | None = None
+    access: LaneAccess = "requests"
+    surge: str = ""
+
+    @property
+    def is_of_writes(self) -> bool:
+        """Return whether the load is that of writes, as requests or as capacity units."""
+        return self.access in ("writes", "write units")
 
     def rises_by(self, factor: float) -> bool:
         """Return whether a surge by this factor raises the load that the partition must take at once."""
@@ -61,7 +76,7 @@ class Lane:
         """Return the lane with its load multiplied by a surge; unchanged if messages can wait."""
         if not self.rises_by(factor):
             return self
-        return replace(self, what=f"{self.what} in a {name}", load=self.load * factor)
+        return replace(self, what=f"{self.what} in a {name}", load=self.load * factor, surge=name)
 
     def of_partition(self, hottest: float, partitions: int) -> float:
         """Return the load on the partition of the hottest key: that key, and an even part of the others."""
@@ -83,20 +98,23 @@ def lanes_of(component: Component, load: Load) -> tuple[list[Lane], tuple[str, .
     lanes, missing = list[Lane](), list[str]()
     count = partitions_of(component) or _groups_of_nodes(component)
     assumes = assumed_shards(component)
-    for access, rate in (("reads", load.reads(component)), ("writes", load.writes(component))):
+    accesses: tuple[Literal["reads", "writes"], ...] = ("reads", "writes")
+    for access in accesses:
+        rate = load.reads(component) if access == "reads" else load.writes(component)
         capacity = stated(component.spec, f"capacity.{access}")
         if capacity is None:
             capacity = stated(served_at(component).spec, f"capacity.{access}")
         known_rate = rate.value if isinstance(rate, Known) else load.access_at_least(component, access)
         if capacity:
-            lanes.append(Lane(access, known_rate, capacity / count, "/s", f"capacity.{access}", assumes))
+            lanes.append(Lane(access, known_rate, capacity / count, "/s", f"capacity.{access}", assumes, access=access))
         elif capacity is None and (known_rate or isinstance(rate, Unknown)):
             missing.append(f"capacity.{access}")
         if isinstance(rate, Unknown):
             missing.extend(rate.fields)
     if used_share := load.use_without_access(component):
         highest_limit = max(lane.limit for lane in lanes)
-        lanes.append(Lane("requests", used_share * highest_limit * count, highest_limit, "/s", "capacity.reads"))
+        requests = used_share * highest_limit * count
+        lanes.append(Lane("requests", requests, highest_limit, "/s", "capacity.reads", access="requests"))
     return lanes, tuple(missing)
 
 
@@ -131,7 +149,9 @@ def stated_throughput(topic: Topic, load: Load) -> Lane | None:
     """Return the bytes that go into the topic, if its broker states what one partition was measured to take."""
     field = "capacity.partition_throughput"
     limit = stated(topic.broker.spec, field)
-    return None if limit is None else Lane("throughput", TopicInflow(load, topic).bytes, limit, "B/s", field)
+    if limit is None:
+        return None
+    return Lane("throughput", TopicInflow(load, topic).bytes, limit, "B/s", field, access="throughput")
 
 
 def _consumer_lanes(consume: Consume, topic: Topic, load: Load) -> Iterator[Lane]:
@@ -142,6 +162,7 @@ def _consumer_lanes(consume: Consume, topic: Topic, load: Load) -> Iterator[Lane
         for pace in slowest.readings if slowest is not None else ():
             yield Lane(
                 what="messages",
+                access="messages",
                 load=peak_for_consumer(topic, load, seconds_of_allowed_lag(consume)),
                 limit=pace.rate,
                 unit="/s",

@@ -56,7 +56,8 @@ def lane_of_any_row(store: Component, load: Load) -> Lane | None:
     hold, origin = _hold(store, [lock.hold for lock in locks if lock.hold])
     name = key_of(store).name or "value of the key"
     assumes = f"each {name} is one row, and a write holds it for {format_duration(hold)} ({origin})"
-    return Lane("writes", load.access_at_least(store, "writes"), 1 / hold, "/s", "", assumes, is_of_key=True)
+    writes = load.access_at_least(store, "writes")
+    return Lane("writes", writes, 1 / hold, "/s", "", assumes, is_of_key=True, access="writes")
 
 
 def _hold(store: Component, of_locks: list[float]) -> tuple[float, str]:

@@ -40,7 +40,7 @@ def open_limits(analyses: Analyses, to: float) -> list[OpenLimit]:
     ceilings = OpenCeilings(analyses)
     all_open = [ceiling for component in _all_components(analyses) for ceiling in ceilings.of(component)]
     # The size of a key has a row of its own, and does not follow the load.
-    all_open = [ceiling for ceiling in all_open if (ceiling.missing, ceiling.what) != ("key", "data")]
+    all_open = [ceiling for ceiling in all_open if (ceiling.missing, ceiling.unit) != ("key", "B")]
     reached = [
         ceiling for ceiling in all_open if ceiling.missing not in ("key", "writes") or ceiling.load * to > ceiling.limit
     ]

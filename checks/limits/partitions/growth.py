@@ -55,7 +55,7 @@ def _loaded_partitions(component: Component, analyses: Analyses) -> Iterator[Gro
         return
     count = partitions_of(component)
     for lane in lanes_of_keys(component, analyses.measures):
-        key = hot_key(component, of_writes=lane.what != "reads" or isinstance(component, Topic))
+        key = hot_key(component, of_writes=lane.access != "reads" or isinstance(component, Topic))
         if not lane.load or not _is_left_to_this_check(lane, key):
             continue
         # Consumers can be added, up to one for each partition.

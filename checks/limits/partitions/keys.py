@@ -85,7 +85,7 @@ def _overloads_of_partitions(component: Component, analyses: Analyses) -> Iterat
         overload = _overload_by_key(key, component, analyses, has_reads=key == read_key)
         # A share that replaces the stated one has already been compared with all but the reads.
         is_replaced = key != write_key and write_key is not None and bool(write_key.assumes)
-        if overload and (not is_replaced or _is_of_reads(overload)):
+        if overload and (not is_replaced or _is_of_peak_reads(overload)):
             yield overload
     if len(known_keys) < len(keys):
         if (overload := _flooded_shards(component, analyses) or _overload_by_few_keys(component, analyses)) is None:
@@ -95,8 +95,10 @@ def _overloads_of_partitions(component: Component, analyses: Analyses) -> Iterat
         raise Unknown("partition_key.name")
 
 
-def _is_of_reads(overload: Overload) -> bool:
-    return isinstance(overload, HotPartition) and overload.lane.what in ("reads", "requests")
+def _is_of_peak_reads(overload: Overload) -> bool:
+    return (
+        isinstance(overload, HotPartition) and overload.lane.access in ("reads", "requests") and not overload.lane.surge
+    )
 
 
 def _overload_by_few_keys(component: Component, analyses: Analyses) -> HotPartition | None:
@@ -117,7 +119,7 @@ def _overload_by_key(key: HotKey, component: Component, analyses: Analyses, *, h
     if partitions_of(component) == 1:  # LAW133 reports all that its keys share
         stated_lanes = [lane for lane in stated_lanes if lane.is_of_key]
     lanes = [*stated_lanes, *_lanes_left_to_this_check(key, component, analyses)]
-    lanes = [lane for lane in lanes if has_reads or lane.what != "reads"]
+    lanes = [lane for lane in lanes if has_reads or lane.access != "reads"]
     if overload := _full_partition(key, component, lanes, analyses.surges.highest(component)):
         return overload
     if not missing:

@@ -57,7 +57,7 @@ def _shortfalls(overload: Overload, analyses: Analyses) -> Iterator[Shortfall | 
             yield from shortfalls_of_key(component, overload.key)
             yield lane.shortfall
             yield overload.few_consumers
-            yield shortfall_of_cache(component, analyses.load, of_reads=not lane.what.startswith("writes"))
+            yield shortfall_of_cache(component, analyses.load, of_reads=lane.access != "writes")
         case SkewedKey() | HotRow():
             yield from shortfalls_of_key(component, overload.key)
         case TooFewValues():
@@ -236,8 +236,9 @@ def _describe_serving_part(overload: HotPartition) -> str:
 
 def _evidence_of_lane(overload: HotPartition | TooFewPartitions) -> tuple[Evidence, ...]:
     lane = overload.lane
+    name = f"{lane.access} in a {lane.surge}" if lane.surge else lane.access
     return (
-        Evidence(lane.what, lane.load, lane.unit),
+        Evidence(name, lane.load, lane.unit),
         Evidence("partitions", overload.partitions),
         Evidence("limit of a partition", lane.limit, lane.unit),
     )

@@ -53,7 +53,7 @@ def for_hot_partition(overload: HotPartition, load: Load) -> Remedy:
     busiest = lane.busiest(overload.key, count and int(lane.parts(overload.partitions).figure))
     room = NEAR * lane.limit / lane.load
     more = partial(_advise_more_partitions, component, lane)
-    return repair_hot_key(HotSpot(component, load, busiest, room, lane.what.startswith("reads"), more))
+    return repair_hot_key(HotSpot(component, load, busiest, room, lane.access == "reads", more))
 
 
 def _advise_more_partitions(component: Component, lane: Lane, partitions: int) -> Remedy:
