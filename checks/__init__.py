@@ -10,7 +10,8 @@
 - A worse value never gets a milder verdict, and a check subsumes only findings that are no worse than its own.
   `tests/checks/properties/test_one_changed_fact.py` tests these and more properties, and lists each exception
   with its reason.
-- A finding that rests on a default or an estimate has `assumes`, and is at most a warning.
+- A finding that rests on a default or an estimate has `assumes`, and is at most a warning. For a technology's
+  default, it also has the trait `ASSUMED_DEFAULT`.
 - A finding points to the field that its first remedy changes.
 - A missing test breaks nothing, so it does not get the harm of what it would find. `harms.py` grades overload.
 - If more load cannot take the findings of a check away, give it `Trait.GROWS_WITH_LOAD`. The tables in

@@ -36,11 +36,12 @@ from archlint.decision.search import ScoredPlan, Search
 from archlint.decision.validation import Verdict, key_verdicts, unproven_requirements, verdicts_of
 from archlint.decision.workload import USUAL_DATA
 from archlint.decision.writing import flow_style, manifest_text
+from archlint.engine.findings.priority import is_single_point
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.request import Request
 from archlint.engine.session import run
 from archlint.manifest.routes import format_route
-from archlint.plugin import ERROR, WARNING
+from archlint.plugin import ERROR, WARNING, Trait
 from archlint.queries.cost_change import Bill, bill_of
 from archlint.queries.slo import objectives
 from archlint.records import dataclass, replace
@@ -265,6 +266,8 @@ DECISIVE = frozenset(("CAP010", "LAW081"))
 _LIMIT_CHECKS = frozenset(("LIM001", "LIM002", "LIM160"))
 """Checks whose exposure is a figure divided by its documented limit."""
 _BEYOND_RECOMMENDED = "LIM004"
+_LOST_QUORUM = "LAW152"
+_STICKY_PARTITION_KEY = "sticky"
 MAX_REFUSED_DESIGNS = 12
 """How many designs the full check may refuse before the search gives up."""
 
@@ -272,11 +275,18 @@ MAX_REFUSED_DESIGNS = 12
 def _rules_out_design(finding: ReportedFinding, plan: Plan) -> bool:
     """Return whether a finding rules out the design: an error, a decisive warning, or an exceeded limit."""
     # A design changes no default, so an exceeded default counts as an error. So does an exceeded recommended limit.
-    is_about_limit = "default" in finding.assumes or finding.code in _LIMIT_CHECKS
+    is_about_limit = _rests_on_default(finding) or finding.code in _LIMIT_CHECKS
     if plan.cells == 1:  # else the manifest has the sum of all cells, which no cluster reaches
         is_about_limit = is_about_limit or finding.code == _BEYOND_RECOMMENDED
     is_beyond_limit = is_about_limit and (finding.exposure or 0) > 1
     return finding.severity == ERROR or finding.code in DECISIVE or is_beyond_limit
+
+
+def _rests_on_default(finding: ReportedFinding) -> bool:
+    """Return whether a finding assumes a default setting, default failure rates, or the default partitioner."""
+    if is_single_point(finding) or finding.code == _LOST_QUORUM:
+        return bool(finding.assumes)
+    return Trait.ASSUMED_DEFAULT in finding.traits or finding.key == _STICKY_PARTITION_KEY
 
 
 def _proposal(candidate: ScoredPlan) -> Proposal:

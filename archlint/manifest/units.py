@@ -60,14 +60,17 @@ class UnitError(ValueError):
     """A quantity that cannot be read: a `unit` missing or wrong, or a value out of `range`.
 
     The message is the `fault`, and then the `advice` on what to write. A general `example` can replace the advice.
+    `values` are the complete values that the advice offers.
     """
 
-    def __init__(self, fault: str, kind: ErrorKind, *, advice: str = "", example: str = "") -> None:
+    def __init__(
+        self, fault: str, kind: ErrorKind, *, advice: str = "", example: str = "", values: tuple[str, ...] = ()
+    ) -> None:
         to_write = f"one such as {example}" if example else advice
         super().__init__(f"{fault}; write {to_write}" if to_write else fault)
         self.kind: ErrorKind = kind
         self.fault = fault
-        self.advice = advice
+        self.values = values
         self.example = example
 
 
@@ -253,11 +256,15 @@ def _look_up_unit(number: str, unit: str, text: str, dimension: Dimension) -> Un
         return known_unit
     if unit == "":
         raise _missing_unit_error(f"`{text}`", float(number), dimension)
-    suggestion = meant_unit(unit, grammar)
+    fault = f"`{text}` has no known unit"
     if unit == "m" and dimension == "amount":  # Kubernetes counts processors in thousandths
-        suggestion = f"M for millions, or {decimal(float(number) / 1000)} for thousandths"
-    if suggestion is not None:
-        raise UnitError(f"`{text}` has no known unit", "unit", advice=f"{number}{grammar.separator}{suggestion}")
+        millions = f"{number}{grammar.separator}M"
+        thousandths = decimal(float(number) / 1000)
+        advice = f"{millions} for millions, or {thousandths} for thousandths"
+        raise UnitError(fault, "unit", advice=advice, values=(millions, thousandths))
+    if (suggestion := meant_unit(unit, grammar)) is not None:
+        corrected = f"{number}{grammar.separator}{suggestion}"
+        raise UnitError(fault, "unit", advice=corrected, values=(corrected,))
     raise _unreadable_error(text, grammar)
 
 
@@ -285,26 +292,27 @@ def meant_unit(unit: str, grammar: Grammar) -> str | None:
     return same_letters[0] if len(same_letters) == 1 or (same_letters and same_letters[0].endswith("B")) else None
 
 
-def _suggest_unit(number: float, dimension: Dimension) -> str:
-    """Return a bare number with the units that its author most likely meant, as in "30s or 30ms"."""
+def _suggest_units(number: float, dimension: Dimension) -> tuple[str, ...]:
+    """Return a bare number with the units that its author most likely meant, such as "30s" and "30ms"."""
     digits = decimal(number)
     match dimension:
         case "duration":
-            return f"{digits}s or {digits}ms"
+            return f"{digits}s", f"{digits}ms"
         case "fraction" | "percentage":
-            return f"{decimal(number * 100 if number <= 1 else number)}%"
+            return (f"{decimal(number * 100 if number <= 1 else number)}%",)
         case "bytes":
-            return f"{digits}B or {digits}MB"
+            return f"{digits}B", f"{digits}MB"
         case "throughput":
-            return f"{digits}B/s or {digits}MB/s"
+            return f"{digits}B/s", f"{digits}MB/s"
         case _:
             example = GRAMMARS[dimension].example
-            return digits + example.lstrip("0123456789.")
+            return (digits + example.lstrip("0123456789."),)
 
 
 def _missing_unit_error(shown: str, number: float, dimension: Dimension) -> UnitError:
-    suggestion = _suggest_unit(number, dimension)
-    return UnitError(f"{shown} has no unit", "unit", advice=f"{GRAMMARS[dimension].noun} such as {suggestion}")
+    values = _suggest_units(number, dimension)
+    advice = f"{GRAMMARS[dimension].noun} such as {' or '.join(values)}"
+    return UnitError(f"{shown} has no unit", "unit", advice=advice, values=values)
 
 
 def _checked_number(value: float, shown: str) -> float:

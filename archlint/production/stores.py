@@ -43,7 +43,8 @@ def _is_lower(version: str, other: str) -> bool:
 class Store:
     """A row of knowledge/stores.tsv and of replacements.tsv. Attributes have dots between their blocks."""
 
-    noun: str
+    kind: str
+    """The identifier of what it is, such as "queue". Checks decide by this, and print `noun`."""
     safeguards: Mapping[str, bool] = field(default_factory=dict)
     """The attributes that protect the store, each with its default."""
     sizes: tuple[str, ...] = ()
@@ -51,6 +52,11 @@ class Store:
     replaced_by: Mapping[str, str] = field(default_factory=dict)
     """The attributes whose change replaces the store, each with how it is compared: exact, stated or loose."""
     value_rules: tuple[ValueRule, ...] = ()
+
+    @property
+    def noun(self) -> str:
+        """Return what messages call the store."""
+        return self.kind
 
     @property
     def replacing_attributes(self) -> list[str]:
@@ -88,11 +94,11 @@ def _stores() -> dict[str, Store]:
     }
     value_rules = _value_rules()
     stores = {}
-    for types, noun, safeguards, sizes, copy_of in rows_of("stores.tsv"):
+    for types, kind, safeguards, sizes, copy_of in rows_of("stores.tsv"):
         defaults = {word.partition("=")[0]: word.endswith("=true") for word in _words(safeguards)}
         for type in types.split():
             rules = tuple(value_rules.get(type, ()))
-            stores[type] = Store(noun, defaults, _words(sizes), _words(copy_of), replacing.get(type, {}), rules)
+            stores[type] = Store(kind, defaults, _words(sizes), _words(copy_of), replacing.get(type, {}), rules)
     return stores
 
 

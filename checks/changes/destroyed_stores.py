@@ -191,7 +191,7 @@ def _replaced_store_findings(old: Resource, new: Resource, store: Store, revisio
     """Yield a finding if an edited attribute makes the deploy replace the store by an empty one."""
     policy = policy_of(new, REPLACEMENT)
     # A certificate that is created before the old one is deleted is only renewed.
-    if not loses_data(old, store, policy) or (store.noun == "certificate" and new.creates_first):
+    if not loses_data(old, store, policy) or (store.kind == "certificate" and new.creates_first):
         return
     if edits := list(replacing_edits(old, new, store, revisions)):
         name, before, after = edits[0]
@@ -216,7 +216,7 @@ def _relocated_store_findings(
     """Yield a finding if the store moves to another region or stack, where it starts empty."""
     # Its attributes stay the same, but the tool that deploys looks for it elsewhere.
     for name, before, after in (("region", _aws_region(old), _aws_region(new)), ("stack", old.stack, new.stack)):
-        if before and after and before != after and store.noun != "certificate":
+        if before and after and before != after and store.kind != "certificate":
             yield FileFinding(
                 at=new.origin,
                 key=name,

@@ -20,7 +20,7 @@ _SETTINGS = ("aws_sqs_queue_redrive_policy", "aws_lambda_function_event_invoke_c
 
 
 def severity_of_loss(old: Resource, store: Store, revisions: Revisions) -> int:
-    is_leftover = store.noun in ("queue", "topic") and goes_with_its_sources(old, revisions)
+    is_leftover = store.kind in ("queue", "topic") and goes_with_its_sources(old, revisions)
     return INFO if is_leftover or is_short_lived(old, store) else WARNING
 
 
@@ -28,7 +28,7 @@ def is_short_lived(resource: Resource, store: Store) -> bool:
     """Return whether the store is a log group that keeps its logs for 7 days or less."""
     days = resource.get("retention_in_days", "retention_days").integer() or 0
     # A retention of 0 days keeps logs forever.
-    return store.noun == "log group" and 0 < days <= _SHORT_DAYS
+    return store.kind == "log group" and 0 < days <= _SHORT_DAYS
 
 
 def goes_with_its_sources(queue: Resource, revisions: Revisions) -> bool:

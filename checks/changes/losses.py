@@ -82,7 +82,7 @@ def _describe_remaining_copies(resource: Resource, store: Store, policy: str | N
         yield f"No final snapshot is taken, and its automated backups {'stay' if keeps_backups else 'go with it'}"
     elif impact.has_backup:
         yield "It has a backup: check that this outlives it"
-    elif store.noun not in _WITHOUT_BACKUPS:
+    elif store.kind not in _WITHOUT_BACKUPS:
         yield "No backup of it is stated"
 
 

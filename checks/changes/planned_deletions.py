@@ -52,7 +52,7 @@ def plan_destroys_store(production: Production) -> Iterator[FileFinding]:
         resource, store = deletion.resource, store_at(deletion.resource.address)
         if store is None or not loses_data(resource, store, "Delete"):
             continue
-        if store.noun == "certificate" and resource.creates_first:
+        if store.kind == "certificate" and resource.creates_first:
             continue
         names = listed([f"`{name}`" for name in deletion.attributes])
         action = f"deletes the {store.noun} {resource.address}"

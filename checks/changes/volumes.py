@@ -89,7 +89,7 @@ def _shrunk_volume_findings(old: Object, new: Object) -> Iterator[FileFinding]:
         before = value.before
         after = value.after
         if 0 < (bytes_of(after) or 0) < (bytes_of(before) or 0):
-            effect = "the deploy fails" if store.noun == "claim" else "its operator refuses that"
+            effect = "the deploy fails" if store.kind == "claim" else "its operator refuses that"
             yield FileFinding(
                 at=after.origin,
                 key="size",

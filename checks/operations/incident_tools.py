@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from archlint.analysis.analyses import Analyses
+from archlint.analysis.availability.domains import Domain
 from archlint.analysis.operations.tools import lost_with, needed_by_users, primaries
 from archlint.analysis.orchestration import is_platform
 from archlint.analysis.requests.graph import shared_graph
@@ -146,7 +147,7 @@ def _shared_domain_findings(
                 remedy=f"Run {tool_domains[domain].label if domain in tool_domains else TOOLS[tool]} "
                 f"outside {domain.label}.",
                 related=(Related(user_domains[domain], "users need it"),),
-                key=domain.label,
+                key=_key_of_domain(domain),
             )
 
 
@@ -189,6 +190,13 @@ def _names_that_need(system: System, references: Iterable[str], component: Compo
         for name in dict.fromkeys(references)
         if component in shared_graph().needed_by(_find_components(system, [name]), with_timers=True)
     ]
+
+
+def _key_of_domain(domain: Domain) -> str:
+    """Return the key of a finding on the domain. Baselines depend on this spelling, so it is not the printed label."""
+    if domain.kind == "zone" and domain.name.startswith("of-"):
+        return f"the zone of {domain.name.removeprefix('of-')}"
+    return f"{domain.kind.replace('_', ' ').replace('-', ' ')} {domain.name}"
 
 
 def _shared_component_finding(place: Element, component: Component, tools: list[str]) -> Finding:

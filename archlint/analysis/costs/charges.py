@@ -13,6 +13,7 @@ class Charge:
     """A cost in USD a month. It ranges from `least` to `most` if the number of instances varies.
 
     `source` names the price list, or is empty. `assumes` is what the amount rests on, and no file states.
+    `pays` is the kind of usage that is billed, as the price list names it; it is empty for other charges.
     """
 
     what: str
@@ -20,6 +21,7 @@ class Charge:
     most: float
     source: str = ""
     assumes: tuple[str, ...] = ()
+    pays: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -169,7 +169,7 @@ class Costs:
         """Yield each charge and transfer, with each flow's share of it."""
         for component_cost in cost.components:
             for charge in component_cost.charges:
-                part = charge.what if charge.what in ("reads", "writes") else "total"
+                part = charge.pays if charge.pays in ("reads", "writes") else "total"
                 yield charge, self._shares.of(component_cost.component, part)
         for moved in cost.moved:
             for transfer in moved.by_cause:

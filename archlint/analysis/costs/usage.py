@@ -58,7 +58,7 @@ def usage_charges(
             amount = count_usage(component, KnownMeans(load), price)
         if isinstance(amount, Known) and amount.value:
             cost = price.of_volume(amount.value)
-            yield Charge(label, cost, cost, source_of(price), tuple(_assumptions(component, price, words)))
+            yield Charge(label, cost, cost, source_of(price), tuple(_assumptions(component, price, words)), price.pays)
 
 
 def _assumptions(component: Component, price: Price, words: Collection[str]) -> Iterator[str]:

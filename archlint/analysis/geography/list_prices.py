@@ -15,6 +15,9 @@ if TYPE_CHECKING:
 
 CROSS_ZONE = "cross_zone_price"
 
+_BILLED_BOTH_WAYS = "each direction"
+"""A keyword of `scope` in technology files. Users' own files have it too, so it cannot be reworded."""
+
 _MACHINE_TECHNOLOGY = {"aws": "ecs", "gcp": "gke"}
 """By provider, a technology whose traffic is billed as that of plain machines."""
 
@@ -58,5 +61,5 @@ def _cross_zone_list_price(technology_name: str | None, knowledge: Catalogue) ->
     )
     if price is None:
         return None
-    times = 2 if "each direction" in price.scope else 1
+    times = 2 if _BILLED_BOTH_WAYS in price.scope else 1
     return ListPrice(price.amount * times, f"list price of {technology.name}, {price.source.year}")

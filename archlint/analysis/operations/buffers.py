@@ -199,17 +199,17 @@ def outages_of(broker: Component) -> list[Outage]:
     takeover, promised = node_failover_time(broker), stated(broker.spec, "rto")
     if takeover is not None:
         outages.append(Outage(takeover.seconds, "a failover takes", usual=True))
-    elif stated(broker.spec, "failover") == NONE:
-        repair = time_without_failover(broker)
-        is_assumed = repair.basis == "default"
-        words = "without a failover, a repair usually takes" if is_assumed else "without a failover, a repair takes"
-        outages.append(Outage(repair.value, words, is_assumed=is_assumed))
+    outages += manual_recovery(broker.system)
     for kind in ("instance", "zone"):
         time = promised if isinstance(promised, float | int) else getattr(promised, kind, None)
         if time is not None:
             outages.append(Outage(float(time), "its RTO is"))
-    outages += manual_recovery(broker.system)
-    return sorted(outages, key=lambda outage: (outage.seconds, outage.words))
+    if takeover is None and stated(broker.spec, "failover") == NONE:
+        repair = time_without_failover(broker)
+        is_assumed = repair.basis == "default"
+        words = "without a failover, a repair usually takes" if is_assumed else "without a failover, a repair takes"
+        outages.append(Outage(repair.value, words, is_assumed=is_assumed))
+    return sorted(outages, key=lambda outage: outage.seconds)
 
 
 def manual_recovery(system: System) -> list[Outage]:

@@ -78,7 +78,7 @@ def with_fixes(moves: Iterable[Move], tree: CorrectedTree) -> Iterator[Problem]:
 def _message(move: Move, tree: CorrectedTree) -> str:
     """Return the message without general advice that the Fix contradicts."""
     advice = move.problem.unit_advice
-    if advice is not None and str(tree.at(move.target)) not in advice.words:
+    if advice is not None and str(tree.at(move.target)) not in advice.values:
         return advice.short_message
     return move.problem.message
 

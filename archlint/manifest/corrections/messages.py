@@ -212,7 +212,9 @@ def wrong_value(slot: Slot, value: object, written: Path, meant: Path) -> Proble
     else:
         message = f"{label} must be {listed(_alternatives(slot), 'or')}, not {_refused_value_in_words(slot, value)}"
     if isinstance(error, UnitError) and error.kind == "unit":
-        advice = UnitAdvice(tuple(error.advice.split()), f"{label}: {error.fault}")
+        # For an amount of money, such as `30 USD/month`, only the Fix shows what to write.
+        values = tuple(suggested for suggested in error.values if " " not in suggested)
+        advice = UnitAdvice(values, f"{label}: {error.fault}")
         return Problem("MAN005", message, written, unit_advice=advice)
     return Problem("MAN002", message, written)
 

@@ -48,9 +48,9 @@ class Correction:
 
 @dataclass(frozen=True, slots=True)
 class UnitAdvice:
-    """The words in which a message about a wrong unit says what to write, and that message without them."""
+    """The values that a message about a wrong unit suggests, and that message without its advice."""
 
-    words: tuple[str, ...]
+    values: tuple[str, ...]
     short_message: str
 
 

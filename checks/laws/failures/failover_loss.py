@@ -136,14 +136,14 @@ def failover_loses_writes(store: Datastore | Cache | Broker, analyses: Analyses)
     kind = min(rpos, key=lambda name: (rpos[name], _is_rpo_implied(store, name))) if rpos else lossy_failures[0]
     rpo = rpos.get(kind)
     if isinstance(lag, Unknown) and (rpo == 0 or _may_lose_unnoticed(store)):
-        yield _lost_writes_finding(store, f"{kind} down", None, rpo, analyses)
+        yield _lost_writes_finding(store, kind, None, rpo, analyses)
         if rpo == 0:
             return
     lag_seconds, stated_rpo = need(store, lag), store.spec.rpo
     if rpo is None and isinstance(stated_rpo, float | int) and not exceeds(lag_seconds, stated_rpo):
         return  # what the loss of a zone may cost, that of a region may cost too
     if lag_seconds and (rpo is None or exceeds(lag_seconds, rpo)):
-        yield _lost_writes_finding(store, f"{kind} down", lag_seconds, rpo, analyses)
+        yield _lost_writes_finding(store, kind, lag_seconds, rpo, analyses)
     elif rpo is not None and not provider_fails_over(store):
         yield from _unfenced_leader_findings(store, lag_seconds, rpo, analyses)
 
@@ -224,12 +224,12 @@ def _unfenced_leader_findings(store: Store, lag: float, rpo: float, analyses: An
     if exceeds(lag + float(time or 0.0), rpo):
         if fencing is None:
             raise Unknown("failover.fencing")
-        yield _lost_writes_finding(store, "leader isolated, not fenced", lag, rpo, analyses, unfenced=float(time))
+        yield _lost_writes_finding(store, None, lag, rpo, analyses, unfenced=float(time))
 
 
 def _lost_writes_finding(
     store: Store,
-    failure: str,
+    lost_scope: str | None,
     lag: float | None,
     rpo: float | None,
     analyses: Analyses,
@@ -238,7 +238,8 @@ def _lost_writes_finding(
 ) -> Finding:
     """Return the finding that a failover loses writes. Times are in seconds, and None if they are not known.
 
-    `failure` is the failure in words. `unfenced` is how long the old leader still accepts writes.
+    `lost_scope` is what fails, such as "zone", or None if the leader is only isolated. `unfenced` is how long the old
+    leader still accepts writes.
     """
     writes = None if isinstance(store, Broker) else analyses.load.writes(store)
     lost_seconds = None if lag is None else lag + unfenced
@@ -255,7 +256,8 @@ def _lost_writes_finding(
     if lost_seconds is None:
         amount = "all writes that are not replicated yet"
     missing_rpo_note = "not stated" if store.spec.rpo is None else "stated only for other failures"
-    is_manual_move = failure == "region down" and stated(store.spec, "failover.automatic") is False
+    failure = f"{lost_scope} down" if lost_scope else "leader isolated, not fenced"
+    is_manual_move = lost_scope == "region" and stated(store.spec, "failover.automatic") is False
     is_usual = rpo is None and (lag is None or is_manual_move)
     copy = store if (standby := standby_of(store)) is None else standby
     mode_field = "replication.mode" if stated(copy.spec, "replication.members") is None else "replication.members"

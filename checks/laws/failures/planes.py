@@ -150,9 +150,7 @@ def _hard_dependency_finding(component: Component, crossings: list[Crossing]) ->
         f"{_label_with_role(component)}{restriction_note}{stopped_flows_note}",
         summary=f"{sources[0]} needs {component.label} ({_describe_role(component)})",
         # Clients of a coordination store usually keep a copy, which an order of starts cannot show.
-        unstated=first.field
-        if first.edge.kind == "depends_on" and _describe_role(component) == "coordination store"
-        else "",
+        unstated=first.field if first.edge.kind == "depends_on" and _is_coordination_store(component) else "",
         evidence=(Evidence("components that need it", len(sources)), *_flow_evidence(flows)),
         remedy=_dependency_remedy(component, crossings),
         related=(
@@ -241,8 +239,12 @@ def _describe_role(component: Component) -> str:
     """Return "control plane", "coordination store" or "called for control"."""
     if not is_control(component):
         return "called for control"
-    is_control_plane = getattr(component.spec, "plane", None) is not None or not coordinates(component)
-    return "control plane" if is_control_plane else "coordination store"
+    return "coordination store" if _is_coordination_store(component) else "control plane"
+
+
+def _is_coordination_store(component: Component) -> bool:
+    """Return whether the component counts as a control plane only because it coordinates others."""
+    return is_control(component) and getattr(component.spec, "plane", None) is None and coordinates(component)
 
 
 def _related_control_plane(component: Component) -> Related:

@@ -42,26 +42,6 @@ _STEPS = {
     "takeover": "{a} can fail over only to {b}",
     "placed": "{a} is lost with {b}",
 }
-_STATEMENTS = {
-    "{cached}": quoted_edit("fallback: cached"),
-    "{access}": quoted_edit("access: {break_glass: true, depends_on: []}", under="operations", from_top=True),
-}
-_REMEDIES = {
-    "startup": "Let {a} start without {b}: keep a local copy of what it needs from {b} ({cached}).",
-    "scaling": (
-        "Let {a} add instances without {b}: put what it needs into the machine image, "
-        "and remove {b} from `autoscaling.needs`."
-    ),
-    "recovery": "Keep an offline copy of what the recovery of {a} needs from {b} ({cached}).",
-    "control": (
-        "Keep emergency access to {a} that needs none of these components, such as a console, and state that as "
-        "{access} under `operations`."
-    ),
-    "controller": "Let {b} work without {a}, with its own store and network.",
-    "takeover": "Let {b} work without {a}, with its own store and network.",
-    "host": "Run {a} on something that does not need it (`runs_on`).",
-    "domain": "Take {a} out of what is lost with {b}, or let {b} work without it.",
-}
 
 
 @check("LAW127", "recovery-cycle", severity=ERROR, hides=("LAW126",), harm=4, when=1)
@@ -271,8 +251,35 @@ def _cycle_remedy(cycle: RecoveryCycle) -> Remedy:
             + quoted_edit("fallback: cached")
             + ")."
         )
-    for name, statement in _STATEMENTS.items():
-        before, found, after = _REMEDIES[kind].partition(name)
-        if found:
-            return before.format(a=a, b=b) + statement + after
-    return _REMEDIES[kind].format(a=a, b=b)
+    return _advise_independence(cycle)
+
+
+def _advise_independence(cycle: RecoveryCycle) -> Remedy:
+    """Return how to remove the dependency that closes the cycle."""
+    name = cycle.members[-1].label
+    needed = cycle.members[0].label
+    cached = quoted_edit("fallback: cached")
+    match cycle.closing.why.kind:
+        case "startup":
+            return (
+                f"Let {name} start without {needed}: keep a local copy of what it needs from {needed} (" + cached + ")."
+            )
+        case "scaling":
+            return (
+                f"Let {name} add instances without {needed}: put what it needs into the machine image, "
+                f"and remove {needed} from `autoscaling.needs`."
+            )
+        case "recovery":
+            return f"Keep an offline copy of what the recovery of {name} needs from {needed} (" + cached + ")."
+        case "control":
+            access = quoted_edit("access: {break_glass: true, depends_on: []}", under="operations", from_top=True)
+            return (
+                f"Keep emergency access to {name} that needs none of these components, such as a console, "
+                "and state that as " + access + " under `operations`."
+            )
+        case "host":
+            return f"Run {name} on something that does not need it (`runs_on`)."
+        case "domain":
+            return f"Take {name} out of what is lost with {needed}, or let {needed} work without it."
+        case _:  # the controller or the target of a failover
+            return f"Let {needed} work without {name}, with its own store and network."

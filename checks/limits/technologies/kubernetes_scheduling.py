@@ -612,7 +612,10 @@ def _gap_summary(name: str, gap: str, control: str) -> str:
 def _missing_control_finding(
     component: Component, absent: Absent, severity: Severity, control: str, gap: str, remedy: Remedy
 ) -> Finding:
-    """Return the finding that a control, such as a probe or a limit, is absent or not stated."""
+    """Return the finding that a control, such as a probe or a limit, is absent or not stated.
+
+    `control` is an identifier that enters the fingerprint. To print other words for it, add them to `_GAPS`.
+    """
     verb = "has" if absent.said else "states"
     traits: tuple[Trait, ...] = (Trait.PRACTICE,)
     if control == "readiness probe":

@@ -63,7 +63,7 @@ def summary_of(start: str, point: SinglePoint) -> str:
     if point.draft or any(map(_is_whole_entry, point.hits)):  # the manifest does not state these as flows
         counted = show(len({hit.entry for hit in point.hits}), "entries")
     endings = [_as_flows(names, point), names, counted]
-    if len(point.components) == 1 and names == point.components[0].label:
+    if _stops_only_itself(point):
         endings.insert(0, "all its requests")
     return fitting(*(f"{start} {ending}" for ending in endings))
 
@@ -84,6 +84,17 @@ def what_it_stops(point: SinglePoint) -> str:
             f"all requests to it, and those to {names_of_hits(replace(point, hits=hits_at_other_entries))} that need it"
         )
     return f"requests to {names} that need it"
+
+
+def _stops_only_itself(point: SinglePoint) -> bool:
+    """Return whether one component is lost, and all that stops are its own requests or a flow of its name."""
+    if len(point.components) != 1 or len(point.hits) != 1:
+        return False
+    lost = point.components[0]
+    hit = point.hits[0]
+    if hit.flow is None or _is_whole_entry(hit):
+        return hit.entry is lost
+    return hit.flow.system is lost.system and hit.flow.name == lost.name
 
 
 def _as_flows(names: str, point: SinglePoint) -> str:
