@@ -16,6 +16,7 @@ from archlint.manifest.units import (
     example,
     format_quantity,
     parse_count,
+    parse_duration,
     parse_growth,
     parse_quantity,
     parse_rate,
@@ -298,3 +299,10 @@ def test_any_value_is_read_or_refused(value: object) -> None:
 def test_the_example_of_a_dimension_is_one(dimension: Dimension) -> None:
     assert parse_quantity(example(dimension), dimension) > 0
     assert re.search(pattern(dimension), example(dimension))
+
+
+@pytest.mark.parametrize(("written", "values"), [("30", ("30s", "30ms")), ("30MS", ("30ms",)), ("soon", ())])
+def test_an_error_has_its_suggestions_as_values(written, values):
+    with pytest.raises(UnitError) as raised:
+        parse_duration(written)
+    assert raised.value.values == values

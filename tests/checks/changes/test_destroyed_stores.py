@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from archlint.knowledge.parsing import rows_of
+from archlint.production.stores import Store
 from tests.checks.changes.test_weakened_safeguards import REMOTE, change, item, objects, resource, terraform, worker
 from tests.engine.comparing.test_gate import FILES, gate, repository, write  # noqa: F401
 
@@ -130,3 +131,16 @@ def test_dead_letters_go_with_the_subscription_of_a_function_that_stays(gate):
     function = resource("aws_lambda_function", "<dead_letter_config { target_arn = aws_sqs_queue.it.arn }|>")
     change(terraform(function, f"<{subscription}{resource('aws_sqs_queue')}|>"))
     assert not gate(*FILES, "--select", "CHG")
+
+
+def test_the_printed_noun_does_not_decide_whether_logs_are_short_lived(gate, monkeypatch):
+    monkeypatch.setattr(Store, "noun", "log archive")
+    groups = (
+        resource(
+            "aws_cloudwatch_log_group", f'name = "<old|new>{days}"\nretention_in_days = {days}', label=f"logs{days}"
+        )
+        for days in (7, 30)
+    )
+    change(terraform(*groups))
+    (warning,) = (finding for finding in gate(*STORES) if finding["severity"] != "info")
+    assert "logs30" in warning["message"]
