@@ -123,6 +123,6 @@ def _can_reach(step: FixStep, assignment: Origin) -> bool:
 def _causes_at_call(causes: Iterable[Cause], origin: Origin, call: Origin, variables: Sequence[str]) -> Iterator[Cause]:
     """Yield the causes with the call's variables in place of the module's line: each is a decision of its own."""
     in_module = origin.file.name, origin.place.line, origin.place.column
-    at_call = *variables, call.file.name, call.place.line, call.place.column
+    at_call: Cause = (*variables, call.file.name, call.place.line, call.place.column)
     for cause in causes:
         yield (*cause[:-3], *at_call) if cause[-3:] == in_module else cause

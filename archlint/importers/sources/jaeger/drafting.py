@@ -112,8 +112,8 @@ class Tracing:
                     unnamed.append(span)
         if unnamed:
             phrase = "call names" if len(unnamed) == 1 else "calls name"
-            message = f"{len(unnamed)} {phrase} no host, store or service; left out"
-            self._draft.note(message, unnamed[0].origin, kind="unnamed-calls", subjects=[])
+            note = f"{len(unnamed)} {phrase} no host, store or service; left out"
+            self._draft.note(note, unnamed[0].origin, kind="unnamed-calls", subjects=[])
 
     def _add_call_to_peer(self, span: Span, peer: Peer, names: PeerNames) -> None:
         source = self._traces.name(span)
