@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator
 from functools import lru_cache
 
 from archlint.manifest.text.tokens import tokens
+from archlint.manifest.text.webhooks import webhook_keys
 
 Span = tuple[int, int]
 
@@ -153,8 +154,6 @@ def _credential_spans(text: str, components: frozenset[str] = frozenset()) -> It
     if "@" in text:
         yield from _spans_before_hosts(text)
     if re.search(_MAY_HAVE_WEBHOOK, text):
-        from archlint.manifest.text.webhooks import webhook_keys
-
         yield from webhook_keys(text)
     yield from tokens(text)
 

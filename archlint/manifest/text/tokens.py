@@ -5,11 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from archlint.manifest.text.webhooks import CHAT_WEBHOOKS, DOCUMENT_STEPS
+
 _KNOWN_PREFIXES = (
     r"(?<![A-Za-z0-9])(?:(?i:A(?:KIA|SIA|ROA|IDA)[A-Z0-9]{16}\b)|gh[pousr]_\w{10,}|github_pat_\w+|gl(?:pat|oas|dt|rt|rtr|cbt|ptt|ft|imt|agent|wt|soat|ffct)-[\w-]{12,}"
     r"|xox[a-z]-[\w-]+|xapp-[\w-]+|[rs]k_(?:live|test)_\w+|sk-[\w-]{16,}|whsec_\w+|AIza[\w-]{20,}|ya29\.[\w-]+"
     r"|(?i:eyJ[\w-]{8,})|SG\.[\w-]{10,}|hv[sb]\.[\w-]+|npm_\w{20,}|pypi-[\w-]{16,}|dop_v1_\w+|shp[a-z]{2}_\w{16,}"
-    r"|AGE-SECRET-KEY-\w+|hooks\.[\w-]+\.com/|discord(?:app)?\.com/api/webhooks/)"
+    rf"|AGE-SECRET-KEY-\w+|{CHAT_WEBHOOKS})"
 )
 """The prefixes that identify well-known keys, tokens and webhook addresses."""
 _CANDIDATE = r"(?<![\w+/=.-])[\w+/=.-]{12,}+"
@@ -26,7 +28,7 @@ _MIN_RANDOM_CHARACTERS = 20
 """No name has this many characters outside of its words, not even with a hash at its end."""
 _REVISION = r"[0-9a-f]{40}|[0-9a-f]{64}"
 _WORD = r"[A-Z]?[a-z]{3,}+"
-_PAGE_ID = r"(\.[a-z]{2,}+(?:/[\w-]{1,20}+){0,3}/(?:d|folders|dashboards?|documents?|design|board))/[\w-]++"
+_PAGE_ID = rf"(\.[a-z]{{2,}}+(?:/[\w-]{{1,20}}+){{0,3}}/(?:{DOCUMENT_STEPS}|folders|design|board))/[\w-]++"
 """The start of a link, and then the ID of a document or dashboard."""
 
 

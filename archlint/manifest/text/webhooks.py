@@ -5,6 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+CHAT_WEBHOOKS = r"hooks\.[\w-]+\.com/|discord(?:app)?\.com/api/webhooks/"
+"""Slack, Discord and similar webhooks. They are hidden like tokens, including the host."""
+DOCUMENT_STEPS = r"d|dashboards?|documents?"
+"""The path segments that precede the ID of a document or dashboard."""
+
 _KNOWN_WEBHOOKS = (
     r"webhook\.office(?:365)?\.(?:com|us)",  # Microsoft Teams
     r"outlook\.office(?:365)?\.com/webhook\w*+",
@@ -23,7 +28,7 @@ _REST_OF_PATH = r"[\w/@%+=~-]*+"
 _KNOWN_PATH = rf"(?i)(?<![\w-])(?:{'|'.join(_KNOWN_WEBHOOKS)})/(\w{_REST_OF_PATH})"
 
 _HOOK = r"(?i:hooks?|(?<![a-z])(?:ping|integrations?|heartbeats?)|api/push)"
-_PAGE = r"(?:-|d|commits?|blob|tree|src|raw|compare|pulls?|runs|dashboards?|docs?|documents?|pages?|wiki)/"
+_PAGE = rf"(?:{DOCUMENT_STEPS}|-|commits?|blob|tree|src|raw|compare|pulls?|runs|docs?|pages?|wiki)/"
 """A step of a path that leads to a commit, a dashboard or a document, as in a repository that is named `webhooks`."""
 _STEPS = rf"(?:(?!{_PAGE})[\w-]{{1,19}}+/){{0,3}}"
 _KEY_IN_PATH = rf"{_HOOK}(?:\.[\w.:-]{{1,60}}+)?/{_STEPS}(?=([\w-]{{20,}}+))"
