@@ -19,6 +19,18 @@ WEBHOOKS = [
     ("http://chat:8065/hooks/", f"{HEX[:24]}/second-key"),
     ("https://hc-ping.com/", UUID),
     ("https://hc-ping.com/", "shortkey/nightly-backup"),
+    ("https://heartbeat.uptimerobot.com/", f"m791234567-{HEX}"),
+    ("heartbeat.uptimerobot.com/", f"m791234567-{COMMIT}"),
+    ("https://proxy.example.com/heartbeat/", f"m791234567-{HEX}"),
+    ("https://push.statuscake.com/?", f"PK={HEX[:15]}"),
+    ("https://ping.checklyhq.com/", "k3xq8rtm"),
+    ("https://ping.ohdear.app/", HEX[:8]),
+    ("https://pulse.updown.io/", "k3xq/8rTm1ibZ"),
+    ("http://beats.envoyer.io/heartbeat/", "k3Xq8rtM1ibzDn7"),
+    ("https://api.honeybadger.io/v1/check_in/", "k3Xq8r"),
+    ("https://sm.hetrixtools.net/hb/?", f"s={HEX}"),
+    ("https://plus.site24x7.com/hb/", f"{UUID}/backup"),
+    ("https://o1.ingest.us.sentry.io/api/42/cron/", f"backup/{HEX}/"),
     ("https://checks.example.com/ping/", f"{UUID}/fail"),
     ("https://oncall.example.com/integrations/v1/alertmanager/", "k3xq8rtm1ibzdn7wj5ye9ufa4/"),
     ("https://ci.example.com/build_hooks/", COMMIT),
@@ -36,6 +48,10 @@ def test_the_key_of_a_webhook_is_hidden(start, key, sentence):
     assert seen.startswith(sentence.partition("{}")[0] + start + "***")
     assert key[-8:] not in seen
     assert without_credentials(seen) == seen
+
+
+def test_a_short_key_of_a_self_hosted_push_monitor_is_hidden():
+    assert without_credentials("kuma:3001/api/push/k3Xq8rtM1i?status=up") == "kuma:3001/api/push/***?status=up"
 
 
 @pytest.mark.parametrize(
@@ -57,6 +73,10 @@ def test_random_keys_are_hidden(letters):
         f"https://www.notion.so/integrations/Webhook-runbook-{HEX}",
         f"https://example.com/shipping/{UUID}",
         f"https://healthchecks.io/checks/{UUID}/details/",
+        "https://dashboard.uptimerobot.com/monitors/791234567",
+        "https://stats.uptimerobot.com/k3Xq8rtM1i",
+        "https://app.honeybadger.io/projects/42/check_ins",
+        "https://example.com/api/push/subscriptions",
         "https://wiki.example.com/integration/2026-10-outage-of-the-payment-provider",
         "https://api.example.com/webhooks/PaymentIntentSucceededV2",
         "https://acme.pagerduty.com/service-directory/P4XK2QZ",

@@ -81,7 +81,7 @@ _REFERENCE = (
     r"|v?\d{1,4}(?:\.\d{1,4}){1,3}|https?://\S++)[)\].,;:]*+(?![^\s\"'`])"
 )
 """A ticket, a date, a version or a link. The other rules find the secrets in a link."""
-_MAY_HAVE_WEBHOOK = r"\.[A-Za-z]++/\w|(?i:hook|ping|integration|heartbeat|push).{0,130}?[\w-]{20}"
+_MAY_HAVE_WEBHOOK = r"\.[A-Za-z]++/[\w?]|/push/|(?i:hook|ping|integration|heartbeat|push).{0,130}?[\w-]{20}"
 _HOST_AND_PATH = r"[\w-]++(?>(?:\.[\w-]++)+)/[^:]*+"
 
 

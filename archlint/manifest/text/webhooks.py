@@ -22,10 +22,21 @@ _KNOWN_WEBHOOKS = (
     r"nosnch\.in",  # Dead Man's Snitch
     r"(?:betterstack|betteruptime)\.com/api/v\d/(?:heartbeat|incoming-webhook)",
     r"maker\.ifttt\.com/trigger",
+    r"heartbeat\.uptimerobot\.com",
+    r"push\.statuscake\.com",
+    r"ping\.checklyhq\.com",
+    r"ping\.ohdear\.app",
+    r"pulse\.updown\.io",
+    r"beats\.envoyer\.io/heartbeat",
+    r"honeybadger\.io/v\d/check_in",
+    r"hetrixtools\.net/hb",
+    r"site24x7\.\w++/hb",
+    r"sentry\.io/api/\d++/cron",
+    r"api/push(?=/\w++\?status=)",  # Uptime Kuma, on any host
 )
-"""The addresses after which the whole path is secret, whatever its form."""
+"""The addresses after which the whole path is secret, whatever its form. Without a path, the first parameter is."""
 _REST_OF_PATH = r"[\w/@%+=~-]*+"
-_KNOWN_PATH = rf"(?i)(?<![\w-])(?:{'|'.join(_KNOWN_WEBHOOKS)})/(\w{_REST_OF_PATH})"
+_KNOWN_PATH = rf"(?i)(?<![\w-])(?:{'|'.join(_KNOWN_WEBHOOKS)})/\??(\w{_REST_OF_PATH})"
 
 _HOOK = r"(?i:hooks?|(?<![a-z])(?:ping|integrations?|heartbeats?)|api/push)"
 _PAGE = rf"(?:{DOCUMENT_STEPS}|-|commits?|blob|tree|src|raw|compare|pulls?|runs|docs?|pages?|wiki)/"
@@ -37,8 +48,8 @@ _UUID = r"(?i)[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 _REVISION = r"[0-9a-f]{40}"
 _WORDS = r"(?:[A-Z]?[a-z]{2,14}+|[A-Z]{2,14}+|[vVqQ]?\d++)(?>(?:[A-Z][a-z]{2,}+)*)(?:V?\d++)?"
 """A part of a name, such as `payments`, `OPS`, `2026` or `OrderCreatedV2`."""
-_TITLE_AND_ID = r"(?>(?:[A-Za-z0-9]{1,19}+-)+)[0-9a-f]{32}"
-"""A page of Notion."""
+_TITLE_AND_ID = r"(?![a-z]?\d++-\w++$)(?>(?:[A-Za-z0-9]{1,19}+-)+)[0-9a-f]{32}"
+"""A page of Notion. A number alone is no title: `m123-KEY` is a monitor and its key."""
 _MIN_KEY = 16
 
 
