@@ -127,9 +127,7 @@ def main(arguments: Sequence[str]) -> int:
         to_stderr(shown.getvalue())
         return exit_codes.USAGE
     except UsageError as error:
-        from archlint.manifest.text.credentials import without_credentials
-
-        return _usage_error(*(visible(without_credentials(line)) for line in error.lines))
+        return _usage_error(*(visible(_redact_error(line, arguments)) for line in error.lines))
     except Exception as error:
         # `archlint --help | head`. The same error from any other code is a fault, and must not pass a gate.
         if is_closed_pipe(error) and _is_from_echo(error):
@@ -146,6 +144,14 @@ def main(arguments: Sequence[str]) -> int:
             return _usage_error(visible(f"error: {message}"))
         to_stderr(crash_report(error, arguments))
         return exit_codes.INTERNAL
+
+
+def _redact_error(line: str, arguments: Sequence[str]) -> str:
+    """Return an error line without credentials. The path in "error: auth: no such file" is no name of a secret."""
+    from archlint.manifest.text.credentials import without_credentials
+
+    labels = {f"error: {argument}: " for argument in arguments}
+    return without_credentials(line, is_public=lambda name: line[: name.end()] in labels)
 
 
 def _usage_error(*lines: str) -> int:

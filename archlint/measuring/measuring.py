@@ -12,7 +12,7 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.metrics.mapping import MetricMapping
 from archlint.manifest.formatting import format_quantity
 from archlint.manifest.loading import Loaded
-from archlint.manifest.text.credentials import without_credentials
+from archlint.manifest.text.public_names import PublicNames, declared_names
 from archlint.measuring.alerts import warn_of_requests_without_alerts
 from archlint.measuring.calls import CallFigures
 from archlint.measuring.client import Client
@@ -42,11 +42,13 @@ class Monitoring:
         self._mapping = mapping
         self._edges: Edges | None = None
         self._progress = ""
+        self._manifests: list[object] = []
 
     @property
     def notes(self) -> list[str]:
         """Return the notes for the user, without credentials."""
-        return [without_credentials(note) for note in self._matching.notes]
+        names = PublicNames(declared_names(self._manifests), self._manifests)
+        return [names.redact_with_literals(note) for note in self._matching.notes]
 
     def progress_line(self) -> str:
         return f"asking Prometheus: {self._history.client.asked:,} queries{self._progress}"
@@ -74,6 +76,7 @@ class Monitoring:
 
     def figures(self, system: System) -> list[Figure]:
         """Measure and return all figures of a system, and note what could not be measured."""
+        self._manifests.append(system.document.data)
         matching = self._matching
         for note in unused_names(matching.mapping, [system]):
             matching.note(note)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 
 from archlint.production.certainty import GUESS, Guess
 from archlint.production.charts import RenderedChart
@@ -182,3 +182,14 @@ class Production:
         """Return the address that stays the same between deploys: for a Job, without the image tag in its name."""
         workload = self.workload_at(address)
         return address if workload is None else workload.address
+
+
+def deployed_names(production: Production) -> Iterator[str]:
+    """Yield the names of the objects, containers, resources and modules, and of their namespaces and folders."""
+    addresses = [item.address for item in production.objects]
+    addresses += (resource.address for resource in production.resources)
+    for address in addresses:
+        yield from (address.scope, address.name)
+        yield from (name for name, _ in address.modules)
+    for workload in production.workloads:
+        yield from (container["name"].text() or "" for container in workload.containers)

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cached_property
 
 from archlint.engine.acceptance.admission import Admits
 from archlint.engine.configuration.settings import SettingsOf
+from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Report, ReportedFinding
 from archlint.engine.judging import empty_system, run_file_checks
 from archlint.engine.known_checks.registry import Registry
@@ -22,6 +24,8 @@ from archlint.engine.request import Request
 from archlint.engine.running.file_checks import FileSubject
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.files.errors import UsageError
+from archlint.manifest.text.public_names import declared_names
+from archlint.production.model import deployed_names
 from archlint.records import replace
 from archlint.system.elements import Element, System
 
@@ -44,7 +48,8 @@ class LiveSystem:
         distributions = self._registry.distributions
         outcomes = Outcomes()
         outcomes.add(run_file_checks(subjects.things(), self._settings, self._request, distributions))
-        if (before := self._older_files()) is not None:
+        if self._older_draft is not None:
+            before = Deployed(self._older_draft)
             # Each finding on a change is new, so under `strict` one unknown value would stop every commit.
             settings = replace(self._settings, profile="standard")
             change_outcomes = run_file_checks(subjects.changes(before), settings, self._request, distributions)
@@ -64,10 +69,11 @@ class LiveSystem:
         if draft.refusal and not file_outcomes.raised:
             raise UsageError(draft.refusal)
         relocation = Relocation(draft, self._registry, self._settings_of)
-        file_findings = _report_file_findings(file_outcomes.raised, relocation)
+        names = LazyRows(self._known_names)
+        file_findings = _report_file_findings(file_outcomes.raised, relocation, names)
         report = add_outcomes(report, file_outcomes, self._settings.checks)
         report = relocation.relocate(self._without_subsumed(report, file_findings), file_findings)
-        subsumed = map(relocation.tie_to_module_calls, _report_file_findings(file_outcomes.subsumed, relocation))
+        subsumed = map(relocation.tie_to_module_calls, _report_file_findings(file_outcomes.subsumed, relocation, names))
         return replace(report, subsumed=(*report.subsumed, *subsumed))
 
     def ignore(
@@ -83,17 +89,23 @@ class LiveSystem:
         comments = FileIgnores(draft, self._request, self._registry, self._settings_of, admits, system, seen)
         return comments.apply(report)
 
-    def _older_files(self) -> Deployed | None:
-        """Return what the older revision deploys, or None if there is no such revision or it cannot be joined."""
+    def _known_names(self) -> Iterator[str]:
+        """Yield the names in the draft and the deployment files, in a comparison also the older ones."""
+        for draft in filter(None, (self._draft, self._older_draft)):
+            yield from declared_names(draft.document.data)
+            yield from deployed_names(draft.production)
+
+    @cached_property
+    def _older_draft(self) -> Joined | None:
+        """Return the draft of the older revision, or None if there is no such revision or it cannot be joined."""
         request = self._request
         if request.before is None:
             return None
         # Use the newer manifest: a resource that its `from` no longer names is not destroyed.
         try:
-            older = draft_for(self._draft.manifest, replace(request, tree=request.before, allow_empty=True))
+            return draft_for(self._draft.manifest, replace(request, tree=request.before, allow_empty=True))
         except JoinError:
             return None
-        return Deployed(older)
 
     def _without_subsumed(self, report: Report, file_findings: Iterable[ReportedFinding]) -> Report:
         """Return the report with each finding hidden that a file finding on the same component subsumes."""
@@ -117,11 +129,13 @@ class LiveSystem:
         return replace(report, findings=tuple(remaining), subsumed=tuple(subsumed))
 
 
-def _report_file_findings(findings: Iterable[Raised], relocation: Relocation) -> list[ReportedFinding]:
+def _report_file_findings(
+    findings: Iterable[Raised], relocation: Relocation, names: Sequence[str]
+) -> list[ReportedFinding]:
     """Return the findings of file checks as reported findings, each fingerprint once."""
     by_fingerprint: dict[str, ReportedFinding] = {}
     for raised in findings:
-        finding = report_file_finding(raised)
+        finding = report_file_finding(raised, names)
         subject = raised.finding.at
         if isinstance(subject, FileSubject) and subject.origin is not None:
             finding = relocation.lower_if_doubtful(finding, subject.origin)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime
 import re
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, overload
 
@@ -29,7 +29,13 @@ from archlint.engine.findings.sites import Site
 from archlint.engine.known_checks.registry import MANIFEST_ERRORS, ManifestError
 from archlint.engine.reporting.alternatives import alternatives_of, has_built_in_fixes
 from archlint.engine.reporting.causes import causes_of, recount_findings, source_line_cause
-from archlint.engine.reporting.redaction import hiding_secrets_of, may_quote_credentials, redact_finding, redact_texts
+from archlint.engine.reporting.redaction import (
+    Redact,
+    manifest_redactor,
+    may_quote_credentials,
+    redact_assumptions,
+    redact_file_finding,
+)
 from archlint.engine.running.missing_fields import missing_fields, missing_fields_of
 from archlint.engine.running.outcomes import Outcomes, Raised
 from archlint.fix import as_fix
@@ -50,8 +56,6 @@ _MANIFEST_KEY = re.compile(r"^[\s{]{0,4}[\"']?(?:archlint|system|services|datast
 _DOUBLED_NAME = re.compile(r"(?<![\w.`\[-])([\w.-]{1,200})/\1(?![\w`\]-]|\.\w)")
 READABLE_DEPTH = 12
 """How many parts of a route a report shows. No field of the language is nested deeper."""
-
-Redact = Callable[[ReportedFinding], ReportedFinding]
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,7 +88,8 @@ def build_report(checked: Checked, outcomes: Outcomes, faults: Iterable[Fault] =
     shown.extend(map(_to_reported_finding, outcomes.raised))
     # Twins stay as the checks yielded them: an order by message would change with the figures in it.
     shown.sort(key=lambda finding: (*finding.order, finding.key))
-    assumptions = tuple(redact_texts(checked.assumptions)) if checked.assumptions else ()
+    systems = checked.workspace.systems.values()
+    assumptions = redact_assumptions(checked.assumptions, systems) if checked.assumptions else ()
     texts = [str(file.document.data) if file.document.layers else file.document.text for file in checked.files]
     redact = _redactor(checked) if may_quote_credentials([*texts, *checked.assumptions]) else None
     findings = _finish_findings(shown, redact=redact)
@@ -121,16 +126,8 @@ def _finish_findings(
 
 
 def _redactor(checked: Checked) -> Redact:
-    systems = checked.workspace.systems.values()
-    hide = hiding_secrets_of([system.document.data for system in systems])
-    components = frozenset(part.name for system in systems for part in system.components.values())
-    built_in = {check.code for check in checked.checks if has_built_in_fixes(check)}
-
-    def redact(finding: ReportedFinding) -> ReportedFinding:
-        # A problem of a manifest may have the code of a check. It has a hint from its text, and no Fix.
-        return redact_finding(finding, hide if finding.code in built_in and finding.alternatives else None, components)
-
-    return redact
+    documents = [loaded.document for loaded in checked.files]
+    return manifest_redactor(checked.workspace.systems.values(), checked.checks, documents)
 
 
 def quotable_text(text: str) -> str:
@@ -314,10 +311,10 @@ def _configured_components(element: Element) -> list[Component]:
     return [owner for owner in dict.fromkeys((subject, subject.host)) if getattr(owner.spec, "settings", None)]
 
 
-def report_file_finding(raised: Raised) -> ReportedFinding:
+def report_file_finding(raised: Raised, known_names: Iterable[str]) -> ReportedFinding:
     """Return the finding of a file check with its line and its fingerprint, and without credentials.
 
-    Such a finding is about an object, a resource or a change.
+    Such a finding is about an object, a resource or a change. `known_names` are the other names that it may mention.
     """
     from archlint.engine.running.file_checks import FilePlace, FileSubject
     from archlint.importers.reading.excerpts import excerpt_with_figure
@@ -360,9 +357,7 @@ def report_file_finding(raised: Raised) -> ReportedFinding:
     if isinstance(subject, FilePlace):
         reported = _with_file_details(reported, subject.finding, check)
         ordinal = subject.ordinal
-    # The Fix of a built-in check quotes only figures, and the names of what the finding is about.
-    hide = hiding_secrets_of([finding.message, str(subject.address)]) if has_built_in_fixes(check) else None
-    return redact_finding(_with_file_identity(reported, subject, ordinal), hide)
+    return redact_file_finding(_with_file_identity(reported, subject, ordinal), check, known_names)
 
 
 def _with_file_details(reported: ReportedFinding, finding: FileFinding, check: Check) -> ReportedFinding:
@@ -454,7 +449,7 @@ def _with_subject(related: Related) -> str:
     """Return the text of a related place with the name of what stands there: `browse: is stopped`."""
     element = related.at
     name = (element.component or element).name
-    if name in related.message.replace(":", " ").split():
+    if name in related.message.replace(":", " ").split() or f"'{name}'" in related.message:
         return related.message
     return f"{element.label if isinstance(element, Call) else name}: {related.message}"
 

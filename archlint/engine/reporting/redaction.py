@@ -5,9 +5,16 @@ A built-in Fix is not searched: its own words hold no credential. The values tha
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Sequence
+from functools import partial
+from itertools import chain
 
+from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.places import route_of
 from archlint.engine.findings.results import ReportedAlternative, ReportedFinding
+from archlint.engine.reporting.alternatives import has_built_in_fixes
+from archlint.manifest.text.reader import Document
+from archlint.plugin import Check, System
 from archlint.records import replace
 
 _CREDENTIAL_MARKERS = (
@@ -20,6 +27,7 @@ _SHORTEST_LONE_SECRET = 5
 
 Hide = Callable[[str], str]
 """Returns a text without credentials."""
+Redact = Callable[[ReportedFinding], ReportedFinding]
 
 
 def may_quote_credentials(texts: Iterable[str]) -> bool:
@@ -34,10 +42,11 @@ def may_quote_credentials(texts: Iterable[str]) -> bool:
 
 def hiding_secrets_of(data: object) -> Hide:
     """Return a function that hides, in any text, the credentials among the keys and values of this data."""
-    from archlint.manifest.text.credentials import HIDDEN, credentials_in, without_credentials
+    from archlint.manifest.text.credentials import HIDDEN, credentials_in, names_a_secret, without_credentials
+    from archlint.manifest.text.public_names import texts_in
 
     replacements = {}
-    for value in set(_texts_in(data)):
+    for value in set(texts_in(data, names_a_secret)):
         for secret in credentials_in(value):
             replacements[value] = without_credentials(value)
             # A password such as `postgres` is also a word of sentences, where to hide it would give it away.
@@ -53,36 +62,45 @@ def hiding_secrets_of(data: object) -> Hide:
     return hide
 
 
-def _texts_in(data: object) -> Iterator[str]:
-    """Yield the keys and texts of a tree, and `key: value` where only the key shows that the value is a secret."""
-    from archlint.manifest.text.credentials import names_a_secret
+def manifest_redactor(systems: Collection[System], checks: Iterable[Check], documents: Sequence[Document]) -> Redact:
+    """Return a function that removes credentials from the findings about these systems and manifests."""
+    from archlint.manifest.text.public_names import PublicNames, declared_names
 
-    pending = [data]
-    while pending:
-        node = pending.pop()
-        if isinstance(node, str):
-            yield node
-        elif isinstance(node, list):
-            pending += node
-        elif isinstance(node, dict):
-            pending += (*node, *node.values())
-            yield from (f"{key}: {value}" for key, value in node.items() if names_a_secret(str(key)))
+    data = [system.document.data for system in systems]
+    hide_in_fix = hiding_secrets_of(data)
+    written = [[document.data, document.extensions] for document in documents]
+    names = PublicNames(declared_names(data), [data, written])
+    components = frozenset(part.name for system in systems for part in system.components.values())
+    hide_in_foreign = partial(names.redact_foreign, components=components)
+    foreign_codes = {check.code for check in checks if not has_built_in_fixes(check)}
+
+    def redact(finding: ReportedFinding) -> ReportedFinding:
+        if finding.code in foreign_codes:
+            return _redact_finding(finding, hide_in_foreign, hide_in_foreign, names.redact_foreign)
+        # A problem of a manifest may have the code of a check. It has a hint from its text, and no Fix.
+        has_fix = finding.code not in MANIFEST_ERRORS and finding.alternatives
+        return _redact_finding(finding, names.redact, hide_in_fix if has_fix else names.redact, names.redact)
+
+    return redact
 
 
-def redact_finding(
-    finding: ReportedFinding, hide_in_fix: Hide | None, components: frozenset[str] = frozenset()
-) -> ReportedFinding:
-    """Return the finding without credentials in its texts. The fingerprint does not change.
+def redact_file_finding(finding: ReportedFinding, check: Check, known_names: Iterable[str]) -> ReportedFinding:
+    """Return the finding of a file check without credentials. `known_names` are those that it may mention."""
+    from archlint.manifest.text.public_names import PublicNames
 
-    Without `hide_in_fix`, the remedy is searched like the other texts: that of a plug-in may quote anything.
-    `components` are names that the texts may use, such as `auth`.
-    """
-    from archlint.manifest.text.credentials import without_credentials
+    address = finding.address
+    own_names = (address.scope, address.name) if address else ()
+    names = PublicNames(chain(own_names, known_names), [*own_names, *finding.quoted])
+    if not has_built_in_fixes(check):
+        return _redact_finding(finding, names.redact_foreign, names.redact_foreign, names.redact_foreign)
+    # The Fix of a built-in check quotes only figures, and the names of what the finding is about.
+    hide = names.redact_with_literals
+    with_secrets = [text for text in (finding.message, str(address)) if hide(text) != text]
+    return _redact_finding(finding, hide, hiding_secrets_of(with_secrets), hide)
 
-    def without(text: str) -> str:
-        return without_credentials(text, components)
 
-    hide_in_fix = hide_in_fix or without
+def _redact_finding(finding: ReportedFinding, without: Hide, hide_in_fix: Hide, hide_in_edit: Hide) -> ReportedFinding:
+    """Return the finding without credentials in its texts. The fingerprint does not change."""
     return replace(
         finding,
         message=without(finding.message),
@@ -99,7 +117,7 @@ def redact_finding(
         component=without(finding.component),
         cause=without(finding.cause),
         hint=hide_in_fix(finding.hint),
-        alternatives=tuple(_redact_alternative(way, hide_in_fix) for way in finding.alternatives),
+        alternatives=tuple(_redact_alternative(way, hide_in_fix, hide_in_edit) for way in finding.alternatives),
         evidence=tuple(
             replace(row, text=without(row.text), value=without(row.value) if isinstance(row.value, str) else row.value)
             for row in finding.evidence
@@ -110,17 +128,17 @@ def redact_finding(
     )
 
 
-def _redact_alternative(alternative: ReportedAlternative, hide: Hide) -> ReportedAlternative:
+def _redact_alternative(alternative: ReportedAlternative, hide: Hide, without: Hide) -> ReportedAlternative:
     """Return the alternative without credentials. If a route or a value has one, it loses all its values."""
-    from archlint.manifest.text.credentials import without_credentials as without
-
     texts = [text for value in alternative.values for text in (value.path, value.value)]
     is_public = all(without(text) == text for text in texts)
     return replace(alternative, text=hide(alternative.text), values=alternative.values if is_public else ())
 
 
-def redact_texts(texts: Iterable[str]) -> Iterator[str]:
-    """Return the texts without credentials."""
+def redact_assumptions(texts: Iterable[str], systems: Iterable[System]) -> tuple[str, ...]:
+    """Return the lines that report `--set` without credentials. `services.auth = {...}` assigns no secret."""
     from archlint.manifest.text.credentials import without_credentials
 
-    return map(without_credentials, texts)
+    groups = (group for system in systems for group in (system.components, system.topics, system.flows))
+    routes = {route_of(element) for group in groups for element in group.values()}
+    return tuple(without_credentials(text, is_public=lambda name: name[1] in routes) for text in texts)

@@ -14,6 +14,8 @@ from archlint.manifest.text.tokens import tokens
 from archlint.manifest.text.webhooks import webhook_keys
 
 Span = tuple[int, int]
+IsPublic = Callable[[re.Match[str]], bool]
+"""Returns whether a name that looks like a secret's has no value. The match is the name (group 1) and its separator."""
 
 HIDDEN = "***"
 
@@ -44,6 +46,8 @@ _LONG_KEY = r"[\"']?(?=[a-zA-Z+/=_-]*+\d)[\w+/=-]{32,}+"
 _PORT = r":\d{2,5}(?!\w)"
 _NEXT_ENTRY = r", [a-z_]++: "
 """What follows a name that is itself a value, as in `{to: auth, timeout: 1s}`."""
+_EMPTY_MAPPINGS = ("{}`", "{}}", "{}, ")
+"""An empty mapping and what ends it, as in `{token: {}}`."""
 _BEFORE_TOKENS = frozenset({"bearer", "basic", "digest"})
 """Words that a secret may follow after only a space, as it may follow the name of a secret."""
 _COMMAND = (
@@ -104,21 +108,21 @@ def _has_hint(lowered: str) -> bool:
 
 
 @lru_cache(maxsize=1024)  # findings repeat their routes, remedies and figures
-def without_credentials(text: str, components: frozenset[str] = frozenset()) -> str:
+def without_credentials(text: str, components: frozenset[str] = frozenset(), is_public: IsPublic | None = None) -> str:
     """Return the text with each credential replaced by HIDDEN. The names of `components` are no names of secrets."""
-    return _replace_credentials(text, lambda length: HIDDEN, components)
+    return _replace_credentials(text, lambda length: HIDDEN, _credential_spans(text, components, is_public))
 
 
-def blank_credentials(text: str, components: frozenset[str] = frozenset()) -> str:
+def blank_credentials(text: str, components: frozenset[str] = frozenset(), is_public: IsPublic | None = None) -> str:
     """Return the text with `*` for each character of a credential, so that the columns stay the same."""
-    return _replace_credentials(text, lambda length: "*" * length, components)
+    return _replace_credentials(text, lambda length: "*" * length, _credential_spans(text, components, is_public))
 
 
-def _replace_credentials(text: str, mask: Callable[[int], str], components: frozenset[str]) -> str:
+def _replace_credentials(text: str, mask: Callable[[int], str], spans: Iterator[Span]) -> str:
     """Return the text with each credential replaced by the mask for its length."""
     pieces: list[str] = []
     position = 0
-    for start, end in _merge_spans(_credential_spans(text, components)):
+    for start, end in _merge_spans(spans):
         pieces += [text[position:start], mask(end - start)]
         position = end
     return "".join([*pieces, text[position:]]) if pieces else text
@@ -135,7 +139,9 @@ def _merge_spans(spans: Iterator[Span]) -> list[Span]:
     return joined
 
 
-def _credential_spans(text: str, components: frozenset[str] = frozenset()) -> Iterator[Span]:
+def _credential_spans(
+    text: str, components: frozenset[str] = frozenset(), is_public: IsPublic | None = None
+) -> Iterator[Span]:
     """Yield the start and end of each credential in the text. Spans may overlap."""
     if re.fullmatch(_SHORT_NAME, text) is not None:
         return
@@ -143,7 +149,7 @@ def _credential_spans(text: str, components: frozenset[str] = frozenset()) -> It
         text = re.sub(_CONTACT, lambda contact: " " * len(contact[0]), text)
     lowered = text.lower()
     if _has_hint(lowered):
-        yield from _named_secret_spans(text, components)
+        yield from _named_secret_spans(text, components, is_public)
         yield from (match.span(1) for match in re.finditer(_IN_QUERY, text))
     if "-" in text and (command := re.search(_COMMAND, lowered)) is not None:
         yield from (match.span(1) for match in re.compile(_ONE_LETTER_OPTION).finditer(text, command.end()))
@@ -158,7 +164,7 @@ def _credential_spans(text: str, components: frozenset[str] = frozenset()) -> It
     yield from tokens(text)
 
 
-def _named_secret_spans(text: str, components: frozenset[str]) -> Iterator[Span]:
+def _named_secret_spans(text: str, components: frozenset[str], is_public: IsPublic | None) -> Iterator[Span]:
     """Yield the span of each value that follows the name of a secret, as in `password=x` or `Bearer x`."""
     position = 0
     names = re.compile(_NAME_AND_SEPARATOR)
@@ -178,7 +184,8 @@ def _named_secret_spans(text: str, components: frozenset[str]) -> Iterator[Span]
         is_certain = is_named and (blanks is not None or name[0] == "-")
         # The start of a value decides, so that a long line of names is not read again for each.
         start = text[position : position + _DECIDING_LENGTH]
-        if is_certain or _may_be_password(start[: _end_of_value(start, 0, value_pattern)]):
+        looks_secret = is_certain or _may_be_password(start[: _end_of_value(start, 0, value_pattern)])
+        if looks_secret and not (is_public and is_public(match)):
             position = _end_of_value(text, position, value_pattern)
         if position > match.end():
             yield match.end(), position
@@ -211,7 +218,7 @@ def _is_word_of_sentence(name: re.Match[str]) -> bool:
 def _has_no_value(name: re.Match[str], components: frozenset[str]) -> bool:
     """Return whether the text after a name is not its value, although the name may be that of a secret."""
     text = name.string
-    if re.compile(_NEXT_ENTRY).match(text, name.end(1)) is not None:
+    if re.compile(_NEXT_ENTRY).match(text, name.end(1)) is not None or text.startswith(_EMPTY_MAPPINGS, name.end()):
         return True
     if name[1] not in components:
         return False

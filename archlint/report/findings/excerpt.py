@@ -9,7 +9,7 @@ from itertools import accumulate
 from typing import TYPE_CHECKING
 
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
-from archlint.manifest.text.problems import Place
+from archlint.manifest.text.problems import Path, Place
 from archlint.report.style import COMMAND, UNSAFE
 
 if TYPE_CHECKING:
@@ -31,6 +31,7 @@ class Sources:
     def __init__(self, texts: Mapping[str, str]) -> None:
         self._texts = texts
         self._lines: dict[str, list[str]] = {}
+        self._declarations: dict[str, set[tuple[int, int]]] = {}
 
     def line(self, finding: ReportedFinding) -> str | None:
         """Return the line that a finding points at, without credentials, or None if none of it may be shown.
@@ -40,7 +41,7 @@ class Sources:
         if finding.excerpt is not None:
             return " " * (finding.place.column - 1) + finding.excerpt if finding.excerpt else None
         line = self._raw_line(finding.file, finding.place.line)
-        return _blank_credentials_near(line, finding.place.column, finding) if line else None
+        return self._blank_credentials_near(line, finding.place.line, finding.place.column, finding) if line else None
 
     def around(self, finding: ReportedFinding) -> Iterator[tuple[int, str]]:
         """Yield the number and text of a finding's line and of its two neighbours. Long lines are cut."""
@@ -52,7 +53,7 @@ class Sources:
                 and finding.excerpt is None
                 and (neighbour := self._raw_line(finding.file, number))
             ):
-                line = _blank_credentials_near(neighbour, 1, finding)
+                line = self._blank_credentials_near(neighbour, number, 1, finding)
             if line and line.strip():
                 yield number, line[:_MAX_LINE_LENGTH]
 
@@ -64,15 +65,38 @@ class Sources:
         lines = self._lines[file]
         return lines[number - 1] if file in self._texts and number <= len(lines) else None
 
+    def _blank_credentials_near(self, line: str, number: int, column: int, finding: ReportedFinding) -> str:
+        """Return line `number` of a finding's file with the credentials near a column blanked."""
+        from archlint.manifest.text.credentials import blank_credentials
 
-def _blank_credentials_near(line: str, column: int, finding: ReportedFinding) -> str:
-    """Return the line with the credentials near a column blanked."""
-    from archlint.manifest.text.credentials import blank_credentials
+        first, last = max(0, column - _CREDENTIAL_SEARCH_WIDTH), column + _CREDENTIAL_SEARCH_WIDTH
+        # A finding on a manifest that does not validate may be at a key that is no component.
+        if finding.code in MANIFEST_ERRORS:
+            return line[:first] + blank_credentials(line[first:last]) + line[last:]
 
-    first, last = max(0, column - _CREDENTIAL_SEARCH_WIDTH), column + _CREDENTIAL_SEARCH_WIDTH
-    # A finding on a manifest that does not validate may be at a key that is no component.
-    components = frozenset() if finding.code in MANIFEST_ERRORS else frozenset(finding.path.split(".")[1:2])
-    return line[:first] + blank_credentials(line[first:last], components) + line[last:]
+        def is_declaration(name: re.Match[str]) -> bool:
+            if finding.file not in self._declarations:
+                self._declarations[finding.file] = _declarations_in(self._texts[finding.file])
+            return (number, first + name.start() + 1) in self._declarations[finding.file]
+
+        components = frozenset(finding.path.split(".")[1:2])
+        return line[:first] + blank_credentials(line[first:last], components, is_declaration) + line[last:]
+
+
+def _declarations_in(text: str) -> set[tuple[int, int]]:
+    """Return the line and column of each key that opens a mapping in a manifest, outside `x-` blocks."""
+    from archlint.manifest.text.reader import read
+
+    document = read(text.encode(errors="replace"), "")
+    places = map(document.spans.key_place, _paths_of_mappings(document.data or {}))
+    return {(place.line, place.column) for place in places if place is not None}
+
+
+def _paths_of_mappings(data: Mapping[str, object], path: Path = ()) -> Iterator[Path]:
+    for key, value in data.items():
+        if isinstance(value, dict) and key != "settings":  # a technology's settings declare no names
+            yield (*path, key)
+            yield from _paths_of_mappings(value, (*path, key))
 
 
 def extend_to_value(place: Place, line: str) -> Place:

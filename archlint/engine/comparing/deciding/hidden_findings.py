@@ -53,7 +53,16 @@ def findings_on(
     by_kind = {check.subject: [subject] for check in settings.checks if kind in check.subject.split(" | ")}
     outcomes = run_file_checks(FileSubjects(system, by_kind), settings, comparison.request, {})
     comparison.after.report = add_outcomes(comparison.after.report, outcomes, settings.checks)
-    return list(map(report_file_finding, outcomes.raised))
+    return [report_file_finding(raised, _known_names(comparison)) for raised in outcomes.raised]
+
+
+def _known_names(comparison: Comparison) -> Iterator[str]:
+    """Yield the names that either revision declares."""
+    from archlint.manifest.text.public_names import declared_names
+
+    for side in (comparison.before, comparison.after):
+        for version in side.versions.values():
+            yield from declared_names(version.data)
 
 
 def _lost_parts(comparison: Comparison) -> Iterator[tuple[str, str, str, LostPart]]:

@@ -357,7 +357,8 @@ class Edits:
         if len(written) == 1 and written[0].before != "different" and written[0].name not in _TARGET_KEYS:
             return written[0]
         name = ".".join(filter(None, route[1:] or route))
-        return Edit(*new, name, "different" if value and names_a_secret(route[-1]) else value)
+        is_secret = names_a_secret(route[-1]) and not (field.old and field.old.is_whole)
+        return Edit(*new, name, "different" if value and is_secret else value)
 
 
 def _values_without_moves(names: Iterable[str], file: Callable[[str], ChangedFile]) -> list[tuple[str, ChangedValue]]:

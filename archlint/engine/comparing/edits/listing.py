@@ -268,7 +268,7 @@ def _shown(field: Field) -> str:
     if field.is_whole and not owner_of(field.path).keys:
         left_out = _LISTED_APART | _ONLY_FOR_CHECKS if field.version.draft else _LISTED_APART
         data = {key: value for key, value in data.items() if key not in left_out}
-    text = without_credentials(as_text(data))
+    text = field.redacted(data)
     if len(text) <= _MAX_VALUE_LENGTH:
         return text
     start = text[:_MAX_VALUE_LENGTH]

@@ -7,7 +7,8 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from archlint.manifest.fast_path.specs import Spec
-from archlint.manifest.text.credentials import HIDDEN, names_a_secret, without_credentials
+from archlint.manifest.text.credentials import HIDDEN, names_a_secret
+from archlint.manifest.text.public_names import PublicNames, declared_names
 from archlint.system.elements import ATTRIBUTES
 
 if TYPE_CHECKING:
@@ -23,6 +24,7 @@ _SIGNIFICANT_DIGITS = 12
 """`60/m` and `1/s` differ in later digits."""
 _NOTES = frozenset({"origins", "description"})
 _ORDERED_LISTS = frozenset({"through"})
+_KEYED_BY_NAME = frozenset({"topics", "operations"})
 _KEYS_BY_ATTRIBUTE = {attribute: key for key, attribute in ATTRIBUTES.items()}
 _MAIN_KEYS = {
     "replicas": ("min", "max"),
@@ -92,7 +94,12 @@ class Field:
     @property
     def text(self) -> str:
         """Return the value as it is written, cut short and without credentials; THERE for a whole thing."""
-        return THERE if self.is_whole else without_credentials(as_text(self.data))[:_MAX_TEXT_LENGTH]
+        return THERE if self.is_whole else self.redacted(self.data)[:_MAX_TEXT_LENGTH]
+
+    def redacted(self, data: object) -> str:
+        """Return the value, or a part of its entries, as one line of YAML without credentials."""
+        names = PublicNames(declared_names(self.version.data), [data])
+        return names.redact(as_text(data, self.path[-1]))
 
     @property
     def is_known(self) -> bool:
@@ -158,10 +165,11 @@ def long_form(key: str | int, data: Any) -> Any:
     return dict.fromkeys(_MAIN_KEYS[str(key)], data)
 
 
-def as_text(data: object) -> str:
+def as_text(data: object, field: str | int = "") -> str:
     """Return a value as one line of YAML, without notes and without the values of keys such as `password`."""
     if isinstance(data, dict):
-        pairs = ((key, HIDDEN if names_a_secret(key) else as_text(data[key])) for key in data if key not in _NOTES)
+        secrets = () if field in _KEYED_BY_NAME else set(filter(names_a_secret, data))
+        pairs = ((key, HIDDEN if key in secrets else as_text(data[key], key)) for key in data if key not in _NOTES)
         return "{" + ", ".join(f"{key}: {text}" for key, text in pairs) + "}"
     if isinstance(data, list):
         return "[" + ", ".join(map(as_text, data)) + "]"
