@@ -8,15 +8,17 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from enum import IntEnum
+from itertools import chain
 from typing import TYPE_CHECKING, Any, Literal
 
 from archlint.importers.drafting.copying import may_be_copied
 from archlint.importers.selection.record import StatedCall
 from archlint.manifest.origins import ESTIMATED
 from archlint.manifest.text.credentials import names_a_secret, without_credentials
+from archlint.manifest.text.public_names import PublicNames
 from archlint.notes import Note
 from archlint.production.identity import NOWHERE, Address
-from archlint.production.model import Production
+from archlint.production.model import Production, deployed_names
 from archlint.production.parts import Origin
 from archlint.records import dataclass, replace
 
@@ -394,6 +396,10 @@ class Draft:
     def find(self, name: str) -> Component | None:
         return self._components.get(name)
 
+    def _redact(self, message: str) -> str:
+        names = chain(self._components, deployed_names(self.production))
+        return PublicNames(names).redact_with_literals(message)
+
     def resolve_by(self, resolver: Resolver) -> None:
         """Register a resolver, so that later sources can find this source's components by host name."""
         self._resolvers.append(resolver)
@@ -447,7 +453,7 @@ class Draft:
         keeps them apart. Give `subjects` if the message has a count, a line or a component's name: the gate then
         compares the kind and these names instead of the message.
         """
-        redacted = without_credentials(message)
+        redacted = self._redact(message)
         # Subjects are cached, and one of them may be the credential.
         names = None if subjects is None or redacted != message else tuple(map(str, subjects))
         self.remarks.append(Remark("note", redacted, file, origin, place, kind, names, label))
