@@ -317,7 +317,7 @@ def report_file_finding(raised: Raised, known_names: Iterable[str]) -> ReportedF
     Such a finding is about an object, a resource or a change. `known_names` are the other names that it may mention.
     """
     from archlint.engine.running.file_checks import FilePlace, FileSubject
-    from archlint.importers.reading.excerpts import excerpt_with_figure
+    from archlint.importers.reading.excerpts import excerpt_with_value
 
     check = raised.check
     finding = raised.finding
@@ -346,7 +346,7 @@ def report_file_finding(raised: Raised, known_names: Iterable[str]) -> ReportedF
         summary=finding.summary,
         harm=check.harm,
         priority=priority(check.harm, check.when, 1 if subject.address else 2),
-        excerpt=excerpt_with_figure(origin) if origin and subject.address else "",
+        excerpt="",
         mistake=finding.mistake,
         assumes=finding.assumes,
         traits=check.traits + finding.traits,
@@ -357,6 +357,9 @@ def report_file_finding(raised: Raised, known_names: Iterable[str]) -> ReportedF
     if isinstance(subject, FilePlace):
         reported = _with_file_details(reported, subject.finding, check)
         ordinal = subject.ordinal
+    if origin and subject.address and not reported.is_removed:
+        printed = {reported.component, subject.address.name, *reported.quoted}
+        reported = replace(reported, excerpt=excerpt_with_value(origin, printed))
     return redact_file_finding(_with_file_identity(reported, subject, ordinal), check, known_names)
 
 
@@ -372,7 +375,6 @@ def _with_file_details(reported: ReportedFinding, finding: FileFinding, check: C
         related=tuple(RelatedPlace(other.file.name, other.place, text) for other, text in finding.related),
         quoted=quoted,
         is_removed=finding.is_removed,
-        excerpt="" if finding.is_removed else reported.excerpt,
     )
 
 

@@ -1,4 +1,4 @@
-"""Chooses what an excerpt shows of another tool's file: only the key or name of a finding, and its figure.
+"""Chooses what an excerpt shows of another tool's file: a key with a harmless value, or the head of a block.
 
 Such files hold passwords anywhere, under any name and in comments. So this module lists what may be shown, not what to
 hide.
@@ -7,6 +7,7 @@ hide.
 from __future__ import annotations
 
 import re
+from collections.abc import Container
 
 from archlint.importers.reading.rewritten import embedded
 from archlint.importers.reading.yaml_tree import read_yaml
@@ -25,6 +26,10 @@ _PROGRAM = re.compile(r"[\"']?[A-Za-z][\w./-]*(?= (?:.* )?-)")
 _NUMBER = r"\d{1,5}(?:\.\d{1,3})?(?:ms|[smhd%]|[KMGT]i?B?)?"
 _FIGURE = re.compile(rf"(?:: +| *= *)([\"']?)(?:{_NUMBER}|true|false)\1(?= *(?:[,}}\r\n]| #|$))")
 """What may be shown after a key: a short number with its unit, or a switch."""
+_VALUE = re.compile(r"(?:: +| *= *)([\"']?)(\w[\w./:@-]{0,200}+)\1(?= *(?:[,}\r\n]| #| //|$))")
+"""What may be shown after a key if the finding prints it anyway: a name, a version or a size."""
+_MORE_THAN_A_WORD = re.compile(r"\w\S* +\S|:\d")
+"""Found in what is worth showing without a value: `module "db"`, `node:16`."""
 _LITERAL = re.compile(
     r"""[\w"-]++[ \t]*+[:=][ \t]*+(?:"?(\d{1,9}|true|false)"?(?=[ \t]*+(?:[,}#\r\n]|//|$))|([\[{])(?!\s*+for\b))"""
 )
@@ -39,14 +44,29 @@ def excerpt_of(origin: Origin) -> str:
     return safe_excerpt(origin.file.text[origin.start : min(origin.end, origin.start + _MAX_EXCERPT_LENGTH)])
 
 
-def excerpt_with_figure(origin: Origin) -> str:
-    """Return the excerpt with the value of its key, if that is a figure: `replicas: 1`."""
+def excerpt_with_value(origin: Origin, printed: Container[str] = ()) -> str:
+    """Return the excerpt to show: `replicas: 1`, or `name: web` if `web` is among the values that are `printed`.
+
+    A single word tells the reader nothing, so the result is then empty.
+    """
     key = excerpt_of(origin)
+    if value := _public_value(key, origin, printed):
+        return key + value
+    return key if _MORE_THAN_A_WORD.search(key) else ""
+
+
+def _public_value(key: str, origin: Origin, printed: Container[str]) -> str:
+    """Return the separator and value after the key at the origin, or "" if the value may be a secret."""
     name = key.strip("\"'")
     if not name[:1].isalpha() or names_a_secret(name):  # the value of an option, such as `-p`, may be a password
-        return key
-    figure = _FIGURE.match(origin.file.text, origin.start + len(key))
-    return key if figure is None else key + figure[0]
+        return ""
+    end_of_key = origin.start + len(key)
+    if figure := _FIGURE.match(origin.file.text, end_of_key):
+        return figure[0]
+    value = _VALUE.match(origin.file.text, end_of_key)
+    if value is None or value[2] not in printed or holds_credentials(key + value[0]):
+        return ""
+    return value[0]
 
 
 def literal_at(origin: Origin) -> str:

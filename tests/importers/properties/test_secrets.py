@@ -19,7 +19,7 @@ import yaml
 
 from archlint.importers import SOURCES
 from archlint.importers.importing import importer_of
-from archlint.importers.reading.excerpts import excerpt_with_figure, safe_excerpt
+from archlint.importers.reading.excerpts import excerpt_with_value, safe_excerpt
 
 pytestmark = pytest.mark.tier("ci")
 
@@ -230,10 +230,11 @@ def test_an_excerpt_shows_what_a_finding_points_at_in_its_column_and_nothing_els
     path = fixtures(source)[0]
     text = path.read_text().split("\n")
     report = printed(source, path)["full"]
-    blocks = re.findall(r"^ *(\d+) \| (.*)\n *\| ( *)(\^+)$", report, re.MULTILINE)
-    places = [place for place in re.findall(r"^ *--> .*?:(\d+):(\d+)", report, re.MULTILINE) if place != ("1", "1")]
-    assert len(blocks) == len(places) > 0
-    for (number, line, indent, carets), (row, column) in zip(blocks, places, strict=True):
+    blocks = re.findall(r"^ *--> .*?:(\d+):(\d+).*\n *\|\n *(\d+) \| (.*)\n *\| ( *)(\^+)$", report, re.MULTILINE)
+    assert "-->" in report
+    assert len(blocks) == len(re.findall(r"^ *\d+ \| ", report, re.MULTILINE))
+    for row, column, number, line, indent, carets in blocks:
+        assert not re.fullmatch(r"[\w\"'./-]+", line.strip())
         assert number == row
         assert line == indent + line.strip()
         assert line.strip().startswith(text[int(row) - 1][int(column) - 1 :][: len(carets)])
@@ -272,14 +273,24 @@ def test_what_an_excerpt_may_show(text: str, seen: str) -> None:
         ("memory", ': "512Mi", token: x', 'memory: "512Mi"'),
         ("multi_az", "  = false\n", "multi_az  = false"),
         ('"replicas"', ": 1}", '"replicas": 1'),
-        ('"password"', ": 1234}", '"password"'),
-        ("image", ": hunter2", "image"),
-        ("code", ": 48151623", "code"),
-        ("code", ": 12 monkeys", "code"),
-        ("password", ": 1234", "password"),
-        ("-p", "=1234", "-p"),
+        ('"password"', ": 1234}", ""),
+        ("image", ": hunter2", ""),
+        ("code", ": 48151623", ""),
+        ("code", ": 12 monkeys", ""),
+        ("password", ": 1234", ""),
+        ("-p", "=1234", ""),
+        ("name", ": web  # hunter2", "name: web"),
+        ("runtime", ' = "nodejs16.x"\n', 'runtime = "nodejs16.x"'),
+        ('"Runtime"', ': "nodejs16.x", "Pin": "x"}', '"Runtime": "nodejs16.x"'),
+        ("name", ": web-hunter2", ""),
+        ("name", ": web hunter2", ""),
+        ("name", ": ghp_0123456789abcdef", ""),
+        ("password", ": web", ""),
+        ("web", ":\n  image: web", ""),
+        ('module "db"', " {", 'module "db"'),
+        ("node:16", " AS build", "node:16"),
     ],
 )
-def test_an_excerpt_shows_a_value_only_if_it_is_a_figure(key: str, rest: str, seen: str) -> None:
+def test_an_excerpt_shows_a_value_only_if_it_is_a_figure_or_printed(key: str, rest: str, seen: str) -> None:
     origin: Any = SimpleNamespace(file=SimpleNamespace(text=key + rest), start=0, end=len(key))
-    assert excerpt_with_figure(origin) == seen
+    assert excerpt_with_value(origin, {"web", "nodejs16.x", "ghp_0123456789abcdef"}) == seen
