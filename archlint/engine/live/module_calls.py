@@ -14,7 +14,7 @@ from itertools import pairwise
 from archlint.engine.findings.fix_steps import FixStep
 from archlint.engine.findings.results import Cause, RelatedPlace, ReportedFinding, with_sentence
 from archlint.engine.live.instructions import is_reached
-from archlint.importers.reading.excerpts import excerpt_of
+from archlint.importers.reading.excerpts import excerpt_with_value
 from archlint.production.parts import Origin, SourceFile
 from archlint.records import replace
 
@@ -72,7 +72,7 @@ def moved_to_call(finding: ReportedFinding, origin: Origin, way: Sequence[Origin
         finding,
         file=call.file.name,
         place=call.place,
-        excerpt=excerpt_of(call),
+        excerpt=excerpt_with_value(call),
         related=(RelatedPlace(origin.file.name, origin.place, f"the module takes it from {names}"), *finding.related),
         ignorable_at=((origin.file.name, origin.place.line), *finding.ignorable_at),
         causes=tuple(_causes_at_call(finding.causes, origin, call, variables)),

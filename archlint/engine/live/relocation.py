@@ -30,7 +30,7 @@ from archlint.engine.live.remedies import Remedies, Subject, describe_key, field
 from archlint.engine.reporting.alternatives import has_built_in_fixes
 from archlint.engine.reporting.causes import recount_findings, source_line_cause
 from archlint.engine.running.subjects import CHANGE_SUBJECTS
-from archlint.importers.reading.excerpts import excerpt_of, excerpt_with_figure
+from archlint.importers.reading.excerpts import excerpt_of, excerpt_with_value
 from archlint.manifest.routes import RouteError, format_route, parse_route, resolve
 from archlint.manifest.text.problems import Path, Place
 from archlint.manifest.text.tree import ABSENT, value_at
@@ -187,11 +187,22 @@ class Relocation:
             causes=(*finding.causes, template) if finding.causes else (),
             file=origin.file.name,
             place=origin.place,
-            excerpt=excerpt_with_figure(origin),
+            excerpt=self._excerpt(finding, origin),
         ).with_alternatives(self._fix_in_files(finding, subject))
         if value_at(self._data, path) is not ABSENT:
             return finding
         return self._move_to_queue(finding, path) or self._move_to_advised_value(finding)
+
+    def _excerpt(self, finding: ReportedFinding, origin: Origin) -> str:
+        """Return the excerpt at an origin, with its value if that is what the finding is about."""
+        path = self._path_of(finding.path)
+        printed = {finding.component, *finding.quoted, *(row.text for row in finding.evidence)}
+        target = value_at(self._data, (*path[:4], "to"))
+        for value in (target, value_at(self._data, path)):
+            if isinstance(value, str):
+                # Files spell `redis@6.2.1` as an image, or as an engine and a version.
+                printed.update((value, value.replace("@", ":"), *value.split("@")))
+        return excerpt_with_value(origin, printed)
 
     def _move_to_queue(self, finding: ReportedFinding, path: Path) -> ReportedFinding | None:
         """Return a consumer's finding moved to its queue if that has the field, as for dead letters; else None."""
@@ -201,7 +212,7 @@ class Relocation:
         origin = self._joined.origins.get(("brokers", broker, "topics", topic, path[4]))
         if origin is None or not origin.file.name.endswith(_ENDINGS_WITH_IGNORES):
             return None
-        return replace(finding, file=origin.file.name, place=origin.place, excerpt=excerpt_with_figure(origin))
+        return replace(finding, file=origin.file.name, place=origin.place, excerpt=self._excerpt(finding, origin))
 
     def _remedy_subject(self, finding: ReportedFinding, path: Path, origin: Origin) -> Subject:
         """Return what is needed to word a remedy for the field at `path`: its source, technology and current value."""
@@ -256,7 +267,7 @@ class Relocation:
             return replace(finding, file=self._name, place=self._spans.nearest(path)[1], excerpt=None)
         if origin.basis or not origin.file.name.endswith(_ENDINGS_WITH_IGNORES):
             return finding
-        return replace(finding, file=origin.file.name, place=origin.place, excerpt=excerpt_with_figure(origin))
+        return replace(finding, file=origin.file.name, place=origin.place, excerpt=self._excerpt(finding, origin))
 
     def _with_places_of_values(self, finding: ReportedFinding, origin: Origin | None) -> ReportedFinding:
         """Return the finding with the file and line of each advised value. An ignore on such a line accepts it too."""

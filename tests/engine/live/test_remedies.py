@@ -183,7 +183,8 @@ def test_a_wrong_dimension_is_reported_at_its_name_and_ignored_at_its_value_too(
     metric = "Namespace: AWS/Lambda, MetricName: Throttles, AlarmActions: [page]"
     files = stack("CloudWatch::Alarm", metric + ", Dimensions: [{\n      Name: Job,\n      Value: job\n      }]")
     files += "  job: {Type: 'AWS::Lambda::Function'}\n"
-    assert [(risk.code, risk.excerpt) for risk in risks(files)] == [("OPS120", "Name")]
+    (risk,) = risks(files)
+    assert (risk.code, risk.place.column, risk.place.end_column) == ("OPS120", 7, 7 + len("Name"))
     assert risks(files.replace("Value: job", "Value: job  # archlint: ignore[OPS120] unused")) == []
 
 
@@ -270,3 +271,8 @@ def test_each_advised_version_is_supported() -> None:
     assert advised["mysql", "5.7"] == ["8.4"]
     assert advised["lambda", "python3.9"] == ["python3.12"]
     assert findings([(name, version) for (name, _), versions in advised.items() for version in versions]) == {}
+
+
+def test_an_excerpt_has_the_drafted_value_that_the_finding_is_about() -> None:
+    files = stack("Lambda::Function", "Runtime: nodejs16.x, Description: hunter2")
+    assert [risk.excerpt for risk in risks(files) if risk.code == "OPS103"] == ["Runtime: nodejs16.x"]
