@@ -85,7 +85,7 @@ def _overloads_of_partitions(component: Component, analyses: Analyses) -> Iterat
         overload = _overload_by_key(key, component, analyses, has_reads=key == read_key)
         # A share that replaces the stated one has already been compared with all but the reads.
         is_replaced = key != write_key and write_key is not None and bool(write_key.assumes)
-        if overload and (not is_replaced or _is_of_peak_reads(overload)):
+        if overload and (not is_replaced or _is_of_reads(overload)):
             yield overload
     if len(known_keys) < len(keys):
         if (overload := _flooded_shards(component, analyses) or _overload_by_few_keys(component, analyses)) is None:
@@ -95,10 +95,8 @@ def _overloads_of_partitions(component: Component, analyses: Analyses) -> Iterat
         raise Unknown("partition_key.name")
 
 
-def _is_of_peak_reads(overload: Overload) -> bool:
-    return (
-        isinstance(overload, HotPartition) and overload.lane.access in ("reads", "requests") and not overload.lane.surge
-    )
+def _is_of_reads(overload: Overload) -> bool:
+    return isinstance(overload, HotPartition) and overload.lane.access in ("reads", "requests")
 
 
 def _overload_by_few_keys(component: Component, analyses: Analyses) -> HotPartition | None:

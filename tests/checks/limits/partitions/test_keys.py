@@ -546,3 +546,19 @@ def test_headroom_calls_a_partition_full_where_check_begins_to_report(body):
     assert not overloads(wall.at * 0.997)
     assert wall.code in [finding.code for finding in overloads(wall.at * 1.003)]
     assert wall.used == pytest.approx(1 / wall.at, rel=0.01)
+
+
+@pytest.mark.parametrize(("surge", "exposures"), [("5x", [1.85]), ("2x", [])])
+def test_reads_in_a_surge_count_although_the_key_of_writes_is_assumed(surge, exposures):
+    # The hot shard gets 30% + 70% / 10 = 37% of the reads, and takes 1,000/s: 1,850/s at 5x, 740/s at 2x.
+    text = f"""
+services: {{web: {{calls: [{{to: db, access: read}}, {{to: db, access: write, share: 1%}}]}}}}
+datastores:
+  db:
+    shards: 10
+    capacity: {{reads: 10000/s, writes: 10000/s}}
+    partition_key: {{name: date, grows: each-period, hottest: 30%}}
+flows: {{buy: {{entry: web, peak: 1000/s, surge: {surge}}}}}
+"""
+    findings = lint(whole(text), select=("LAW080",)).findings
+    assert [finding.exposure for finding in findings] == pytest.approx(exposures)
