@@ -12,22 +12,21 @@ def listed(words: Sequence[str], conjunction: str = "and", most: int | None = No
     return f" {conjunction} ".join(filter(None, (", ".join(words[:-1]), words[-1])))
 
 
-def first_few(words: Sequence[str], most: int, separator: str = ", ", *, group_digits: bool = True) -> str:
+def first_few(words: Sequence[str], most: int, separator: str = ", ") -> str:
     """Return `a, b, c`, or the first `most` words and a count of the rest: `a, b, c and 5 more`."""
     shown = separator.join(words[:most])
     rest = len(words) - most
     if rest <= 0:
         return shown
-    count = f"{rest:,}" if group_digits else str(rest)
     # A semicolon stays before "and"; a comma does not.
-    return f"{shown}{separator.strip(', ')} and {count} more"
+    return f"{shown}{separator.strip(', ')} and {rest:,} more"
 
 
-def abridged(words: Sequence[str], most: int, separator: str = ", ", *, group_digits: bool = True) -> str:
+def abridged(words: Sequence[str], most: int, separator: str = ", ") -> str:
     """Return the words as `first_few` does, but name the last word instead of writing "and 1 more"."""
     if len(words) == most + 1:
         return separator.join(words)
-    return first_few(words, most, separator, group_digits=group_digits)
+    return first_few(words, most, separator)
 
 
 def counted(count: int, noun: str, plural: str | None = None) -> str:

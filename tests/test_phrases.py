@@ -22,9 +22,8 @@ def test_a_semicolon_stays_before_the_count():
     assert abridged(list("abcd"), 2, "; ") == "a; b; and 2 more"
 
 
-def test_the_digits_of_a_large_count_are_grouped_by_default():
+def test_the_digits_of_a_large_count_are_grouped():
     assert abridged(["a"] * 1001, 1) == "a and 1,000 more"
-    assert abridged(["a"] * 1001, 1, group_digits=False) == "a and 1000 more"
 
 
 def test_only_a_count_of_one_is_singular():

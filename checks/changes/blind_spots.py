@@ -58,7 +58,7 @@ def no_longer_read(part: LostPart) -> Iterator[FileFinding]:
         metadata: {name: web}
         spec: {template: {spec: {containers: [{name: web, image: "web:2"}]}}}
     """
-    vanished = first_few(part.vanished, 3, group_digits=False)
+    vanished = first_few(part.vanished, 3)
     unjudged_note = f". Not judged any more: {vanished}" if part.vanished else ""
     problem = "cannot be deployed" if part.is_refused else "is no longer read"
     advice = part.advice or ("correct it" if part.is_refused else "make it readable again")

@@ -103,4 +103,4 @@ def needed_by(impact: Impact) -> str:
 
 def listed(names: Sequence[str]) -> str:
     """Return the names joined by commas, or the first three and how many more there are."""
-    return abridged(names, _MAX_NAMED, group_digits=False)
+    return abridged(names, _MAX_NAMED)

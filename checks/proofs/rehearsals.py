@@ -106,7 +106,7 @@ def control_never_proven(system: System, analyses: Analyses) -> Iterator[Finding
         by_owner.setdefault(call.owner.spec.owner or "", []).append((call, words))
     for owner, controls in by_owner.items():
         names = [f"{words} of {call.owner.label} for {_target_label(call)}" for call, words in controls]
-        listed = first_few(names, MAX_NAMED, group_digits=False)
+        listed = first_few(names, MAX_NAMED)
         subject = (
             f"Flows rely on {show(len(controls))} controls of {owner}"
             if owner

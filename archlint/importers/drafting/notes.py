@@ -45,7 +45,7 @@ def first_subjects(names: Sequence[object], most: int = 5) -> list[object]:
 
 def join_names(names: Sequence[str], most: int = 5) -> str:
     """Return the first `most` names joined by commas, followed by "and N more" if there are more."""
-    return first_few(names, most, group_digits=False)
+    return first_few(names, most)
 
 
 def note_unresolved_hosts(draft: Draft) -> None:

@@ -102,7 +102,7 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
     if tier == "critical":
         return
     sources = list(dict.fromkeys(analyses.tiers.critical(edge.source) or edge.source for edge in required_edges))
-    names = first_few([source.label for source in sources], NAMED, group_digits=False)
+    names = first_few([source.label for source in sources], NAMED)
     first, *others = required_edges
     through_note = f", which {first.source.label} needs" if first.source not in sources else ""
     optional = _edit_that_makes_optional(first)

@@ -11,7 +11,7 @@ from itertools import chain
 from archlint.importers.drafting.draft import INSTANCES, Component, Draft, Exposure
 from archlint.importers.drafting.lone_copies import state_lone_copies
 from archlint.importers.drafting.names import as_name
-from archlint.importers.drafting.notes import first_subjects, join_names
+from archlint.importers.drafting.notes import first_subjects
 from archlint.importers.drafting.sources import Sources
 from archlint.importers.drafting.technologies import collects_telemetry, is_for_operators, of_slug, store_behind
 from archlint.importers.sources.compose.clusters import cluster_name, clusters_of
@@ -48,6 +48,7 @@ from archlint.production.programs import Program
 from archlint.records import dataclass, replace
 
 HOST = "compose-host"
+_MAX_NAMES = 6
 _COUNTS = (INSTANCES, f"{INSTANCES}.min")
 _COMPLETED = "service_completed_successfully"
 
@@ -164,7 +165,7 @@ class Drafting:
             names = ", ".join(sorted({name for key in dropped for name in profiles[key]}))
             verb = "starts" if len(dropped) == 1 else "start"
             origin = self._services[dropped[0]].spec["profiles"].origin
-            message = f"{_join_names(dropped)} {verb} only with a profile ({names}); left out"
+            message = f"{listed(dropped, most=_MAX_NAMES)} {verb} only with a profile ({names}); left out"
             self._draft.note(message, origin, kind="needs-profile", subjects=[names, *first_subjects(dropped)])
         self._services = {key: self._services[key] for key in self._services if key in starting}
 
@@ -290,7 +291,7 @@ class Drafting:
         known = [count for count in counts if count is not None]
         origin = known[0][1]
         if len(nodes) > 1:
-            origin = self._services[nodes[0]].origin.noted(f"one cluster: {_join_names(nodes)}")
+            origin = self._services[nodes[0]].origin.noted(f"one cluster: {listed(nodes, most=_MAX_NAMES)}")
         port = self._services[nodes[0]].fixed_port
         if known[0][0] > 1 and port is not None and not self._in_swarm:
             problem = f"{component.name} has {known[0][0]} replicas and one port of the host: only the first can start"
@@ -425,7 +426,7 @@ class Drafting:
         if unconnected and len(self._components) > 1:
             reach, pronoun = ("reaches", "it") if len(unconnected) == 1 else ("reach", "them")
             message = (
-                f"nothing says what {_join_names(unconnected)} {reach}, or what reaches {pronoun}: "
+                f"nothing says what {listed(unconnected, most=_MAX_NAMES)} {reach}, or what reaches {pronoun}: "
                 "connections that stand in code or in other files are not known"
             )
             subjects = first_subjects(unconnected)
@@ -440,7 +441,7 @@ class Drafting:
             origin = self._project.section("services").origin
             verb = "has" if len(names) == 1 else "have"
             message = (
-                f"{_join_names(list(names))} {verb} no value here or in a `.env` in the same folder: "
+                f"{listed(list(names), most=_MAX_NAMES)} {verb} no value here or in a `.env` in the same folder: "
                 "what is reached by them is not known"
             )
             self._draft.note(message, origin, kind="unset-addresses", subjects=first_subjects(list(names)))
@@ -463,8 +464,3 @@ def _known_texts(stated: Layers) -> list[str]:
     """Return the items of a list whose text is completely known."""
     texts = (stated.scope.text(item) for item in stated.each())
     return [text.known for text in texts if text is not None and text.known is not None]
-
-
-def _join_names(names: Sequence[str], most: int = 6) -> str:
-    """Return names as "a, b and c". A list longer than `most` ends with "N more"."""
-    return listed(names) if len(names) <= most else join_names(names, most - 1)
