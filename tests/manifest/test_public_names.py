@@ -40,6 +40,11 @@ def test_a_plugin_needs_quotes_around_a_name():
         assert "1234" not in redact(text)
 
 
+@pytest.mark.parametrize("rest", ["Zq5abc", "letmein", "hunter2 at the portal", "12345678 at the portal"])
+def test_a_secret_that_only_the_plugin_knows_is_hidden_after_a_quoted_name(rest):
+    assert PublicNames(["auth"]).redact_foreign(f"log in with 'auth': {rest}") == "log in with 'auth': ***"
+
+
 def test_the_key_of_a_setting_is_no_declared_name():
     names = set(declared_names({"auth": {"owner": "team-auth", "settings": {"password": 1}}}))
     assert {"auth", "team-auth"} <= names

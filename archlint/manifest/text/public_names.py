@@ -14,6 +14,8 @@ from archlint.manifest.text.credentials import credentials_in, without_credentia
 
 _LITERAL = r"`[^`]*+`?|\{[^`]*+|\"[^\"]*+\"?"
 """The markup around a value that a sentence quotes."""
+_PROSE = r"(?:[A-Za-z][a-z'-]*+|\d[\d.,]{0,4}+[A-Za-z%/]{0,4}+),? \S"
+"""A plain word or a short quantity, and more text after it. A lone word may be a password."""
 _WORD_OR_SIGN = r"\w++|[^\s\"'`\\]"
 _ELLIPSIS = r"\.\.\.|…"
 _COMPARED_LENGTH = 6
@@ -60,8 +62,8 @@ class PublicNames:
 
     def _is_quoted_mention(self, name: re.Match[str]) -> bool:
         is_quoted = name.string.startswith(("':", "',"), name.end(1))
-        has_quoted_value = name.string.startswith(("'", '"'), name.end())
-        return is_quoted and not has_quoted_value and self._is_mention_in_prose(name)
+        continues_as_prose = re.compile(_PROSE).match(name.string, name.end()) is not None
+        return is_quoted and continues_as_prose and self._is_mention_in_prose(name)
 
     @cached_property
     def _names(self) -> frozenset[str]:
