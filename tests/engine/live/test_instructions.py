@@ -74,7 +74,7 @@ def test_the_plain_fix_of_a_plugin_still_finds_its_variable(registry_from) -> No
         @check("ACM001", "unencrypted", severity=WARNING)
         def unencrypted(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
             """A database is not encrypted."""
-            yield Finding(store, "it is not encrypted", field="owner", remedy="Set `kms_key_id`.")
+            yield Finding(at=store, message="it is not encrypted", field="owner", remedy="Set `kms_key_id`.")
     ''')
     database = resource("aws_db_instance", 'engine = "postgres"; instance_class = var.size; kms_key_id = var.wanted')
     (finding,) = findings_in_module(database, "ACM001", registry=registry)
