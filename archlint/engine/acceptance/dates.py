@@ -35,4 +35,5 @@ def notes_on_dates(ignores: Iterable[Ignore]) -> Iterator[Note]:
         dates = _DATE.finditer(ignore.reason)
         if end := next((date[0] for date in dates if not _OF_THE_PAST.search(ignore.reason, 0, date.start())), None):
             message = f"an ignore has no end, so it also holds after {end}; a waiver with `until` ends on its date"
-            yield Note(message, ignore.system.document.name, ignore.place.line, kind="dated-ignore", subjects=())
+            subjects = (*map(str, ignore.path[:2]), *ignore.names)
+            yield Note(message, ignore.system.document.name, ignore.place.line, kind="dated-ignore", subjects=subjects)

@@ -78,6 +78,12 @@ def test_the_same_note_on_a_second_file_is_new(shown):
     assert shown(*GATE) == ["b.archlint.yaml:4 +0"]
 
 
+def test_the_same_note_on_a_second_component_is_new(shown):
+    commit({"a.archlint.yaml": DATED % "a"})
+    write({"a.archlint.yaml": DATED % "a" + "  api: {replicas: 1}  # archlint: ignore[LAW120] until 2031-01-01\n"})
+    assert shown(*GATE, "--allow-new-ignores") == ["a.archlint.yaml:5 +0"]
+
+
 def test_the_screen_starts_with_notes_on_no_line_also_from_the_cache(shown):
     write({"web.yaml": server("web"), "a.yaml": objects("A1", "A2", "A3", "Gadget"), "x.tfvars": ""})
     for _ in range(2):
