@@ -34,6 +34,8 @@ class Deployed:
 
 def _has_backup(backup: object) -> bool:
     """Return whether a `backup` field states a backup. `point_in_time: none` alone states only what is missing."""
+    if backup in (None, NONE):
+        return False
     if getattr(backup, "point_in_time", None) == NONE:
         return any(getattr(backup, name) for name in ("every", "retention"))
-    return backup not in (None, NONE)
+    return True

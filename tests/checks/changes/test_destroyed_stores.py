@@ -144,3 +144,11 @@ def test_the_printed_noun_does_not_decide_whether_logs_are_short_lived(gate, mon
     change(terraform(*groups))
     (warning,) = (finding for finding in gate(*STORES) if finding["severity"] != "info")
     assert "logs30" in warning["message"]
+
+
+@pytest.mark.parametrize("days", [0, 7])
+def test_a_backup_is_mentioned_only_if_it_is_enabled(gate, days):
+    body = f'engine = "postgres"\nbackup_retention_period = {days}\n<|storage_encrypted = true>'
+    change(terraform(resource("aws_db_instance", body)))
+    (finding,) = gate(*STORES)
+    assert ("It has a backup" in finding["message"]) == bool(days)
