@@ -34,8 +34,8 @@ class Instruction:
 
     @property
     def names(self) -> set[str]:
-        """Return the keys and blocks of the steps, alone and as dotted paths, and their setters."""
-        names = {setter for _, setter in self.setters}
+        """Return the keys and blocks of the steps, alone and as dotted paths."""
+        names: set[str] = set()
         for step in self.steps:
             names.update(step.path, [".".join(step.path)])
         return names
@@ -65,7 +65,8 @@ class Instruction:
 
     def with_setter(self, step: FixStep, setter: str) -> Instruction:
         """Return the instruction that also says what sets the step's key, unless that adds nothing."""
-        if not setter or setter in self.names:
+        named = {other.key for other in self.steps} | {name for _, name in self.setters}
+        if not setter or setter in named:
             return self
         return replace(self, setters=(*self.setters, (step.key, setter)))
 
@@ -82,8 +83,8 @@ def format_fixes() -> dict[tuple[str, ...], Instruction]:
 
 def _parse_step(cell: str) -> FixStep:
     path, _, value = cell.partition("=")
-    *blocks, key = path.strip("{}>").split(".")
-    return FixStep(key, value, tuple(blocks), is_minimum=path.endswith(">"), holds_field=path.startswith("{"))
+    step = FixStep.at(path.strip("{}>"))
+    return replace(step, value=value, is_minimum=path.endswith(">"), holds_field=path.startswith("{"))
 
 
 def describe_steps(steps: Sequence[FixStep]) -> str:

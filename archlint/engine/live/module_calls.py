@@ -22,7 +22,7 @@ _BLOCK = re.compile(r'^(\w++)[ \t]++"?+([\w-]*+)[^\r\n]*\{', re.MULTILINE)
 _LINE_END = re.compile(r"\r\n|\r|\n")
 _VARIABLE = re.compile(r"\bvar\.([\w-]+)")
 _ASSIGNMENT = re.compile(r"(?<![\w-])[\w-]++[ \t]*+=[^#\r\n]*")
-_CHOICE_OF_NUMBERS = re.compile(r"[^?\r\n]++\? *+(\d++) *+: *+(\d++)")
+_CHOICE_OF_NUMBERS = re.compile(r"[^?\r\n]++\? *+(\d++) *+: *+(\d++) *+(?:[#}\r\n]|//|$)")
 
 
 def places_of_calls(way: Sequence[Origin]) -> Iterator[Origin]:

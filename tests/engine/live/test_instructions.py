@@ -13,16 +13,16 @@ from archlint.engine.reporting.causes import distinct_findings
 from archlint.testing import lint
 from tests.engine.live.module_starts import CACHE, call, resource, variable
 
-DEFAULTS = {"wanted": "null", "second": "null", "size": '"large"', "on": "true", "off": "false", "one": "1"}
+DEFAULTS = {"wanted": "null", "second": "null", "size": '"large"', "on": "true", "off": "false", "zero": "0"}
 AZURE = "azurerm_postgresql_flexible_server"
 CLOUD_SQL = "google_sql_database_instance"
 DYNAMIC = 'dynamic "high_availability" {; for_each = var.off ? [1] : []; content {; mode = "ZoneRedundant"; }; }'
 
 
-def findings_in_module(body: str, code: str, **options) -> tuple[ReportedFinding, ...]:
+def findings_in_module(body: str, code: str, inputs: str = "", **options) -> tuple[ReportedFinding, ...]:
     variables = "".join(variable(name, default) for name, default in DEFAULTS.items())
     manifest = "archlint: 1\nfrom: auto\nsystem: {name: shop, slo: 99.9%}\n"
-    text = f"{manifest}--- # main.tf\n{call('./db')}--- # db/db.tf\n{variables}{body}"
+    text = f"{manifest}--- # main.tf\n{call('./db', inputs)}--- # db/db.tf\n{variables}{body}"
     return lint(text, select=(code,), **options).findings
 
 
@@ -42,6 +42,7 @@ def advised_variables(finding: ReportedFinding) -> list[str]:
         (CACHE, "num_cache_clusters = var.wanted; automatic_failover_enabled = var.off", "LAW120", ["wanted", "off"]),
         ("aws_instance", "subnet_id = var.size", "LAW120", []),
         ("aws_instance", "count = var.on ? 1 : 0", "LAW120", []),
+        ("aws_instance", "count = false ? 0 : 1 + var.zero", "LAW120", ["zero"]),
         ("aws_instance", "count = var.off ? 2 : 1", "LAW120", ["off"]),
     ],
 )
@@ -60,6 +61,13 @@ def test_a_step_that_is_done_is_dropped() -> None:
 def test_a_block_is_not_named_as_the_source_of_a_value() -> None:
     (finding,) = findings_in_module(resource(CLOUD_SQL, 'settings {; tier = "db-custom-4-16384"; }'), "LAW120")
     assert re.findall(r"`(.*?)`", finding.remedy) == ["availability_type", "REGIONAL"]
+
+
+def test_an_input_with_the_name_of_its_block_is_named_as_the_source() -> None:
+    name = "point_in_time_recovery"
+    table = resource("aws_dynamodb_table", f'name = "orders"; {name} {{; enabled = var.{name}; }}')
+    (finding,) = findings_in_module(variable(name) + table, "OPS010", f"{name} = false")
+    assert re.findall(r"`(.*?)`", finding.remedy)[-2:] == ["enabled", name]
 
 
 @pytest.mark.parametrize(("second", "count"), [("wanted", 1), ("second", 2)])
