@@ -28,8 +28,8 @@ _FIGURE = re.compile(rf"(?:: +| *= *)([\"']?)(?:{_NUMBER}|true|false)\1(?= *(?:[
 """What may be shown after a key: a short number with its unit, or a switch."""
 _VALUE = re.compile(r"(?:: +| *= *)([\"']?)(\w[\w./:@-]{0,200}+)\1(?= *(?:[,}\r\n]| #| //|$))")
 """What may be shown after a key if the finding prints it anyway: a name, a version or a size."""
-_MORE_THAN_A_WORD = re.compile(r"\w\S* +\S|:\d")
-"""Found in what is worth showing without a value: `module "db"`, `node:16`."""
+_MORE_THAN_A_WORD = re.compile(r"\W*+\w\S*+ ++\S|\S*?:\d")
+"""Matches what is worth showing without a value: `module "db"`, `node:16`."""
 _LITERAL = re.compile(
     r"""[\w"-]++[ \t]*+[:=][ \t]*+(?:"?(\d{1,9}|true|false)"?(?=[ \t]*+(?:[,}#\r\n]|//|$))|([\[{])(?!\s*+for\b))"""
 )
@@ -52,7 +52,7 @@ def excerpt_with_value(origin: Origin, printed: Container[str] = ()) -> str:
     key = excerpt_of(origin)
     if value := _public_value(key, origin, printed):
         return key + value
-    return key if _MORE_THAN_A_WORD.search(key) else ""
+    return key if _MORE_THAN_A_WORD.match(key) else ""
 
 
 def _public_value(key: str, origin: Origin, printed: Container[str]) -> str:
