@@ -93,7 +93,9 @@ def apply_each_fix(risks, files: dict[str, str], apply: Callable[[dict, str, str
             apply(finding, key, value)
         findings = risks(*FILES)
         assert finding["code"] not in [left["code"] for left in findings], finding["remedy"]
-        stops = [stop["message"] for stop in risks(*FILES, *GATE) if f"accept {stop['code']}" not in finding["remedy"]]
+        stops = [
+            stop["message"] for stop in risks(*FILES, *GATE) if f"suppress {stop['code']}" not in finding["remedy"]
+        ]
         assert stops == [], finding["remedy"]
     return findings
 
