@@ -107,10 +107,18 @@ def _has_hint(lowered: str) -> bool:
     return any(map(lowered.__contains__, _HINTS))
 
 
-@lru_cache(maxsize=1024)  # findings repeat their routes, remedies and figures
 def without_credentials(text: str, components: frozenset[str] = frozenset(), is_public: IsPublic | None = None) -> str:
     """Return the text with each credential replaced by HIDDEN. The names of `components` are no names of secrets."""
+    # `is_public` stays out of the cache key: each caller has its own, and it may hold a whole draft.
+    redacted = _without_any_credentials(text, components)
+    if is_public is None or redacted == text:
+        return redacted
     return _replace_credentials(text, lambda length: HIDDEN, _credential_spans(text, components, is_public))
+
+
+@lru_cache(maxsize=1024)  # findings repeat their routes, remedies and figures
+def _without_any_credentials(text: str, components: frozenset[str]) -> str:
+    return _replace_credentials(text, lambda length: HIDDEN, _credential_spans(text, components))
 
 
 def blank_credentials(text: str, components: frozenset[str] = frozenset(), is_public: IsPublic | None = None) -> str:
