@@ -14,7 +14,7 @@ from archlint.engine.findings.other_systems import ACCEPTED, NO_OTHERS
 from archlint.engine.fixes.stage import with_tried_fixes
 from archlint.engine.linting import check_linked, check_sources, load_and_link
 from archlint.engine.registration import load_registry
-from archlint.engine.reporting.causes import shared_value
+from archlint.engine.reporting.causes import shared_value_cause
 from archlint.engine.request import Request, settings_finder
 from archlint.engine.teams.links import all_stand_alone
 from archlint.engine.texts import names_of, read_sources
@@ -70,7 +70,7 @@ def run(request: Request, registry: Registry | None = None) -> Report:
 
 
 def _with_hints_for_shared_values(report: Report) -> Report:
-    if not any(shared_value(cause) for finding in report.findings for cause in finding.causes):
+    if not any(map(shared_value_cause, report.findings)):
         return report
     from archlint.engine.comparing.accepting.audit_hints import with_ignores_for_all
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from archlint.engine.findings.needed_ignores import PLACEHOLDER
 from archlint.engine.findings.results import Cause, ReportedFinding
-from archlint.engine.reporting.causes import shared_value
+from archlint.engine.reporting.causes import shared_value, shared_value_cause
 
 
 def names_all(reason: str, cause: Cause) -> bool:
@@ -19,7 +19,7 @@ def reason_for_all(finding: ReportedFinding, others: Iterable[ReportedFinding]) 
 
     Return "" if none has that value on another line.
     """
-    cause = next(filter(shared_value, finding.causes), None)
+    cause = shared_value_cause(finding)
     if cause is None:
         return ""
     lines = {(other.file, other.place.line) for other in others if cause in other.causes}

@@ -98,17 +98,17 @@ def _describe_step(step: FixStep) -> str:
     return f"`{step.key}` to {value}{' or more' if step.is_minimum else ''}"
 
 
-def block_of(step: FixStep, values: Part) -> Part:
-    """Return the mapping below `values` that has, or would have, the step's key."""
+def current_part(step: FixStep, values: Part) -> Part:
+    """Return what `values` has at the step's path. The part may be absent."""
     for name in step.blocks:
         values = values[name]
         if values.is_list:  # Terraform's nested blocks
             values = values[0]
-    return values
+    return values[step.key]
 
 
 def _is_done(step: FixStep, values: Part) -> bool:
-    current = block_of(step, values)[step.key].text()
+    current = current_part(step, values).text()
     return current is not None and is_reached(current, step.value)
 
 

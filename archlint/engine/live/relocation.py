@@ -66,7 +66,7 @@ class Relocation:
         self._resources = {resource.address: resource for resource in imported.production.resources}
         self._ways = imported.production.ways_through_calls()
         self._codes_of_changes = {check.code for check in registry.checks if check.subject in CHANGE_SUBJECTS}
-        self._codes_of_plugins = {check.code for check in registry.checks if not has_built_in_fixes(check)}
+        self._checks = registry.checks
 
     def relocate(self, report: Report, file_findings: Iterable[ReportedFinding]) -> Report:
         """Return the report with this system's findings and questions moved to the deployment files.
@@ -160,6 +160,10 @@ class Relocation:
         if finding.code not in self._codes:
             return True
         return self._settings_of(finding.file).selects(finding.code, finding.rule)
+
+    @cached_property
+    def _codes_of_plugins(self) -> set[str]:
+        return {check.code for check in self._checks if not has_built_in_fixes(check)}
 
     @cached_property
     def _drawn_from(self) -> set[str]:

@@ -14,7 +14,7 @@ from archlint.engine.findings.results import AdvisedValue, ReportedAlternative, 
 from archlint.engine.live.chart_values import redundancy_instruction
 from archlint.engine.live.format_keys import ANY, FormatKeys, has_format_keys
 from archlint.engine.live.installers import is_in_release, module_called_at
-from archlint.engine.live.instructions import ADVISED_VALUE, Instruction, block_of, format_fixes, is_reached
+from archlint.engine.live.instructions import ADVISED_VALUE, Instruction, current_part, format_fixes, is_reached
 from archlint.engine.live.quoted_fields import Quote, rewrite_quotes
 from archlint.importers import DEPLOYED
 from archlint.importers.importing import importer_of
@@ -333,7 +333,7 @@ def _fit_to_files(instruction: Instruction, subject: Subject, field_setter: str 
 
 def _terraform_setter(step: FixStep, values: Part) -> str:
     """Return the argument, local or variable that sets the step's key, or ""."""
-    part = block_of(step, values)[step.key]
+    part = current_part(step, values)
     if not part or part.origin == values.origin or _opens_mapping(part.origin):
         return ""
     return _key_in_terraform(part.origin)

@@ -98,6 +98,10 @@ def shared_value(cause: Cause) -> str:
     return name.removeprefix(_VALUE_CAUSE_PREFIX) if name.startswith(_VALUE_CAUSE_PREFIX) else ""
 
 
+def shared_value_cause(finding: ReportedFinding) -> Cause | None:
+    return next(filter(shared_value, finding.causes), None)
+
+
 def _declared_causes(raised: Raised) -> Iterator[Cause]:
     """Yield the keys of the causes that the check lists in `causes` and the finding lists in `shares`."""
     element = raised.finding.at

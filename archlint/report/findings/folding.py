@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.engine.reporting.causes import distinct_findings, is_source_line_cause, shared_value
+from archlint.engine.reporting.causes import distinct_findings, is_source_line_cause, shared_value_cause
 from archlint.records import dataclass
 from archlint.report.findings.ranking import rank_findings
 from archlint.report.style import visible
@@ -145,7 +145,7 @@ def _once_per_shared_line(repeats: Iterable[ReportedFinding]) -> Iterable[Report
     """Return the repeats, with only the first of those that get a shared value from one line, such as a default."""
     first: dict[object, ReportedFinding] = {}
     for repeat in repeats:
-        cause = next(filter(shared_value, repeat.causes), None)
+        cause = shared_value_cause(repeat)
         first.setdefault((cause, repeat.file, repeat.place) if cause else id(repeat), repeat)
     return first.values()
 

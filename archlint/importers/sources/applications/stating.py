@@ -289,10 +289,18 @@ class Stating:
         is_minor = str(figure.setting.gives).startswith(("calls.timeout", *use.library.common))
         may_be_changed = figure.doubt is not None and figure.doubt.code_may_change_default
         if not is_minor and (figure.per_core or (default_text and may_be_changed)):
-            kind = "default-per-core" if figure.per_core else "default-tries" if tries else "default-value"
+            kind = _default_note_kind(figure)
             doubt = f", but {figure.doubt.reason}" if figure.doubt else ""
             note = f"{message}{doubt}: state {route}"
             self._draft.note(note, figure.origin, kind=kind, subjects=[route, library, name], label=library)
+
+
+def _default_note_kind(figure: Figure) -> str:
+    if figure.per_core:
+        return "default-per-core"
+    if figure.setting.unit == "retries":
+        return "default-tries"
+    return "default-value"
 
 
 def _retries_jobs(use: Use) -> bool:
