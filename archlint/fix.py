@@ -87,11 +87,11 @@ def edit(field: str, value: str | int, at: Element | None = None) -> Fix:
 
 
 def named_edit(field: str, value: str | int, at: Element | None = None, *, of: str = "") -> Fix:
-    """Return "`field` to 3", or "`field` of web to 3", as a part of a sentence, with its edit.
+    """Return "`field` to 3", or "`field` on 'web' to 3", as a part of a sentence, with its edit.
 
     For a deployment file, its key replaces the name. A count of replicas without the name gets a sentence with the key.
     """
-    name = f"`{field}` of {of}" if of else f"`{field}`"
+    name = f"`{field}` on '{of}'" if of else f"`{field}`"
     return Fix((Alternative(f"{name} to {value}", (FieldEdit(field, _as_yaml(value), at, is_named=True),)),))
 
 

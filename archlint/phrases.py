@@ -12,6 +12,11 @@ def listed(words: Sequence[str], conjunction: str = "and", most: int | None = No
     return f" {conjunction} ".join(filter(None, (", ".join(words[:-1]), words[-1])))
 
 
+def listed_names(names: Iterable[str], conjunction: str = "and", most: int | None = None) -> str:
+    """Return the names as `listed` does, each in single quotes: `'a', 'b' and 2 more`."""
+    return listed([f"'{name}'" for name in names], conjunction, most)
+
+
 def first_few(words: Sequence[str], most: int, separator: str = ", ") -> str:
     """Return `a, b, c`, or the first `most` words and a count of the rest: `a, b, c and 5 more`."""
     shown = separator.join(words[:most])

@@ -8,9 +8,9 @@ from archlint.analysis.memo import once
 from archlint.fix import Alternative, FieldEdit, Fix, Remedy, as_fix, in_lower_case, joined, manual_step, quoted_edit
 from archlint.plugin import Element
 
-SHED_LOAD = "Reject the least important requests first (" + quoted_edit("load_shedding: {policy: priority}") + ")"
+SHED_LOAD = "Shed low-priority requests first (" + quoted_edit("load_shedding: {policy: priority}") + ")"
 """The alternative to more capacity."""
-ID_FROM_SENDER = "The ID must come from the original sender"
+ID_FROM_SENDER = "The original sender must generate the key"
 """Follows any advice to deduplicate by ID. An ID that a broker or a later hop generates differs for each duplicate."""
 
 
@@ -31,7 +31,7 @@ def with_step_in_each(remedy: Remedy, step: Remedy) -> Fix:
 
 def accept_risk(code: str) -> str:
     """Return the instruction to accept a finding of this check, with no period."""
-    return f"Accept the risk with a comment on this line (`# archlint: ignore[{code}] REASON`)"
+    return f"Accept the risk and suppress this finding (`# archlint: ignore[{code}] REASON`)"
 
 
 def listed_changes(changes: Sequence[Remedy]) -> Fix:

@@ -23,23 +23,24 @@ def assume_data_matters(store: Component) -> tuple[str, ...]:
         return ()
     denial = _BEST_EFFORT
     if isinstance(store, Datastore):
-        denial += ", or a projection with `rebuildable: true`"
-    return (f"what {store.label} holds must not be lost (else state {denial})",)
+        denial += ", or declare it a projection with `rebuildable: true`"
+    return (f"losing the data in '{store.label}' is harmful. If not, set {denial}",)
 
 
 def assume_messages_matter(*topics: Topic | None) -> tuple[str, ...]:
     known = list(filter(None, topics))
     if not known or must_be_kept(*known) or any(topic.spec.delivery is not None for topic in known):
         return ()
-    where = known[0].short_label if len(known) == 1 else "each topic"
-    return (f"a lost message does harm (else state `delivery: at-most-once` on {where})",)
+    where = f"'{known[0].short_label}'" if len(known) == 1 else "each topic"
+    return (f"losing a message is harmful. If not, set `delivery: at-most-once` on {where}",)
 
 
 def assume_outage_matters(component: Component, analyses: Analyses) -> tuple[str, ...]:
     if stated(component.spec, "tier") is not None or analyses.promises.concern(component):
         return ()
-    return (f"a failure of {component.label} does harm (else state {_BEST_EFFORT})",)
+    return (f"an outage of '{component.label}' is harmful. If not, set {_BEST_EFFORT}",)
 
 
 def assume_duplicate_matters(targets: str) -> tuple[str, ...]:
-    return (f"a second write to {targets} does harm (else state `duplicates: harmless` on the call)",)
+    """Return that duplicate writes are harmful. The names in `targets` are already quoted."""
+    return (f"duplicate writes to {targets} are harmful. If not, set `duplicates: harmless` on the call",)

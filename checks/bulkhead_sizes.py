@@ -11,6 +11,7 @@ from archlint.analysis.load.callers import of_processes, time_in_bulkhead
 from archlint.analysis.load.instances import rate_of_one, scale
 from archlint.plugin import Call, Component, Known, Remedy, quoted_edit, show, stated
 from archlint.records import replace
+from archlint.system.naming import name_targets
 
 
 def places_for_bursts(busy: float) -> int:
@@ -34,15 +35,15 @@ def limit_waiting(call: Call, most: int, analyses: Analyses) -> Remedy:
     in_each = int(size // processes)
     if processes > 1 and in_each * processes >= needed:
         return (
-            f"Let each process make only {show(in_each, 'calls')} to {call.called} at once, "
-            "and reject further calls. State the sum for an instance ("
+            f"Add a bulkhead that limits each process to {show(in_each, 'calls')} at a time to {name_targets(call)} "
+            "and rejects the rest. Declare the total per instance ("
             + quoted_edit(f"bulkhead: {{max_concurrent: {in_each * processes:.0f}}}", call)
             + ")"
         )
-    counter = ", with one counter for all its processes" if processes > 1 else ""
+    counter = ", counted across all its processes," if processes > 1 else ""
     return (
-        f"Let only {size} of the {slots} slots of an instance wait for {call.called}{counter}, "
-        "and reject further calls (" + quoted_edit(f"bulkhead: {{max_concurrent: {size}}}", call) + ")"
+        f"Add a bulkhead that limits calls to {name_targets(call)} to {size} of each instance's {slots} workers"
+        f"{counter} and rejects the rest (" + quoted_edit(f"bulkhead: {{max_concurrent: {size}}}", call) + ")"
     )
 
 

@@ -17,26 +17,26 @@ def for_consumer(consume: Consume, *, limits_deliveries: bool = True) -> Remedy:
     """Return the advice to move bad messages to a new queue. `limits_deliveries`: it has to set a limit too."""
     limit = quoted_edit(f"max_deliveries: {DELIVERIES}", consume)
     if consume.topic is not None and (advice := without_a_queue(consume.topic)):
-        return "Give up after a few tries (" + limit + f"). {advice}." if limits_deliveries else f"{advice}."
+        return "Limit delivery attempts (" + limit + f"). {advice}." if limits_deliveries else f"{advice}."
     if consume.topic is None or consume.system.drafted:  # a deployment file has other words for the queue
         if not limits_deliveries:
-            return "Set `dead_letter` to a queue or bucket, and add an alert on what arrives there."
-        return "Add a dead letter queue with an alert, name it in `dead_letter`, and set " + limit + "."
+            return "Set `dead_letter` to a queue or bucket, and alert on new messages there."
+        return "Add a dead-letter queue with an alert, point `dead_letter` at it, and set " + limit + "."
     reference, addition = _new_queue(consume.topic)
     if not limits_deliveries:
         return (
-            "Keep what fails in a queue with an alert: set "
+            "Send failed messages to a dead-letter queue with an alert: set "
             + quoted_edit(f"dead_letter: {reference}")
             + ", and "
             + addition
             + "."
         )
     return (
-        f"Let {consume.consumer.label} put a bad message aside: set "
+        f"Add a dead-letter queue for '{consume.consumer.label}': set "
         + limit
         + " and "
         + quoted_edit(f"dead_letter: {reference}")
-        + ". For that queue and its alert, "
+        + ". To declare the queue and its alert, "
         + addition
         + "."
     )
@@ -44,14 +44,14 @@ def for_consumer(consume: Consume, *, limits_deliveries: bool = True) -> Remedy:
 
 def for_topic(topic: Topic) -> Remedy:
     if advice := without_a_queue(topic):
-        return f"Give up after a few tries. {advice}."
+        return f"Limit delivery attempts. {advice}."
     if topic.system.drafted:
-        return "Set `dead_letter` with a limit on deliveries, and add an alert on what arrives there."
+        return "Set `dead_letter` with a delivery limit, and alert on new messages there."
     reference, addition = _new_queue(topic)
     return (
-        "Put a bad message aside after a few deliveries: set "
+        "Move a failing message to a dead-letter queue after a few attempts: set "
         + quoted_edit(f"dead_letter: {reference}")
-        + ". For that queue and its alert, "
+        + ". To declare the queue and its alert, "
         + addition
         + "."
     )
@@ -76,7 +76,7 @@ def _new_queue(source: Topic) -> tuple[str, Fix]:
         if (value := stated(source.spec, field)) is not None:
             fields += f", {field}: {value}"
     addition = implied_edit(f'topics["{name}"]', f"{{{fields}}}", source.broker)  # the name may have dots
-    instruction = f"add `{name}: {{{fields}}}` under `topics` of {source.broker.label}"
+    instruction = f"add `{name}: {{{fields}}}` under `topics` in '{source.broker.label}'"
     return f"{source.broker.name}/{name}", instruction + addition
 
 

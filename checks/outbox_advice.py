@@ -18,21 +18,23 @@ def can_use_outbox(publish: Publish) -> bool:
 
 def advise_outbox(publish: Publish) -> Remedy:
     """Return the instruction to publish from an outbox, with no period, or "" if no store can hold one."""
-    return "Publish from an outbox (" + quoted_edit("via: outbox") + ")" if can_use_outbox(publish) else ""
+    return (
+        "Publish through a transactional outbox (" + quoted_edit("via: outbox") + ")" if can_use_outbox(publish) else ""
+    )
 
 
 def place_of_outbox(store: Component) -> str:
     """Return where the message is saved, so that it commits with a write to this store."""
     if behaves(store, "commits-with-multi"):
-        slot = " with the hash tag of the record" if is_sharded(store) or mode_of(store) == "cluster" else ""
-        return f"in a list or stream of {store.label}{slot}, in the same `MULTI` as the write"
+        slot = " with the record's hash tag" if is_sharded(store) or mode_of(store) == "cluster" else ""
+        return f"in a list or stream in '{store.label}'{slot}, in the same `MULTI` as the write"
     # The model decides only where no technology tells more.
     model = None if known_technology(store) else stated(store.spec, "model")
     if behaves(store, "commits-by-partition") or model == "wide-column":
-        return f"in the same partition of {store.label} as the record, in one write"
+        return f"in the same partition of '{store.label}' as the record, in one write"
     if model in ("key-value", "document"):
-        return f"inside the record in {store.label}, in one write"
-    place = f"an outbox table of {store.label}" if _has_tables(store) else store.label
+        return f"inside the record in '{store.label}', in one write"
+    place = f"an outbox table in '{store.label}'" if _has_tables(store) else f"'{store.label}'"
     return f"in {place}, in the same transaction as the write"
 
 
@@ -47,22 +49,22 @@ def _has_tables(store: Component) -> bool:
 def change_log_of(store: Component) -> str:
     """Return the words for the feed of the store's changes, or "" if none is advised."""
     if behaves(store, "stores-events"):
-        return f"a subscription to the events of {store.label}"
+        return f"a subscription to the events in '{store.label}'"
     if behaves(store, "has-a-change-log"):
-        return f"the change log of {store.label}"
+        return f"the change log of '{store.label}'"
     if behaves(store, "commits-with-multi") or not has_transactions(store):
         return ""
-    return f"the change log of {store.label}, if it has one"
+    return f"the change log of '{store.label}', if it has one"
 
 
 def advise_failing() -> Remedy:
     """Return the instruction to fail the work if its publish fails, with no period."""
-    return "Let the work fail, so that it is tried again (" + quoted_edit("on_failure: fail") + ")"
+    return "Fail the operation when the publish fails, so it is retried (" + quoted_edit("on_failure: fail") + ")"
 
 
 def advise_instead_of_drop(publish: Publish) -> Remedy:
     """Return the Fix for a publish that drops its messages while the broker is down."""
     if not can_use_outbox(publish):
         return advise_failing() + "."
-    outbox = quoted_edit("via: outbox") + " in place of `on_failure`" + implied_edit("on_failure", "")
-    return "Save the message in the transaction of the change (" + outbox + ")."
+    outbox = quoted_edit("via: outbox") + " instead of `on_failure`" + implied_edit("on_failure", "")
+    return "Write the message to an outbox in the same transaction as the data (" + outbox + ")."

@@ -31,6 +31,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import NONE, present
+from archlint.system.naming import name_element
 
 MAX_NAMED = 4
 """The most pools that a remedy lists."""
@@ -80,7 +81,9 @@ def least_size(pool: Pool, load: Load) -> int:
 def lower_pools(sizes: Sequence[Clear]) -> Remedy:
     """Return the instruction to lower the pools to these sizes, without a period; "" if there are no sizes."""
     parts = [
-        f"of {size.at.label} to " + edit(size.field, size.text, size.at) for size in sizes if isinstance(size.at, Call)
+        "to " + edit(size.field, size.text, size.at) + f" on {name_element(size.at)}"
+        for size in sizes
+        if isinstance(size.at, Call)
     ]
     return "Lower `pool.size` " + joined(" and ", parts) if parts else ""
 
@@ -103,7 +106,7 @@ def fewer_connections(server: Component, pools: Sequence[Pool], room: int, load:
         yield (
             "Lower "
             + named_edit("replicas.max", replicas, largest.holder, of=largest.holder.label)
-            + ", if so few can handle the peak"
+            + ", if that is enough for peak load"
         )
 
 
@@ -111,11 +114,11 @@ def _limit_pooler(pooler: Component, connections: int) -> Remedy:
     """Return the instruction to let each node of a pooler open only so many connections, without a period."""
     from archlint.analysis.load.poolers import keeps_sessions
 
-    advice = f"Let each node of {pooler.label} open at most " + edit_pooler_size(pooler, connections) + " connections"
+    advice = f"Limit each '{pooler.label}' node to " + edit_pooler_size(pooler, connections) + " connections"
     sessions = sum(pool.deploying for pool in lasting_pools(pooler)) if keeps_sessions(pooler) else 0
     if sessions > connections * serving_nodes(pooler):  # the other sessions would hang
         mode = quoted_edit("pool_mode: transaction", pooler, under="" if isinstance(pooler, Network) else "settings")
-        advice += ". If its clients use no session state, let them share these (" + mode + ")"
+        advice += ". If its clients use no session state, enable transaction pooling (" + mode + ")"
     return advice
 
 
@@ -125,7 +128,7 @@ def divide_connections(pooler: Component, nodes: int) -> Remedy:
     if size is None:
         return ""
     each = edit_pooler_size(pooler, max(1, size * serving_nodes(pooler) // nodes))
-    return ", and divide the connections to the store among them: " + each + " for each"
+    return ", and split the database connections between them (" + each + " each)"
 
 
 def edit_pooler_size(pooler: Component, connections: int) -> Remedy:
@@ -148,7 +151,7 @@ def takes_a_pooler(server: Component) -> bool:
 
 def add_pooler(store: Component, room: int) -> Remedy:
     """Return the instruction to put a connection pooler in front of the store, without its last period."""
-    instruction = f"Put a connection pooler in front of {store.label}"
+    instruction = f"Put a connection pooler in front of '{store.label}'"
     if store.system.drafted:
         return instruction
     per_node = round_down(max(1, math.floor(room * NEAR / POOLER_NODES))).text
@@ -156,7 +159,7 @@ def add_pooler(store: Component, room: int) -> Remedy:
     unpooled = (call for call in store.incoming_calls if not any(map(is_pooler, call.through)))
     through_pooler = with_edits_of("`through: [pooler]`", (quoted_item("through", "pooler", call) for call in unpooled))
     return (
-        f"{instruction}, with {POOLER_NODES} nodes that open {per_node} connections each. State it as "
+        f"{instruction}, with {POOLER_NODES} nodes that open {per_node} connections each. Declare it as "
         + quoted_edit(pooler, under="networks", from_top=True)
         + " under `networks`, and add "
         + through_pooler

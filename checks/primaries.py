@@ -19,7 +19,7 @@ def to_primary(call: Call, copy: Component) -> Fix:
     primary = chain[-1]
     name = primary.name if primary.system is call.system else primary.label
     target = quoted_edit(f"to: {name}", call)
-    return target + " in place of `any_of`" + implied_edit("any_of", "", call) if call.spec.any_of else target
+    return target + " instead of `any_of`" + implied_edit("any_of", "", call) if call.spec.any_of else target
 
 
 def from_primary(stale: OldRead) -> Fix:

@@ -30,14 +30,14 @@ def run_replicas(service: Component, needed: int, busy: float) -> Remedy:
     with_spare_zone = count_that_leaves(service, busy) or 0
     if with_spare_zone <= needed:
         return scale_to(service, needed)
-    return scale_to(service, with_spare_zone) + ", so that the peak also fits without one zone"
+    return scale_to(service, with_spare_zone) + ", enough for peak load even with one zone down"
 
 
 def scale_to(service: Component, count: int) -> Remedy:
     """Return the instruction to run `count` replicas, or to let autoscaling reach them, without a period."""
     if stated(service.spec, "replicas.max") is not None:
         return "Raise " + named_edit("replicas.max", count, service, of=service.label)
-    return "Run " + edit_instances(service, "replicas", count, "replicas") + f" of {service.label}"
+    return "Run " + edit_instances(service, "replicas", count, "replicas") + f" of '{service.label}'"
 
 
 def edit_instances(component: Component, field: str, count: int, noun: str = "") -> Fix:
@@ -70,15 +70,15 @@ def add_consumers(consume: Consume, needed: int) -> Remedy:
     lacks_partitions = limit is not None and limit.field == "partitions" and needed > limit.consumers
     if lacks_partitions and isinstance(today, Known) and today.value >= needed:
         return (
-            f"Raise `partitions` of {topic.short_label} to "
+            f"Raise `partitions` on '{topic.short_label}' to "
             + edit("partitions", today.value, topic)
-            + ", so that each consumer has one"
+            + ", so each consumer gets one"
         )
     advice = run_consumers(consume, needed)
     if lacks_partitions:
-        advice += f", and raise `partitions` of {topic.short_label} to " + edit("partitions", needed, topic)
+        advice += f", and raise `partitions` on '{topic.short_label}' to " + edit("partitions", needed, topic)
     elif topic.spec.partitions is None and is_log(topic):
-        advice += ", with a partition for each consumer"
+        advice += ", with one partition per consumer"
     service = consume.consumer
     runs = most_runs(service)
     if is_function(service) and runs is not None and runs < needed:

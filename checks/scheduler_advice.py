@@ -27,7 +27,7 @@ def lock_for_rolling_deploys(service: Component) -> Remedy:
     """Return the sentence to append to advice for a rolling deploy, or "" unless the service must run alone."""
     if not must_run_alone(service):
         return ""
-    return " " + advise_leader_lock(service) + ", or both versions will start them."
+    return " " + advise_leader_lock(service) + ". Otherwise both versions run them during a deploy."
 
 
 def _unused_lock_name(service: Component) -> str:

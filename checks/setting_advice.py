@@ -9,11 +9,11 @@ from archlint.plugin import Component, Element, Fix, Remedy, edit, quoted_edit
 
 
 def set_settings(owner: Component, values: Mapping[str, object]) -> Fix:
-    """Return an instruction without its period, such as "set `settings: {appendonly: yes}` on jobs"."""
+    """Return an instruction without its period, such as "set `settings: {appendonly: yes}` on 'jobs'"."""
     if owner.system.drafted:  # its settings stand in the technology's own files
         changes = [f"`{key}` to " + edit(setting_field(key), str(value), owner) for key, value in values.items()]
         return "set " + listed_changes(changes)
-    return "set " + quote_settings(values, owner) + f" on {owner.short_label}"
+    return "set " + quote_settings(values, owner) + f" on '{owner.short_label}'"
 
 
 def quote_settings(values: Mapping[str, object], owner: Element | None = None) -> Fix:

@@ -29,7 +29,7 @@ from archlint.plugin import (
 )
 from archlint.records import replace
 
-ASK = "State over how many keys the pattern spreads the hottest one (`partition_key.split`). If that is too few:"
+ASK = "Declare how many sub-keys the hottest key is split into (`partition_key.split`). If that isn't enough,"
 _NO_SPLIT = "no split"
 
 
@@ -60,8 +60,8 @@ def asking_for_split(finding: Finding) -> Finding:
 
 
 def finer_key_than(key: Key) -> str:
-    """Return the words for a better key than today's, such as "a finer key than tenant"."""
-    return f"a finer key than {key.name}" if key.name else "a finer key"
+    """Return the words for a better key than today's, such as "a more granular key than 'tenant'"."""
+    return f"a more granular key than '{key.name}'" if key.name else "a more granular key"
 
 
 def quoted_name(name: str) -> str:
@@ -76,13 +76,13 @@ def replace_key(component: Component, figure: str, *, name: str = "NEW_KEY", key
         sparse = "" if key.share_of_writes is None else f", share: {show(key.share_of_writes, 'fraction')}"
         entry = f"{{name: {written}, {figure}{sparse}}}"
         change = Fix((Alternative(f"`{entry}`", (FieldEdit(key.field, entry, component, replaces=True),)),))
-        return "Write " + change + " in place of its entry in `indexes.keys`"
+        return "Replace its entry in `indexes.keys` with " + change
     statement = quoted_edit(f"partition_key: {{name: {written}, {figure}}}", component, replaces=True)
-    advice = "Write " + statement + " in place of the old key"
+    advice = "Replace the old key with " + statement
     senders = (component, *component.publishers) if isinstance(component, Topic) else ()
     with_key = [sender for sender in senders if stated(sender.spec, "key") not in (None, NONE)]
     if with_key:
-        advice += ", and name it in each `key`"
+        advice += ", and update each `key` to match"
     for sender in with_key:
         advice += implied_edit("key", written, sender)
     return advice
@@ -91,7 +91,7 @@ def replace_key(component: Component, figure: str, *, name: str = "NEW_KEY", key
 def advise_more_values(component: Component, values: float) -> Remedy:
     """Return the advice to use a key with at least this many values, without its period."""
     enough = round_up(values)
-    advice = f"Use {finer_key_than(key_of(component))}, with {show(enough.value, 'values')} or more, such as an ID. "
+    advice = f"Use {finer_key_than(key_of(component))}, such as an ID, with at least {show(enough.value, 'values')}. "
     return advice + replace_key(component, f"cardinality: {enough.text}")
 
 
@@ -99,8 +99,8 @@ def copies_of_entry(cache: Component, excess: float) -> Remedy:
     """Return the Fix for an entry of a cache that is read `excess` times as often as it may be."""
     parts, statement = split_of_entry(cache, excess)
     return either(
-        "Keep the hottest keys in the callers for a second, and state the reads that are left as `hottest_key`",
-        f"Store them under {parts} names, and read any one (" + statement + ")",
+        "Cache the hottest keys in the callers for a second, and set `hottest_key` to the remaining reads",
+        f"Copy each hot entry to {parts} keys and read one at random (" + statement + ")",
     )
 
 

@@ -19,6 +19,7 @@ from archlint.fix import joined
 from archlint.plugin import Call, Caller, Component, Fix, Known, Remedy, edit, stated
 from archlint.records import dataclass
 from archlint.system.implied_calls import ways_in
+from archlint.system.naming import name_element, name_targets
 
 EXECUTION = "execution_time"
 UPSTREAM = "upstream_wait"
@@ -123,7 +124,7 @@ class TimeoutAdvice:
 
     def caveat(self, shortened: Iterable[Call]) -> str:
         """Return the text to append to an instruction that cuts these timeouts, or "" if all latencies are known."""
-        return healthy_calls_must_fit([call.called for call in shortened if not self._has_latency(call)])
+        return healthy_calls_must_fit([name_targets(call) for call in shortened if not self._has_latency(call)])
 
     def raise_outer(self, outer_calls: Sequence[Call], callee: Caller, wait: float) -> str:
         """Return the alternative to a cut: all callers up the chain wait for a callee that needs `wait` seconds."""
@@ -179,8 +180,8 @@ class TimeoutAdvice:
         seconds = next(fitting, self.shortest(call) or _USUAL_TIMEOUT)
         advice = "Set `timeout` to " + edit("timeout", at_least(seconds, "s").text, call)
         if of_callers := self.lengthen_callers(call, seconds):
-            advice += ". " + of_callers + ", so that callers wait for it"
-        return advice if latency else advice + f". Use more if good answers of {call.called} take longer"
+            advice += ". " + of_callers + ", so callers wait long enough"
+        return advice if latency else advice + f". Raise it if healthy calls to {name_targets(call)} take longer"
 
     def lengthen(self, outer_calls: Sequence[Call], calls: tuple[Call, ...]) -> NewTimeouts | None:
         """Return the changes with which the outer calls wait for the calls, which get only the time that they need."""
@@ -332,12 +333,12 @@ def with_margin(latency: float) -> float:
 
 
 def healthy_calls_must_fit(targets: Sequence[str]) -> str:
-    """Return the text to append to an instruction that cuts the timeouts of targets with an unknown latency."""
+    """Return the text to append to an instruction that cuts timeouts to these quoted targets of unknown latency."""
     if not targets:
         return ""
     if len(set(targets)) > 1:
         return ". Healthy calls must fit in the new timeouts, so check their latency first"
-    return f". Healthy calls to '{targets[0]}' must fit in the new timeout, so check their latency first"
+    return f". Healthy calls to {targets[0]} must fit in the new timeout, so check their latency first"
 
 
 def _with_own_work(seconds: float) -> float:
@@ -431,7 +432,7 @@ def _limits_on_path(call: Call) -> Iterator[tuple[Call | Component, float]]:
 
 def _timeout_change(waiter: Call | Component, value: str) -> Fix:
     field = waiter.timeout_field if isinstance(waiter, Call) else "timeout"
-    return f"`{field}` of {waiter.label} to " + edit(field, value, waiter)
+    return f"`{field}` to " + edit(field, value, waiter) + f" on {name_element(waiter)}"
 
 
 def _shorter_timeouts(timeouts: Mapping[Call, float]) -> list[Fix]:
@@ -440,7 +441,7 @@ def _shorter_timeouts(timeouts: Mapping[Call, float]) -> list[Fix]:
 
 def _fewer_tries(most_tries: Mapping[Call, int]) -> list[Fix]:
     return [
-        f"`retries.attempts` of {call.label} to " + edit("retries.attempts", tries, call)
+        "`retries.attempts` to " + edit("retries.attempts", tries, call) + f" on {name_element(call)}"
         for call, tries in most_tries.items()
         if _tries_of(call) > tries
     ]
@@ -453,4 +454,4 @@ def _set_sentence(*groups: _Changes, verb: str = "Set") -> Remedy:
         return f"{verb} " + listed_changes([change for group in groups for change in group.first]) if count else ""
     changes = [change for group in groups for change in (*group.first, group.later) if change.alternatives[0].edits]
     more = with_edits_of(f"{count - _MOST_NAMED:,} more", changes[_MOST_NAMED:])
-    return f"{verb} " + joined(", ", changes[:_MOST_NAMED]) + ", and change " + more + " likewise"
+    return f"{verb} " + joined(", ", changes[:_MOST_NAMED]) + ", and change " + more + " in the same way"

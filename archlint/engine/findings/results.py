@@ -325,8 +325,8 @@ class ReportedFinding:
             limit = f"{self.source.limit}; " if self.source.limit else ""
             caveat = "" if self.source.verified else ", unverified"
             text += f" ({limit}{self.source.title}, {self.source.year}{caveat})"
-        text += "".join(f"; this assumes {assumption}" for assumption in self.assumptions)
-        return ". ".join((text, *self.remarks))
+        assumptions = (f"Assumes {assumption}" for assumption in self.assumptions)
+        return ". ".join((text, *assumptions, *self.remarks))
 
     @property
     def selector(self) -> str:

@@ -43,8 +43,7 @@ def figures(finding: ReportedFinding) -> Iterator[Note]:
 
 def grounds(finding: ReportedFinding) -> Iterator[Note]:
     """Yield what the finding assumes, and where its limit is from."""
-    if finding.assumptions:
-        yield "assumes", "; ".join(finding.assumptions)
+    yield from (("assumes", assumption) for assumption in finding.assumptions)
     if finding.source is not None:
         yield "source", finding.source.text
 
