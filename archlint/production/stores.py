@@ -56,7 +56,7 @@ class Store:
     @property
     def noun(self) -> str:
         """Return what messages call the store."""
-        return self.kind
+        return {"store": "datastore", "claim": "volume claim"}.get(self.kind, self.kind)
 
     @property
     def replacing_attributes(self) -> list[str]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from archlint.checks.summaries import fitting
 from archlint.fix import Alternative, Fix
 from archlint.phrases import first_few
 from archlint.plugin import ERROR, WARNING, Iterator, check
@@ -58,14 +59,14 @@ def no_longer_read(part: LostPart) -> Iterator[FileFinding]:
         metadata: {name: web}
         spec: {template: {spec: {containers: [{name: web, image: "web:2"}]}}}
     """
-    vanished = first_few(part.vanished, 3)
-    unjudged_note = f". Not judged any more: {vanished}" if part.vanished else ""
-    problem = "cannot be deployed" if part.is_refused else "is no longer read"
-    advice = part.advice or ("correct it" if part.is_refused else "make it readable again")
+    vanished = first_few([f"'{name}'" for name in part.vanished], 3)
+    unjudged_note = f". No longer checked: {vanished}" if part.vanished else ""
+    problem = "can't be deployed" if part.is_refused else "is no longer read"
+    advice = part.advice or ("fix this error" if part.is_refused else "make it readable by archlint again")
     yield FileFinding(
         at=part.at,
         severity=ERROR if part.is_refused else WARNING,
-        summary=f"a part of production {problem}",
+        summary=fitting(f"{part.path} {problem}", f"part of production {problem}"),
         message=f"{part.path} {problem}: {part.reason}{unjudged_note}",
         quoted=tuple(part.vanished[:3]),
         remedy=f"{advice[:1].upper()}{advice[1:]}.",
@@ -122,30 +123,34 @@ def manifest_hides_a_finding(manifest: LessStated) -> Iterator[FileFinding]:
     if manifest.edit:
         yield _self_excuse_finding(manifest)
         return
-    hidden_text = "a finding" if len(manifest.hidden) == 1 else f"{len(manifest.hidden)} findings, first"
+    hidden_text = "a finding" if len(manifest.hidden) == 1 else f"{len(manifest.hidden)} findings, including"
     yield FileFinding(
         at=manifest.at,
-        summary="the manifest says less, and hides a finding",
-        message=f"The manifest says less than before, which hides {hidden_text}: {manifest.hidden[0]}",
-        remedy="State it again. Then fix the finding, or accept it with a reason.",
+        summary="removing manifest data hides a finding",
+        message=f"This change removes information from the manifest, which hides {hidden_text}: {manifest.hidden[0]}",
+        remedy="Restore that information. Then fix the finding, or suppress it with a reason.",
     )
 
 
 def _self_excuse_finding(manifest: LessStated) -> FileFinding:
     count = len(manifest.hidden)
-    risks = "a risk that this change adds" if count == 1 else f"{count} risks that this change adds, first"
+    risks = (
+        "a risk introduced by the same change"
+        if count == 1
+        else f"{count} risks introduced by the same change, including"
+    )
     return FileFinding(
         at=manifest.at,
-        summary="the change adds a risk, and hides it",
-        message=f"{manifest.edit}. That hides {risks}: {manifest.hidden[0]}",
+        summary="a manifest edit hides a new risk",
+        message=f"{manifest.edit}. This hides {risks}: {manifest.hidden[0]}",
         remedy=_keep_or_measure(manifest),
     )
 
 
 def _keep_or_measure(manifest: LessStated) -> Fix | str:
     if not manifest.origins:
-        return "Keep the old value, and fix that risk."
+        return "Restore the old value and fix the risk."
     lines = " and ".join(f"`{line.text}` on {' and '.join(line.owners)}" for line in manifest.origins)
     # Both alternatives share one sentence, because the text report drops a long second one.
-    keep = Alternative("Keep the old value and fix that risk")
+    keep = Alternative("Restore the old value and fix the risk")
     return Fix((keep, Alternative(f"if you measured the new value, set {lines}.")))

@@ -98,10 +98,10 @@ def quoted_values(name: str, old: Part, new: Part) -> tuple[str, ...]:
 
 
 def _quote_value(name: str, part: Part) -> str:
-    """Return the value in backticks, "nothing" if it is absent, or "" if it is not plain or may be secret."""
+    """Return the value in backticks, "unset" if it is absent, or "" if it is not plain or may be secret."""
     text = plain(part)
     if text is None:
-        return "nothing"
+        return "unset"
     is_plain = isinstance(text, str) and text != UNKNOWN_TEXT and _QUOTABLE.fullmatch(text) and not _SECRET.search(name)
     return f"`{str(text).replace(UNKNOWN_TEXT, '*')}`" if is_plain else ""
 

@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from archlint.checks.changes.losses import listed
+from archlint.checks.changes.naming import name_address, short_list
 from archlint.checks.changes.renamed_values import RenamedVariable, renamed_inputs, renamed_key, renamed_variables
+from archlint.checks.summaries import fitting
 from archlint.plugin import INFO, WARNING, Remedy, Unknown, check, either
 from archlint.production.changes import Revisions
 from archlint.production.charts import ChartValue, maybe_read
@@ -94,21 +95,21 @@ def _unread_value_findings(revisions: Revisions) -> Iterator[FileFinding]:
         # A section is no news if nothing read it before, or if that was not known, wherever it has moved.
         if not old_unread_paths.isdisjoint(prefixes):
             continue
-        lost_reader, names = (file, value.path) in old_places, listed([f"`{leaf}`" for leaf in value.leaves])
+        lost_reader, names = (file, value.path) in old_places, short_list([f"`{leaf}`" for leaf in value.leaves])
         is_leftover = lost_reader and not value.has_switch
-        effect = "the switch no longer works" if lost_reader and value.has_switch else "it has no effect"
-        remedy: Remedy = either("Write the key that the chart reads", "Remove it")
+        effect = "this toggle no longer works" if lost_reader and value.has_switch else "this setting has no effect"
+        remedy: Remedy = either("Use the key that the chart expects", "Remove the setting")
         if lost_reader and (successor := renamed_key(value.path, file, revisions)):
             is_leftover = False
-            effect = f"production falls back to the default of `{successor}`"
+            effect = f"production falls back to the default for `{successor}`"
             remedy = f"Rename `{'.'.join(value.path)}` to `{successor}` here too."
         yield FileFinding(
             at=value.origin,
             about=Address("helm", "", "value", ".".join(value.path)),
             key=file.rpartition("/")[2],
             severity=INFO if is_leftover else WARNING,
-            summary=f"no template reads {'.'.join(value.path)}",
-            message=f"No template reads {names}{' any more' if lost_reader else ''}: {effect}",
+            summary=fitting(f"no template uses `{'.'.join(value.path)}`", "a Helm value isn't used by any template"),
+            message=f"No chart template uses {names}{' any more' if lost_reader else ''}, so {effect}",
             quoted=tuple(value.leaves),
             remedy=remedy,
         )
@@ -119,9 +120,9 @@ def _renamed_variable_finding(renamed: RenamedVariable) -> FileFinding:
     return FileFinding(
         at=renamed.origin,
         about=renamed.address,
-        summary=f"no variable takes {name}",
-        message=f"The module has no variable `{name}`, so this value does nothing. "
-        f"`{renamed.declared}` gets no value, and falls back to its default if it has one",
+        summary=fitting(f"variable `{name}` is set but not declared", "a Terraform variable is set but not declared"),
+        message=f"The module has no variable `{name}`, so this value is ignored. "
+        f"`{renamed.declared}` is left unset and falls back to its default, if it has one",
         quoted=(renamed.declared,),
         remedy=f"Rename `{name}` to `{renamed.declared}` here.",
     )
@@ -184,8 +185,9 @@ def _unevaluated_expression_finding(address: Address, text: str, part: Part) -> 
         at=part.origin,
         about=address,
         key=text,
-        summary=f"nothing evaluates {text}",
-        message=f"`{{{{ {text} }}}}` reaches {address} as it is written: its template prints this value without `tpl`",
+        summary=fitting(f"`{{{{ {text} }}}}` is never rendered", "a Helm expression is never rendered"),
+        message=f"`{{{{ {text} }}}}` ends up in {name_address(address)} as literal text, "
+        "because the template doesn't render this value with `tpl`",
         quoted=(text,),
-        remedy=either("Write the text itself", "Pass the value through `tpl` in the template"),
+        remedy=either("Replace the expression with its result", "Pass the value through `tpl` in the template"),
     )

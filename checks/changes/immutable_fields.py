@@ -6,6 +6,8 @@ import re
 from collections.abc import Iterator
 
 from archlint.checks.changes.differences import bytes_of, differs, edit_of, is_undecided, quoted_values
+from archlint.checks.changes.naming import name_object
+from archlint.checks.summaries import fitting
 from archlint.plugin import WARNING, Unknown, check, either
 from archlint.production.certainty import is_certain
 from archlint.production.changes import Change, Revisions
@@ -101,10 +103,10 @@ def immutable_field_changed(change: Change[Object], revisions: Revisions) -> Ite
             yield FileFinding(
                 at=after.origin if after else new.origin,
                 key=name,
-                summary=f"`{name}` of {new.name} cannot change",
-                message=f"Kubernetes refuses the update of {new}: its {edit}, and that field is immutable",
+                summary=fitting(f"immutable `{name}` changed on '{new.name}'", f"immutable `{name}` changed"),
+                message=f"{edit}, but the field is immutable, so Kubernetes will reject the update to {name_object(new)}",
                 quoted=(name, *values),
-                remedy=either(f"Keep the old `{name}`", "Replace the object in a step of its own"),
+                remedy=either(f"Revert `{name}`", "Recreate the object in a separate step"),
             )
         elif is_undecided(before, after):
             unknown.append(key_in_file(name, before.origin))

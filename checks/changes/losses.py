@@ -2,21 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
 from archlint.checks.changes.differences import attribute
-from archlint.phrases import abridged
+from archlint.checks.changes.naming import MAX_NAMED, name_list
+from archlint.checks.summaries import fitting
 from archlint.production.changes import Revisions
 from archlint.production.identity import CLOUDFORMATION, Address
 from archlint.production.model import Impact, Production
 from archlint.production.resources import Resource
 from archlint.production.stores import Store
+from archlint.system.naming import name_flows
 
 DELETION, REPLACEMENT = "DeletionPolicy", "UpdateReplacePolicy"
 _SNAPSHOT_BY_DEFAULT = ("aws_db_instance", "aws_rds_cluster")
 _WITH_FINAL_SNAPSHOT = (*_SNAPSHOT_BY_DEFAULT, "aws_docdb_cluster", "aws_neptune_cluster", "aws_redshift_cluster")
 _WITHOUT_BACKUPS = ("certificate", "key", "secret resource", "queue", "topic", "stream", "log group")
-_MAX_NAMED = 3
 
 
 def policy_of(resource: Resource, name: str) -> str | None:
@@ -52,13 +53,18 @@ def spelled(resource: Resource, name: str) -> str:
     return str(value.part.name) if value else name
 
 
+def store_summary(store: Store, name: str, event: str) -> str:
+    """Return a summary such as "queue 'orders' will be deleted", without the noun or the name if it is too long."""
+    return fitting(f"{store.noun} '{name}' {event}", f"'{name}' {event}", f"a {store.noun} {event}")
+
+
 def consequences(resource: Resource, store: Store, policy: str | None, production: Production) -> str:
     """Return the sentences on what blocks a deletion and which copies remain, each with ". " in front."""
     impact = impact_of(resource.address, production)
     active_safeguards = [
         spelled(resource, name) for name, default in store.safeguards.items() if is_on(resource, name, default)
     ]
-    refusal = [f"`{active_safeguards[0]}` makes the deploy fail first"] if active_safeguards else []
+    refusal = [f"While `{active_safeguards[0]}` is on, the deploy fails instead"] if active_safeguards else []
     sentences = (*refusal, *_describe_remaining_copies(resource, store, policy, impact))
     return "".join(f". {sentence}" for sentence in sentences)
 
@@ -79,11 +85,12 @@ def _describe_remaining_copies(resource: Resource, store: Store, policy: str | N
         yield "A final snapshot is taken"
     elif is_of_rds and (skip_snapshot.flag() or resource.address.format == CLOUDFORMATION):
         keeps_backups = resource.get("delete_automated_backups").flag() is False
-        yield f"No final snapshot is taken, and its automated backups {'stay' if keeps_backups else 'go with it'}"
+        outcome = "but automated backups are kept" if keeps_backups else "and automated backups are deleted too"
+        yield f"No final snapshot is taken, {outcome}"
     elif impact.has_backup:
-        yield "It has a backup: check that this outlives it"
+        yield "Check that its backup survives the deletion"
     elif store.kind not in _WITHOUT_BACKUPS:
-        yield "No backup of it is stated"
+        yield "No backup is declared"
 
 
 def stopped(old: Address, revisions: Revisions) -> str:
@@ -96,11 +103,5 @@ def stopped(old: Address, revisions: Revisions) -> str:
 def needed_by(impact: Impact) -> str:
     """Return a sentence that names the flows that stop, or else the users, with ". " in front, or ""."""
     if impact.flows:
-        flows = "this flow stops" if len(impact.flows) == 1 else "these flows stop"
-        return f". Without it, {flows}: {listed(impact.flows)}"
-    return f". It was used by {listed(impact.users)}" if impact.users else ""
-
-
-def listed(names: Sequence[str]) -> str:
-    """Return the names joined by commas, or the first three and how many more there are."""
-    return abridged(names, _MAX_NAMED)
+        return f". Losing it takes down {name_flows(impact.flows, MAX_NAMED)}"
+    return f". It was used by {name_list(impact.users)}" if impact.users else ""

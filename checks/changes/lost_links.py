@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TypeVar
 
-from archlint.checks.changes.losses import listed
+from archlint.checks.changes.naming import name_address, name_list, short_list
 from archlint.checks.summaries import fitting
+from archlint.phrases import abridged
 from archlint.plugin import WARNING, Trait, Unknown, check, either
 from archlint.production.changes import Revisions
 from archlint.production.edited_fields import UNCONSUMED, UNPUBLISHED, EditedField
@@ -146,32 +147,43 @@ def _is_out_of_sight(consumer: Consumer, revisions: Revisions) -> bool:
 
 
 def _unread_queue_finding(queue: QueueLink, writers: Sequence[str], consumers: Sequence[Consumer]) -> FileFinding:
-    names = listed([consumer.name for consumer in consumers])
+    names = name_list(consumer.name for consumer in consumers)
     return FileFinding(
         at=queue.origin,
         about=queue.user,
         key=queue.name,
         rule="consumer",
-        summary=f"{queue.name} loses its last consumer",
-        message=f"`{queue.name}` is still written by {listed(writers)}, and is no longer consumed by {names} or "
-        "anything else: its messages are never handled",
+        summary=fitting(f"'{queue.name}' loses its last consumer", "a queue loses its last consumer"),
+        message=_unconsumed_message(queue.name, name_list(writers), names),
         quoted=(queue.name,),
-        remedy=either(f"Keep {names} consuming it", "Stop its writers first"),
+        remedy=either(f"Keep {names} consuming from '{queue.name}'", "Stop the producers first"),
+    )
+
+
+def _unconsumed_message(queue: str, producers: str, consumers: str) -> str:
+    return (
+        f"'{queue}' is no longer consumed by {consumers} and has no other consumer. "
+        f"It still receives messages from {producers}, which will never be processed"
     )
 
 
 def _lost_consumer_finding(field: EditedField) -> FileFinding:
     if field.field == "consumes":
-        problem = f"is still written by {field.shown}, and is no longer consumed by {field.owner} or anything else"
-        remedy = either(f"Keep {field.owner} consuming it", "Stop its writers first")
+        message = _unconsumed_message(field.name, field.shown, f"'{field.owner}'")
+        remedy = either(f"Keep '{field.owner}' consuming from '{field.name}'", "Stop the producers first")
     else:
-        problem = f"now gets the messages of {field.owner}, and nothing consumes it"
-        remedy = either(f"Let the consumers read {field.name} too", "Keep the old publish until they do")
+        message = (
+            f"'{field.owner}' now publishes to '{field.name}', which has no consumer, "
+            "so those messages will never be processed"
+        )
+        remedy = either(
+            f"Subscribe the consumers to '{field.name}' too", "Keep publishing to the old topic until they have moved"
+        )
     return FileFinding(
         at=field.at,
         rule="consumer",
-        summary=fitting(f"{field.name} is left without a consumer", "a topic is left without a consumer"),
-        message=f"{field.name} {problem}: its messages are never handled",
+        summary=fitting(f"'{field.name}' is left without a consumer", "a topic is left without a consumer"),
+        message=message,
         remedy=remedy,
     )
 
@@ -180,26 +192,28 @@ def _lost_publisher_finding(field: EditedField) -> FileFinding:
     return FileFinding(
         at=field.at,
         rule="publisher",
-        summary=fitting(f"{field.name} loses its last publisher", "a topic loses its last publisher"),
-        message=f"{field.owner} was the last publisher of {field.name}: no messages arrive for {field.shown}",
+        summary=fitting(f"'{field.name}' loses its last publisher", "a topic loses its last publisher"),
+        message=f"'{field.owner}' was the last publisher to '{field.name}', "
+        f"so {field.shown} will stop receiving messages",
         remedy=either(
-            f"Keep publishing to {field.name} until its consumers have moved", "Let its next publisher start first"
+            f"Keep publishing to '{field.name}' until its consumers have moved", "Deploy the new publisher first"
         ),
     )
 
 
 def _no_worker_finding(links: Sequence[QueueLink], workers: Sequence[Consumer]) -> FileFinding:
-    names = listed([worker.name for worker in workers])
-    writers = listed([writer for link in links for writer in link.writers])
+    names = [worker.name for worker in workers]
+    writers = name_list(writer for link in links for writer in link.writers)
     return FileFinding(
         at=links[0].origin,
         about=workers[0].address,
         key="jobs",
         rule="consumer",
         summary="background jobs lose their last worker",
-        message=f"No worker is left for the background jobs of {writers}: without `{names}`, they wait in their queue",
-        quoted=(names,),
-        remedy=either(f"Keep {names} running", "Stop enqueuing jobs first"),
+        message=f"Without {name_list(names)}, no worker is left to run background jobs from {writers}, "
+        "so the jobs will pile up in the queue",
+        quoted=(abridged(names, 3),),
+        remedy=either(f"Keep {name_list(names)} running", "Stop enqueuing jobs first"),
     )
 
 
@@ -209,11 +223,11 @@ def _lost_mount_finding(old: MountLink, new: MountLink) -> FileFinding:
         about=new.user,
         rule="mount",
         traits=(Trait.LOST_VOLUME,),
-        summary=f"{new.user.name} loses the mount of its data",
-        message=f"{new.user} no longer mounts a volume at `{old.folders[0]}`: it starts empty, and each restart loses "
-        "its data",
+        summary=fitting(f"'{new.user.name}' no longer mounts its data volume", "a data volume is no longer mounted"),
+        message=f"This change removes the volume mount at `{old.folders[0]}` from {name_address(new.user)}, "
+        "so it will start empty and lose its data on every restart",
         quoted=(old.folders[0],),
-        remedy=f"Mount the volume at {old.folders[0]} again.",
+        remedy=f"Mount the volume at `{old.folders[0]}` again.",
     )
 
 
@@ -278,23 +292,25 @@ def _is_private(host: str) -> bool:
 
 def _lost_address_finding(links: Sequence[AddressLink]) -> FileFinding:
     link = links[0]
-    users = listed(list(dict.fromkeys(other.user.name for other in links)))
+    users = name_list(dict.fromkeys(other.user.name for other in links))
     port = min(link.ports, default=None)
     address = f"{link.host}:{port}" if port else link.host
     if link.target is None:
-        problem = f"`{address}`, which the files do not define"
+        problem = f"`{address}`, which no deployment file defines"
         quoted = [address, link.host]
     else:
-        offered = listed([f"`{number}`" for number in sorted(link.offered.numbers)])
-        problem = f"port `{port}` of {link.host}, which listens on {offered}"
+        offered = short_list([f"`{number}`" for number in sorted(link.offered.numbers)])
+        problem = f"port `{port}` of '{link.host}', which listens on {offered}"
         quoted = [str(number) for number in (port, *sorted(link.offered.numbers))]
     return FileFinding(
         at=link.origin,
         about=link.user,
         key=address,
         rule="address",
-        summary=f"{link.user.name} no longer reaches {link.host}",
-        message=f"`{link.name}` of {users} names {problem}: these connections worked before, and now fail",
+        summary=fitting(
+            f"'{link.user.name}' can no longer reach '{link.host}'", f"wrong host or port in '{link.user.name}'"
+        ),
+        message=f"`{link.name}` in {users} points to {problem}. Connections that worked before will now fail",
         quoted=(link.name, *quoted),
         remedy="Use the same host and port at both ends.",
     )

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from archlint.checks.changes.losses import listed
+from archlint.checks.changes.naming import name_address, name_list, name_object, short_list
 from archlint.checks.changes.ports import PortUse, broken_ports
+from archlint.checks.summaries import fitting
 from archlint.plugin import WARNING, Unknown, check, either
 from archlint.production.changes import Revisions
 from archlint.production.findings import FileFinding, key_in_file
@@ -13,7 +14,7 @@ from archlint.production.identity import KUBERNETES, Address
 from archlint.production.model import Reference
 from archlint.production.references import broken_references, redirected_references
 
-_EFFECT_BY_KIND = {"host": "calls to it fail", "Service": "requests to it fail"}
+_EFFECT_BY_KIND = {"host": "Calls to that host will fail", "Service": "Requests to it will fail"}
 _MAX_RELATED = 10
 
 
@@ -79,15 +80,17 @@ def used_name_removed(revisions: Revisions) -> Iterator[FileFinding]:
 
 def _broken_port_finding(use: PortUse) -> FileFinding:
     number = use.port.integer()
-    declared = listed(list(dict.fromkeys(str(port.integer()) for port in use.offered if port.integer())))
-    sender = f"The {use.role}" if use.user == use.target else str(use.user)
+    declared = short_list(list(dict.fromkeys(str(port.integer()) for port in use.offered if port.integer())))
+    sender = f"The {use.role}" if use.user == use.target else name_address(use.user)
     return FileFinding(
         at=use.port.origin,
         about=use.user,
         key=f"port {number}",
-        summary=f"{use.target.name} declares no port {number}",
-        message=f"{sender} sends requests to port {number}, but {use.target} declares only {declared}. "
-        "The two matched before this change; these requests fail if nothing listens there",
+        summary=fitting(
+            f"'{use.target.name}' doesn't declare port {number}", f"requests go to undeclared port {number}"
+        ),
+        message=f"{sender} sends requests to port {number}, but {name_address(use.target)} only declares {declared}. "
+        "The ports matched before this change. Requests will fail if nothing listens on that port",
         quoted=(str(number),),
         remedy="Use the same port at both ends.",
     )
@@ -98,17 +101,21 @@ def _missing_name_findings(broken: list[Reference], revisions: Revisions) -> Ite
     for (scope, kind, name), uses in _group_by_target(broken).items():
         users = list(dict.fromkeys(use.user.name for use in uses))
         holder, _, key = name.partition("/")
-        removed = f"the key {key} of the {kind} {holder}" if key else f"the {kind} {name}"
-        effect = _EFFECT_BY_KIND.get("Service" if uses[0].user.type == "Ingress" else kind, "new pods do not start")
+        removed = f"the key '{key}' from {kind} '{holder}'" if key else f"the {kind} '{name}'"
+        effect = _EFFECT_BY_KIND.get(
+            "Service" if uses[0].user.type == "Ingress" else kind, "New pods will fail to start"
+        )
         yield FileFinding(
             at=uses[0].origin,
             about=Address(uses[0].user.format, scope, kind, name),
-            summary=f"{name} is gone and still in use",
-            message=f"The change takes away {removed}, which is still named by {listed(users)}: "
+            summary=fitting(
+                f"'{name}' is removed but still in use", f"a removed {'key' if key else kind} is still in use"
+            ),
+            message=f"This change removes {removed}, but it is still referenced by {name_list(users)}. "
             f"{effect}{_namespace_move_note(uses[0], revisions)}",
-            remedy=either("Keep it where it was", "Change what names it"),
+            remedy=either(f"Restore '{key or name}'", "Update the references to it"),
             related=tuple(
-                (use.origin, f"{use.user.name} names it too")
+                (use.origin, f"also referenced by '{use.user.name}'")
                 for use in uses[1:_MAX_RELATED]
                 if use.origin != uses[0].origin
             ),
@@ -158,5 +165,5 @@ def _namespace_move_note(use: Reference, revisions: Revisions) -> str:
             and new is not None
             and (old.kind, old.name) == _target_kind_and_name(use)
         ):
-            return f". {old} moves from the namespace {old.namespace} to {new.namespace}"
+            return f". {name_object(old)} moves from namespace '{old.namespace}' to '{new.namespace}'"
     return ""

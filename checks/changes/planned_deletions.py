@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.checks.changes.leftovers import is_short_lived
-from archlint.checks.changes.losses import consequences, impact_of, listed, loses_data, needed_by
+from archlint.checks.changes.losses import consequences, impact_of, loses_data, needed_by
+from archlint.checks.changes.naming import short_list
+from archlint.checks.summaries import fitting
 from archlint.plugin import INFO, WARNING, Trait, Unknown, check
 from archlint.production.findings import FileFinding
 from archlint.production.model import Production
@@ -54,19 +56,22 @@ def plan_destroys_store(production: Production) -> Iterator[FileFinding]:
             continue
         if store.kind == "certificate" and resource.creates_first:
             continue
-        names = listed([f"`{name}`" for name in deletion.attributes])
-        action = f"deletes the {store.noun} {resource.address}"
+        names = short_list([f"`{name}`" for name in deletion.attributes])
+        action = f"deletes the {store.noun} '{resource.address}'"
         if deletion.is_replaced:
-            action = f"replaces the {store.noun} {resource.address} by an empty one{names and f', because of {names}'}"
+            action += " and recreates it empty"
+            action += f", because of the change to {names}" if names else ""
+        verb = "replaces" if deletion.is_replaced else "deletes"
+        remedy = f"Revert {names}." if names else "Don't apply this plan. Add a `moved` or `removed` block."
         yield FileFinding(
             at=resource.origin,
             about=resource.address,
             severity=INFO if is_short_lived(resource, store) else None,
-            summary=f"the plan {'replaces' if deletion.is_replaced else 'deletes'} {resource.label}",
-            message=f"The plan {action}{consequences(resource, store, 'Delete', production)}"
+            summary=fitting(f"the Terraform plan {verb} '{resource.label}'", f"the plan {verb} '{resource.label}'"),
+            message=f"The Terraform plan {action}{consequences(resource, store, 'Delete', production)}"
             f"{needed_by(impact_of(resource.address, production))}",
             quoted=tuple(deletion.attributes),
-            remedy=f"Keep the old {names}." if names else "Do not apply it. Add a `moved` or a `removed` block.",
+            remedy=remedy,
         )
     if production.is_plan_partial:
         raise Unknown("a complete plan")

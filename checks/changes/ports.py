@@ -72,7 +72,7 @@ def _port_uses_of_probes(workload: Workload) -> Iterator[PortUse]:
     for container in workload.containers:
         for probe in _PROBES:
             if port := container[probe].first("httpGet", "tcpSocket", "grpc")["port"]:
-                role = f"{probe} of {container['name'].text()}"
+                role = f"{probe} of container '{container['name'].text()}'"
                 yield PortUse(workload.address, role, port, workload.address, _declared_ports(workload))
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.checks.changes.differences import attribute
-from archlint.checks.changes.losses import DELETION, REPLACEMENT, is_on, policy_of, spelled
+from archlint.checks.changes.losses import DELETION, REPLACEMENT, is_on, policy_of, spelled, store_summary
 from archlint.plugin import WARNING, Trait, Unknown, check
 from archlint.production.changes import Change, Revisions
 from archlint.production.findings import FileFinding, key_in_file
@@ -60,10 +60,10 @@ def safeguard_removed(change: Change[Resource], revisions: Revisions) -> Iterato
         names = " and ".join(f"`{name}`" for name in removed)
         yield FileFinding(
             at=next(iter(removed.values())),
-            summary=f"{new.physical or new.label} loses its protection",
-            message=f"The {store.noun} {new.address} loses its protection by {names}: a deploy can now delete it",
+            summary=store_summary(store, new.physical or new.label, "loses deletion protection"),
+            message=f"The {store.noun} '{new.address}' is no longer protected by {names}, so a deploy can now delete it",
             quoted=tuple(removed),
-            remedy=f"Keep {names}.",
+            remedy=f"Restore {names}.",
         )
     if unknown := list(_now_unknown_safeguards(old, new, store)):
         raise Unknown(*(key_in_file(name, new.origin) for name in unknown))

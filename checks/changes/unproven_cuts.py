@@ -5,58 +5,61 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.checks.changes.cuts import Cut, cut_by_deletion, cut_values
-from archlint.checks.changes.losses import listed
+from archlint.checks.changes.naming import name_address, name_list
 from archlint.checks.changes.queue_names import AbandonedQueue, HalfRename, abandoned_queues, half_renames
 from archlint.checks.changes.value_words import edit_in_words, key_in_words
+from archlint.checks.summaries import fitting
 from archlint.plugin import INFO, Trait, check, either
 from archlint.production.changes import Revisions
 from archlint.production.edited_fields import EditedField
 from archlint.production.findings import FileFinding
 
 _LOWER_LIMITS = {
-    "capacity": "the rest can serve the peak load",
-    "maximum": "it never needs more than its minimum",
-    "pool": "this is enough for all threads and clients",
-    "memory": "it never uses more memory",
-    "disk": "its data still fits",
-    "timeout": "its slowest work ends in time",
-    "probe": "a slow start or a short pause does not restart it",
-    "retries": "work that fails once may be lost",
+    "capacity": "the remaining capacity can handle peak load",
+    "maximum": "it never needs to scale above its minimum",
+    "pool": "there are still enough connections for all threads and clients",
+    "memory": "memory usage stays within the new limit",
+    "disk": "the data still fits",
+    "timeout": "the slowest operations still finish in time",
+    "probe": "a slow start or a short pause won't trigger a restart",
+    "retries": "you can afford to lose a request or job after one failed attempt",
     "retention": "nothing needs the older data",
-    "eviction": "its clients tolerate what now happens when it is full",
-    "expiry": "all of its older data may be deleted",
+    "eviction": "clients can handle the new eviction behaviour when memory is full",
+    "expiry": "you can afford to lose all the older data",
 }
 """The conditions of the cuts that lower a limit. The Fix of another check can ask for such a cut."""
 CONDITIONS = _LOWER_LIMITS | {
-    "stopped": "nothing needs its work any more",
-    "switched off": "nothing needs its work any more",
-    "second scheduler": "it is no scheduler, or takes a lock: else each instance starts every periodic task",
-    "cold start": "requests can wait for a first instance to start",
-    "scaling": "it still has enough instances at peak load",
-    "heap": "it never fills this, for its container has no more memory",
-    "wait": "work that hangs cannot take all threads or connections",
-    "liveness": "this path of the readiness probe calls no dependency, whose outage would restart all pods",
-    "detection": "an instance that hangs is still replaced in time",
-    "retry load": "what it calls can take the retries of an outage",
-    "data path": "the data is at the new path, and on a volume",
-    "mount": "the program writes its data to the new path",
-    "data format": "the move of its data to the other major version is prepared",
-    "alarm": "a failure is still noticed in time",
-    "redundancy": "the rest tolerates the same failures",
+    "stopped": "nothing depends on it any more",
+    "switched off": "nothing depends on it any more",
+    "second scheduler": "it uses a lock or isn't a scheduler. Otherwise every instance runs every periodic task",
+    "cold start": "requests can tolerate a cold start",
+    "scaling": "there are still enough instances at peak load",
+    "heap": "the process never uses that much, because it would hit the container's memory limit",
+    "wait": "hung operations can't use up all threads or connections",
+    "liveness": "this endpoint, which the readiness probe also uses, doesn't call any dependency. "
+    "Otherwise a dependency outage restarts all pods",
+    "detection": "a hung instance is still replaced in time",
+    "retry load": "its dependencies can handle the extra retries during an outage",
+    "data path": "the new path is on a volume and already holds the data",
+    "mount": "the application writes its data to the new path",
+    "data format": "you have prepared the data migration between these major versions",
+    "alarm": "failures are still detected in time",
+    "redundancy": "the remaining setup survives the same failures",
     "backups": "the remaining backups are recent and complete enough",
-    "placement": "a node can still take its pods",
-    "disk place": "its disks can follow: most stay in their zone or on their node, and a new pod then never starts",
-    "unmounted": "it writes nothing there that must outlast a restart",
-    "snapshots": "its data may be lost at a restart, or another log keeps it",
-    "order": "a deploy does not depend on the order of its steps",
-    "access": "nothing that runs needs this permission",
-    "network": "no call takes this path",
-    "port": "the other end, which this change does not edit, uses the new port",
+    "placement": "the pods can still be scheduled on a node",
+    "disk place": "its volumes can move too. Most are tied to a zone or node, in which case new pods never start",
+    "unmounted": "nothing written to the unmounted path has to survive a restart",
+    "snapshots": "the data is also persisted in a log, or you can afford to lose it on restart",
+    "order": "the deploy steps can run in any order",
+    "access": "no running workload needs this permission",
+    "network": "no traffic uses this network path",
+    "port": "the other end of the connection already uses the new port, because this change doesn't update it",
 }
 """The condition under which a cut is safe, for each row of knowledge/cuts.tsv."""
 _CONDITIONS_OF_DELETIONS = CONDITIONS | {
-    "no targets": "no request takes the listener that still leads to its target group"
+    "no targets": "no traffic reaches the listener that still forwards to its target group"
 }
+_CONFIRM = "Confirm this before you deploy"
 
 
 @check(
@@ -121,9 +124,11 @@ def _field_finding(field: EditedField) -> FileFinding:
         at=field.at,
         rule="lower-limit" if is_lower_limit else "lost-support",
         traits=(Trait.LOWERED_LIMIT,) if is_lower_limit else (),
-        summary=f"`{field.field}` of {field.owner} is cut",
+        summary=fitting(
+            f"`{field.field}` of {field.owner} changes significantly", f"`{field.field}` changes significantly"
+        ),
         message=f"{field.text}. That is safe only if {CONDITIONS[field.name]}",
-        remedy=either("Check that", f"Keep `{field.field}` as it was"),
+        remedy=either(_CONFIRM, f"Revert `{field.field}`"),
     )
 
 
@@ -138,43 +143,48 @@ def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
                 about=thing.address,
                 rule="lost-support",
                 is_removed=True,
-                summary=f"{thing.address} is deleted",
-                message=f"{thing.address} is deleted. That is safe only if {_CONDITIONS_OF_DELETIONS[name]}",
-                remedy=either("Check that", f"Keep {thing.address}"),
+                summary=f"{name_address(thing.address)} is deleted",
+                message=f"This change deletes {name_address(thing.address)}. "
+                f"That is safe only if {_CONDITIONS_OF_DELETIONS[name]}",
+                remedy=either(_CONFIRM, f"Restore {name_address(thing.address)}"),
             )
 
 
 def _half_rename_finding(rename: HalfRename) -> FileFinding:
     setting = rename.setting
-    others = listed(rename.behind)
+    others = name_list(rename.behind)
     return FileFinding(
         at=setting.origin,
         about=setting.user,
         key=f"queue {rename.old}",
         rule="lost-support",
-        summary=f"only {setting.component} renames `{rename.old}`",
-        message=f"{setting.component} now names `{rename.new}` in place of `{rename.old}`, which is still named by "
-        f"{others}. That is safe only if no message has to pass between them",
+        summary=fitting(
+            f"queue '{rename.old}' is renamed only in '{setting.component}'",
+            f"'{rename.old}' is renamed at one end only",
+        ),
+        message=f"'{setting.component}' switches from queue '{rename.old}' to '{rename.new}', but the old name is "
+        f"still used by {others}. That is safe only if they don't need to exchange messages",
         quoted=(rename.old, rename.new),
-        remedy=either(f"Rename it for {others} too", "Use both names until the old queue is empty"),
+        remedy=either(f"Rename the queue in {others} too", "Use both names until the old queue is empty"),
     )
 
 
 def _abandoned_queue_finding(queue: AbandonedQueue) -> FileFinding:
     former = queue.former
-    remaining_text = f"only {queue.remaining.component} does" if queue.remaining else "no other worker does"
+    remaining_text = f"only '{queue.remaining.component}' still does" if queue.remaining else "no other worker does"
     return FileFinding(
         at=former.origin,
         about=former.user,
         key=f"queue {queue.name}",
         rule="lost-support",
         is_removed=True,
-        summary=f"{former.component} no longer uses `{queue.name}`",
-        message=f"{former.component} no longer uses `{queue.name}`, and {remaining_text}. "
-        f"That is safe only if no message has to "
-        "pass through it",
+        summary=fitting(
+            f"'{former.component}' no longer uses queue '{queue.name}'", f"'{former.component}' stops using a queue"
+        ),
+        message=f"'{former.component}' no longer uses queue '{queue.name}', and {remaining_text}. "
+        "That is safe only if no messages need to go through that queue",
         quoted=(queue.name,),
-        remedy=either("Check that", "Keep it as it was"),
+        remedy=either(_CONFIRM, "Revert the change"),
     )
 
 
@@ -189,7 +199,8 @@ def _cut_finding(cut: Cut) -> FileFinding:
         rule="lower-limit" if lowers_limit else "lost-support",
         traits=(Trait.LOWERED_LIMIT,) if lowers_limit else (),
         summary=f"`{value.keys[-1]}` {edit.text}",
-        message=f"`{key_in_words(value)}` of {cut.address} {edit.text}. That is safe only if {CONDITIONS[cut.name]}",
+        message=f"`{key_in_words(value)}` of {name_address(cut.address)} {edit.text}. "
+        f"That is safe only if {CONDITIONS[cut.name]}",
         quoted=(key_in_words(value), *edit.quoted),
-        remedy=either("Check that", "Keep it as it was"),
+        remedy=either(_CONFIRM, "Revert the change"),
     )

@@ -32,7 +32,7 @@ def key_in_words(value: ValuePair) -> str:
 
 
 def edit_in_words(address: Address, value: ValuePair) -> EditInWords:
-    """Return the edit in words, such as "goes from 3 to 1 (the default)".
+    """Return the edit in words, such as "changes from 3 to 1 (the default)".
 
     Use it only for values that a table of the knowledge names.
     """
@@ -45,12 +45,12 @@ def edit_in_words(address: Address, value: ValuePair) -> EditInWords:
     if after == NONE:
         return EditInWords("is removed")
     if after == OFF and value.after.value == OFF and level_of(value.before) != ON:
-        return EditInWords("is switched off")
+        return EditInWords("is now disabled")
     if after is None:
         return EditInWords("changes")
     if before is None or before == NONE:
         return EditInWords(f"is now {after}", (after,))
-    return EditInWords(f"goes from {before} to {after}", (before, after))
+    return EditInWords(f"changes from {before} to {after}", (before, after))
 
 
 def _may_be_secret(address: Address, value: ValuePair) -> bool:

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.checks.changes.differences import bytes_of, differs, edit_of, is_undecided, quoted_values
-from archlint.checks.changes.losses import stopped
+from archlint.checks.changes.losses import stopped, store_summary
+from archlint.checks.changes.naming import name_object
 from archlint.checks.changes.value_pairs import changed_values
+from archlint.checks.summaries import fitting
 from archlint.plugin import Trait, Unknown, either
 from archlint.production.certainty import is_certain
 from archlint.production.changes import Revisions
@@ -30,17 +32,22 @@ def object_findings(old: Object, new: Object | None, is_renamed: bool, revisions
     elif old.kind == "StatefulSet" and old.spec["volumeClaimTemplates"][0].is_mapping:
         yield from _stateful_set_findings(old, new, revisions)
     elif (store := store_at(old.address)) and not _is_kept(old) and (new or not revisions.is_out_of_sight(old)):
-        moves = f"moves from the namespace {old.namespace} to {new.namespace}, where it starts empty" if new else ""
+        event = "is removed from the configuration, so the next deploy deletes it"
+        if new:
+            event = (
+                f"moves from namespace '{old.namespace}' to '{new.namespace}', where it starts empty. "
+                "The next deploy deletes the old one"
+            )
         is_deleted_claim = new is None and old.kind == "PersistentVolumeClaim"
         yield FileFinding(
             at=new.part["metadata"]["namespace"].origin if new else old.origin,
             is_removed=new is None,
             traits=(Trait.LOST_VOLUME,) if is_deleted_claim else (),
-            summary=f"the {store.noun} {old.name} is deleted",
-            message=f"The {store.noun} {old.name} {moves or 'leaves the files'}: the deploy deletes the old one, "
-            f"and its data unless the volume is retained{stopped(_mounting_workload(old, revisions), revisions)}",
+            summary=store_summary(store, old.name, "will be deleted"),
+            message=f"The {store.noun} '{old.name}' {event}. Its data is lost unless the volume is retained"
+            f"{stopped(_mounting_workload(old, revisions), revisions)}",
             quoted=(old.namespace, new.namespace) if new else (),
-            remedy=either("Keep its name and namespace", "Copy the data first"),
+            remedy=either("Keep it under the same name and namespace", "Migrate the data first"),
         )
 
 
@@ -61,22 +68,23 @@ def _stateful_set_findings(old: Object, new: Object | None, revisions: Revisions
     deletes_claims = old.spec["persistentVolumeClaimRetentionPolicy"]["whenDeleted"].text() == "Delete"
     impact_note = stopped(old.address, revisions)
     if new is not None and new.kind == old.kind:
-        event = f"is now called {new.name}" if new.name != old.name else f"moves to the namespace {new.namespace}"
+        event = f"is renamed to '{new.name}'" if new.name != old.name else f"moves to namespace '{new.namespace}'"
         yield FileFinding(
             at=new.origin,
-            summary=f"{new.name} starts with empty claims",
-            message=f"{old} {event}, so its pods get new, empty claims; the old ones "
-            f"{'are deleted' if deletes_claims else 'stay behind'}{impact_note}",
+            summary=f"'{new.name}' will start with empty volumes",
+            message=f"{name_object(old)} {event}, so its pods get new, empty volume claims. The old claims "
+            f"{'are deleted' if deletes_claims else 'are left behind'}{impact_note}",
             quoted=(old.name, new.name) if new.name != old.name else (old.namespace, new.namespace),
-            remedy=either("Keep its name and namespace", "Copy the data first"),
+            remedy=either("Keep it under the same name and namespace", "Migrate the data first"),
         )
     elif deletes_claims and not revisions.is_out_of_sight(old):
         yield FileFinding(
             at=old.origin,
             is_removed=True,
-            summary=f"the claims of {old.name} are deleted",
-            message=f"{old} leaves the files, and `whenDeleted: Delete` deletes its claims{impact_note}",
-            remedy=either("Copy the data first", "Deploy `whenDeleted: Retain` before this change"),
+            summary=fitting(f"volume claims of '{old.name}' will be deleted", "volume claims will be deleted"),
+            message=f"This change removes {name_object(old)}, which sets `whenDeleted: Delete`, "
+            f"so its volume claims are deleted too{impact_note}",
+            remedy=either("Migrate the data first", "Deploy `whenDeleted: Retain` before this change"),
         )
 
 
@@ -89,15 +97,15 @@ def _shrunk_volume_findings(old: Object, new: Object) -> Iterator[FileFinding]:
         before = value.before
         after = value.after
         if 0 < (bytes_of(after) or 0) < (bytes_of(before) or 0):
-            effect = "the deploy fails" if store.kind == "claim" else "its operator refuses that"
+            effect = "the deploy will fail" if store.kind == "claim" else "its operator will reject the change"
             yield FileFinding(
                 at=after.origin,
                 key="size",
-                summary=f"the {store.noun} {new.name} cannot shrink",
-                message=f"The {store.noun} {new.name} cannot shrink, but {edit_of(value.keys[-1], before, after)}: "
-                f"{effect}",
+                summary=store_summary(store, new.name, "can't be shrunk"),
+                message=f"{edit_of(value.keys[-1], before, after)}, but the {store.noun} '{new.name}' can't be shrunk, "
+                f"so {effect}",
                 quoted=quoted_values(value.keys[-1], before, after),
-                remedy=either(f"Keep {before.text()}", f"Copy the data to a new {store.noun}"),
+                remedy=either(f"Keep the size at {before.text()}", f"Migrate the data to a new {store.noun}"),
             )
     if unknown := [value for value in sizes if is_undecided(value.before, value.after)]:
         raise Unknown(*(key_in_file(value.keys[-1], value.before.origin) for value in unknown))
@@ -119,13 +127,13 @@ def compose_findings(old: Resource, new: Resource, revisions: Revisions) -> Iter
     # Docker keeps a volume that is no longer named.
     before, after = old.get("name").part, new.get("name").part
     if before and differs(before, after):
-        edit = f"its {edit_of('name', before, after)}" if after else "a folder of the host takes its place"
+        edit = f"the volume's {edit_of('name', before, after)}" if after else "a bind mount replaces the named volume"
         service = Address(old.address.format, old.address.scope, "service", old.label)
         yield FileFinding(
             at=new.origin,
-            summary=f"{new.label} starts with an empty volume",
-            message=f"{new.label} gets a new, empty volume at {new.address.key}: {edit}. "
-            f"The data stays behind in the old one{stopped(service, revisions)}",
+            summary=f"'{new.label}' will start with an empty volume",
+            message=f"'{new.label}' gets a new, empty volume at `{new.address.key}`, because {edit}. "
+            f"The data stays in the old volume{stopped(service, revisions)}",
             quoted=quoted_values("name", before, after) if after else (),
-            remedy=either("Give the volume its old name with `name:`", "Copy the data first"),
+            remedy=either("Restore the old volume name with `name:`", "Migrate the data first"),
         )

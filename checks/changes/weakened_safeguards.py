@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from archlint.checks.changes import guarded
-from archlint.checks.changes.losses import listed
+from archlint.checks.changes.naming import name_address, short_list
 from archlint.checks.changes.value_words import edit_in_words, key_in_words
 from archlint.checks.changes.weakenings import Weakening, gives, weakenings
+from archlint.checks.summaries import fitting
 from archlint.plugin import WARNING, Trait, Unknown, check
 from archlint.production.changes import Revisions
 from archlint.production.edited_fields import EditedField
@@ -19,35 +20,35 @@ from archlint.production.safeguards import NONE, SET, type_of, weakened_safeguar
 from archlint.production.stores import store_at
 
 HARMS = {
-    "copies": "one failure stops it",
-    "minimum": "at low load, one failure stops it",
-    "standby": "no replica can take over",
-    "replication": "one lost node can lose data",
-    "zones": "the loss of one zone can stop it",
+    "copies": "a single failure takes it down",
+    "minimum": "a single failure at low load takes it down",
+    "standby": "there is no standby to fail over to",
+    "replication": "a single node failure can lose data",
+    "zones": "a single zone outage can take it down",
     "regions": "no other region has a copy of its data",
     "failover": "nothing takes over after a failure",
     "spread": "all replicas can land on one node or in one zone",
     "backups": "lost data can no longer be restored this way",
-    "history": "damage that is noticed days later cannot be rolled back",
-    "versions": "what is overwritten or deleted is gone at once",
-    "persistence": "a restart loses its data",
-    "budget": "the drain of nodes can stop all pods at once",
+    "history": "corruption found days later can't be rolled back",
+    "versions": "overwritten or deleted data is lost immediately",
+    "persistence": "its data is lost on restart",
+    "budget": "node drains can evict all pods at once",
     "rollout": "a deploy can stop all instances at once",
-    "rollback": "a failing deploy is no longer rolled back",
-    "readiness": "pods get requests before they can serve them",
-    "health": "an instance that no longer answers stays in service",
-    "start": "an instance that starts slowly is stopped before it is ready",
+    "rollback": "a failed deploy is no longer rolled back",
+    "readiness": "pods receive traffic before they are ready",
+    "health": "an unresponsive instance stays in service",
+    "start": "a slow-starting instance is killed before it is ready",
     "restart": "it stays down after a crash",
-    "spot": "the cloud can take its machines away at any time",
-    "growth": "it takes no more writes once its disk is full",
-    "durability": "a crash can lose or damage data that was confirmed",
-    "alarm": "this alarm no longer notifies anyone",
-    "redelivery": "a message that fails once is not tried again",
-    "backlog": "messages are lost when their consumer is down for minutes",
-    "shutdown": "each deploy breaks off the work in progress",
-    "dead letters": "messages that keep failing are no longer set aside",
-    "outbox": "a crash between a write and its message loses the message",
-    "protection": "one wrong deploy can delete it",
+    "spot": "the cloud provider can reclaim its instances at any time",
+    "growth": "writes fail once the disk is full",
+    "durability": "a crash can lose or corrupt acknowledged writes",
+    "alarm": "the alarm no longer notifies anyone",
+    "redelivery": "a message that fails once is never retried",
+    "backlog": "messages are lost if the consumer is down for a matter of minutes",
+    "shutdown": "every deploy interrupts in-flight work",
+    "dead letters": "messages that keep failing no longer go to a dead-letter queue",
+    "outbox": "a crash between the database write and the publish loses the message",
+    "protection": "one bad deploy can delete it",
 }
 """The harm of weakening each safeguard of knowledge/safeguards.tsv and manifest_edits.tsv."""
 _NOTIFICATION_TYPES = ("_sns_topic", "_action_group", "_notification_channel", "_resource_group")
@@ -108,15 +109,23 @@ def safeguard_weakened(change: Revisions | EditedField) -> Iterator[FileFinding]
 
 
 def _field_finding(field: EditedField) -> FileFinding:
-    harm = HARMS.get(field.name, field.shown)
     if field.is_deleted:
-        without = f"If that means {field.worst}" if field.worst else "If it is gone"
-        message = f"{field.text}. {without}, {harm}"
-        remedy = f"State `{field.field}` again: as it was, or as it is now."
+        condition = f"If that means {field.worst}" if field.worst else "If it was removed in production too"
+        harm = HARMS.get(field.name, f"it adds this risk: {field.shown}")
+        message = f"{field.text}. {condition}, {harm}"
+        remedy = f"Restore `{field.field}`, or set it to the value that production uses now."
     else:
-        message = f"{field.text}: {harm}"
-        remedy = f"Keep `{field.field}` as it was."
-    return FileFinding(at=field.at, summary=f"a safeguard of {field.owner} gets weaker", message=message, remedy=remedy)
+        message = f"{field.text}, so {HARMS.get(field.name, field.shown)}"
+        remedy = f"Revert `{field.field}`."
+    return FileFinding(at=field.at, summary=_summary(field.field, field.owner), message=message, remedy=remedy)
+
+
+def _summary(key: str, owner: str) -> str:
+    return fitting(
+        f"`{key}` change makes {owner} less resilient",
+        f"risky `{key}` change on {owner}",
+        f"safeguard weakened on {owner}",
+    )
 
 
 def _findings_in_files(revisions: Revisions) -> Iterator[FileFinding]:
@@ -137,12 +146,11 @@ def _weakening_finding(weakening: Weakening) -> FileFinding:
     value = weakening.value
     address = weakening.address
     name = key_in_words(value)
-    thing = str(address) or address.scope
     edit = edit_in_words(address, value)
-    message = f"`{name}` of {thing} {edit.text}: {HARMS[weakening.safeguard]}"
+    message = f"`{name}` of {name_address(address)} {edit.text}, so {HARMS[weakening.safeguard]}"
     if weakening.is_by_name:
         unread = "module or provider" if address.format == TERRAFORM else "chart"
-        message += f". Its {unread} is not read, so this is judged by the name of the key"
+        message += f". This is inferred from the key name, because the {unread} wasn't read"
     key = ".".join(value.keys)
     is_of_volume = address.type == "volume" or key.endswith(_KEYS_OF_VOLUMES)
     return FileFinding(
@@ -150,10 +158,10 @@ def _weakening_finding(weakening: Weakening) -> FileFinding:
         about=address,
         key=key,
         traits=(Trait.LOST_VOLUME,) if is_of_volume else (),
-        summary=f"a safeguard of {address.name or thing} gets weaker",
+        summary=_summary(name, f"'{address.name}'" if address.name else name_address(address)),
         message=message,
         quoted=(name, *edit.quoted),
-        remedy=f"Keep `{name}` as it was.",
+        remedy=f"Revert `{name}`.",
     )
 
 
@@ -171,14 +179,15 @@ def _deleted_safeguard_findings(guard: Object | Resource, revisions: Revisions) 
     else:
         exposed = _exposed_resources(guard, safeguard, revisions)
     if exposed:
-        names = listed([str(thing.address) for thing in exposed])
+        deleted = name_address(guard.address)
+        names = short_list([name_address(thing.address) for thing in exposed])
         yield FileFinding(
             at=guard.origin,
             about=guard.address,
             is_removed=True,
-            summary=f"the safeguard {guard.address.name} is deleted",
-            message=f"{guard.address} is deleted, but not {names}: {HARMS[safeguard]}",
-            remedy=f"Keep {guard.address}.",
+            summary=fitting(f"{deleted} is deleted", f"safeguard '{guard.address.name}' is deleted"),
+            message=f"This change deletes {deleted} but keeps {names}, so {HARMS[safeguard]}",
+            remedy=f"Restore {deleted}.",
         )
 
 
@@ -195,9 +204,10 @@ def _lost_volume_findings(volume: Resource, revisions: Revisions) -> Iterator[Fi
             about=volume.address,
             traits=(Trait.LOST_VOLUME,),
             is_removed=True,
-            summary=f"{volume.label} loses a volume",
-            message=f"{volume.label} no longer has a volume at {address.key}: each deploy loses what it writes there",
-            remedy="Keep the volume.",
+            summary=f"'{volume.label}' loses a persistent volume",
+            message=f"'{volume.label}' no longer has a volume at `{address.key}`, "
+            "so data written there is lost on every deploy",
+            remedy="Restore the volume.",
         )
 
 
