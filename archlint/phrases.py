@@ -45,6 +45,11 @@ def with_full_stop(text: str) -> str:
     return text if text.endswith((".", "?", "!")) else f"{text}."
 
 
+def as_sentence(clause: str) -> str:
+    """Return the clause with a capital letter and a full stop, or "" if it is empty."""
+    return with_full_stop(clause[0].upper() + clause[1:]) if clause else ""
+
+
 def did_you_mean(word: object, known: Iterable[object], similarity: float = 0.6) -> str:
     """Return "; did you mean `x`?" with the known name that is most like `word`, or "" if none is similar enough."""
     from difflib import get_close_matches  # only for a suggestion: its import is slow

@@ -205,13 +205,13 @@ def command(
     if not (show_settings or show_files or show_accepted):
         delete_old(report_files(outputs), context, _configured_formats(settings, outputs))
     if stdin_filename is not None and STANDARD_INPUT not in paths:
-        raise UsageError("--stdin-filename names what `-` reads; add `-`, or leave it out")
+        raise UsageError("--stdin-filename requires `-` (standard input) as a path")
     if allow_new_ignores and new_since is None:
-        raise UsageError("--allow-new-ignores goes with --new-since: without it, all ignores count")
+        raise UsageError("--allow-new-ignores requires --new-since; without it, all ignores already apply")
     if show_accepted and new_since is not None:
-        raise UsageError("--show-accepted lists what is accepted today: leave --new-since out")
+        raise UsageError("--show-accepted lists all current accepted risks and can't be used with --new-since")
     if settings.given("fail_on_not_judged") and new_since is None:
-        raise UsageError("--fail-on-not-judged goes with --new-since: it is about the files of a change")
+        raise UsageError("--fail-on-not-judged requires --new-since, because it applies to changed files")
     # After the parameters are known to be right: importing the engine is most of a small run.
     from archlint.engine.request import Request
     from archlint.files.discovery import READ_AT_MOST
@@ -257,7 +257,7 @@ def command(
         from archlint.cli.editing import fixing
 
         if source is not None or further:
-            raise UsageError("--fix and --diff change manifests, not the files of other tools: leave --from out")
+            raise UsageError("--fix and --diff only edit manifests and can't be used with --from")
         uncompared = with_environment(_without_comparison(request, settings))
         if diff:
             return fixing.show_difference(uncompared)
@@ -292,13 +292,11 @@ def command(
     if source is None:
         _suggest_from_option(report, request)
     elif request.stand_in is not None and os.path.isfile(manifest := os.path.normpath(request.stand_in.name)):
-        show_notes(
-            [f"{manifest} is not read with --from; `archlint check` reads it, and these files too with `from: auto`"]
-        )
+        show_notes([f"--from ignores {manifest}. To check both, add `from: auto` to it and run `archlint check`"])
     code = exit_codes.exit_code(report, settings.fail_on)
     if code and settings.revision is not None and settings.revision.newer.is_hook:
         action = "push" if is_push(os.environ) else "commit"
-        to_stderr(f"In an emergency, such as a revert: SKIP=archlint-changes git {action}")
+        to_stderr(f"To bypass this hook in an emergency, such as a revert: SKIP=archlint-changes git {action}")
     return code
 
 
@@ -368,7 +366,7 @@ def _suggest_from_option(report: Report, request: Request) -> None:
 
         for path in request.paths:
             if source := source_of(Path(path)):
-                to_stderr(f"{path} is no manifest; read it with `archlint check --from {source} {shell_words(path)}`")
+                to_stderr(f"{path} is not a manifest. Try `archlint check --from {source} {shell_words(path)}`")
 
 
 def _show_settings_or_files(request: Request, settings: RunSettings, show_settings: bool) -> int:
@@ -414,9 +412,9 @@ def _refuse_clashing(outputs: tuple[Output, ...]) -> None:
     """Raise UsageError if `--output` names a file twice, or several files without a format."""
     files = [os.path.realpath(output.file) for output in outputs]
     if len(set(files)) < len(files):
-        raise UsageError("--output names one file twice")
+        raise UsageError("--output was given the same file twice")
     if sum(output.format is None for output in outputs) > 1:
-        raise UsageError("--output takes one FILE; write further ones as FORMAT=FILE")
+        raise UsageError("--output takes one FILE; pass any others as FORMAT=FILE")
 
 
 def _first_notes(notes: Sequence[Note]) -> Sequence[str]:
@@ -425,7 +423,7 @@ def _first_notes(notes: Sequence[Note]) -> Sequence[str]:
     shown = [note.text for note in sorted(notes, key=lambda note: note.is_on_whole_line)[:_MAX_NOTES]]
     hidden_count = len(notes) - len(shown)
     return (
-        [*shown, f"{hidden_count:,} more note{'s' if hidden_count > 1 else ''} on what was read (--format full)"]
+        [*shown, f"{hidden_count:,} more note{'s' if hidden_count > 1 else ''} (`--format full` lists all)"]
         if hidden_count
         else shown
     )

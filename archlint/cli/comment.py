@@ -24,7 +24,7 @@ from archlint.records import dataclass
 from archlint.report.comment_heading import HEADING_START, QUIET_HEADINGS
 
 NO_REPORT = (
-    f"{HEADING_START}this change was not judged\n\narchlint ended without a report. The log of the job says why.\n"
+    f"{HEADING_START}this change was not checked\n\narchlint exited without a report. See the job log for details.\n"
 )
 MAX_COMMENT_LENGTH = 65_000
 """Characters: GitHub takes 65,536, GitLab a million."""
@@ -110,17 +110,17 @@ def keep(host: Host, report: str, folder: str = ".") -> str:
         None,
     )
     if old_comment is None and report.startswith(QUIET_HEADINGS):
-        return "nothing changed, no comment"
+        return "comment not posted: nothing to report"
     body = f"{mark}\n{report}"
     if len(body) > MAX_COMMENT_LENGTH:
-        body = body[:MAX_COMMENT_LENGTH].rpartition("\n")[0] + "\n\nThe rest is in the log of the pipeline."
+        body = body[:MAX_COMMENT_LENGTH].rpartition("\n")[0] + "\n\nTruncated. See the pipeline log for the rest."
     if old_comment is not None and old_comment["body"].strip() == body.strip():
         return "the comment is up to date"
     if old_comment is None:
         _request_json(host, host.comments, "POST", {"body": body})
         return "comment written"
     _request_json(host, f"{host.edit}{old_comment['id']}", host.change, {"body": body})
-    return "comment replaced"
+    return "comment updated"
 
 
 def _mark(folder: str, job: str) -> str:
@@ -134,7 +134,7 @@ def _own_comments(host: Host) -> Iterator[dict[str, Any]]:
     for page in range(1, MAX_PAGES + 1):
         comments = _request_json(host, f"{host.comments}?per_page={PAGE}&page={page}", "GET")
         if not isinstance(comments, list):
-            raise ValueError("the host did not answer with a list of comments")
+            raise ValueError("the server didn't return a list of comments")
         for comment in comments:
             name = _user_name(_member(comment, "user") or _member(comment, "author"))
             if re.fullmatch(author, name) and isinstance(comment.get("body"), str) and "id" in comment:
@@ -179,7 +179,7 @@ def _request_json(host: Host, url: str, method: str, data: object = None) -> Any
     try:
         return json.loads(text or "null")
     except (ValueError, RecursionError) as error:
-        raise ValueError("the host did not answer with JSON; is it in maintenance, or behind a login?") from error
+        raise ValueError("the server didn't return JSON. It may be under maintenance or behind a login") from error
 
 
 def _post_report(arguments: list[str], environment: Mapping[str, str]) -> str:
@@ -187,16 +187,16 @@ def _post_report(arguments: list[str], environment: Mapping[str, str]) -> str:
     try:
         host = host_of(environment)
         if host is None:
-            return "no pull request or no token, no comment"
+            return "comment not posted: no pull request or no token"
         return keep(host, _read_report(arguments[0]), *arguments[1:2])
     except HTTPError as error:
-        return f"no comment: the host answered {error.code}{_cause(error)}"
+        return f"comment not posted: the server returned HTTP {error.code}{_cause(error)}"
     except KeyError as error:
-        return f"no comment: the variable {error} is not set"
+        return f"comment not posted: the variable {error} is not set"
     except HTTPException:
-        return "no comment: the host broke off its answer"
+        return "comment not posted: the response was cut short"
     except (OSError, ValueError) as error:
-        return f"no comment: {error}"
+        return f"comment not posted: {error}"
 
 
 def _read_report(path: str) -> str:
@@ -216,8 +216,8 @@ def _cause(error: HTTPError) -> str:
     with suppress(OSError, HTTPException):  # a secondary rate limit of GitHub may be a 403 without these headers
         is_limited = is_limited or bool(re.search(rb"(?i)rate limit|abuse detection", error.read(4096)))
     if error.code == 429 or is_limited:
-        return "; it takes no more requests for now"
-    return "; the job needs the right to write on pull requests" if error.code in REFUSALS else ""
+        return " (rate limited)"
+    return "; the job needs write permission on pull requests" if error.code in REFUSALS else ""
 
 
 def main(arguments: list[str], environment: Mapping[str, str]) -> int:
@@ -226,10 +226,10 @@ def main(arguments: list[str], environment: Mapping[str, str]) -> int:
     A comment that cannot be written fails no build: pull requests of forks have a read-only token.
     """
     if not arguments:
-        print("name the report: python -P -m archlint.cli.comment REPORT.md [FOLDER]", file=sys.stderr)
+        print("usage: python -P -m archlint.cli.comment REPORT.md [FOLDER]", file=sys.stderr)
         return 2
     # In a thread, because no timeout of a socket ends an answer that comes byte by byte.
-    outcomes = [f"no comment: the host was not done after {SECONDS_IN_TOTAL}s"]
+    outcomes = [f"comment not posted: timed out after {SECONDS_IN_TOTAL}s"]
     worker = Thread(target=lambda: outcomes.append(_post_report(arguments, environment)), daemon=True)
     worker.start()
     worker.join(SECONDS_IN_TOTAL)

@@ -30,7 +30,7 @@ def register_as_text(report: Report, columns: int) -> str:
             lines += wrapped(" ".join(sentences), columns, "    ", "    ")
         lines.append("")
     lines += map(visible, unread_system_lines(report))
-    lines.append(f"{counted(len(report.accepted), 'accepted risk')}." if report.accepted else "No risk is accepted.")
+    lines.append(f"{counted(len(report.accepted), 'accepted risk')}." if report.accepted else "No accepted risks.")
     return "\n".join(lines) + "\n"
 
 
@@ -47,14 +47,14 @@ def _in_order(report: Report) -> list[AcceptedRisk]:
 
 
 def _heading(risk: AcceptedRisk) -> str:
-    return f"Risks of {risk.team} in {risk.system}:" if risk.team else f"Risks in {risk.system} (no owner is known):"
+    return f"Risks in {risk.system} (owner: {risk.team or 'unknown'}):"
 
 
 def _state(risk: AcceptedRisk, report: Report) -> Iterator[str]:
     """Yield a sentence on each thing that has changed since the risk was accepted."""
     if risk.until and risk.until < report.today.isoformat():
-        yield "That has ended."
+        yield "This has expired."
     if not risk.is_found:
-        yield "This run does not find it."
+        yield "This run didn't find the risk."
     elif risk.exposure is not None and has_worsened(risk.exposure, risk.at):
-        yield f"It is worse now: {exposure_text(risk.exposure)}."
+        yield f"The exposure has since grown to {exposure_text(risk.exposure)}."

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from archlint.engine import exit_codes
-from archlint.phrases import counted, listed
+from archlint.phrases import as_sentence, counted, listed, listed_names
 from archlint.plugin import ERROR, INFO, WARNING
-from archlint.report.comment_heading import NO_FINDINGS_IN, PASSED
+from archlint.report.comment_heading import NO_FINDINGS_IN
 from archlint.report.findings.changed_files import not_judged_lines, unused_lines
 from archlint.report.findings.not_checked import HEADING, missing_field_lines, not_checked_line
+from archlint.report.outcome import outcome_of
 from archlint.report.style import paint, visible, wrapped
 
 if TYPE_CHECKING:
@@ -19,7 +19,6 @@ if TYPE_CHECKING:
     from archlint.report import RenderOptions
 
 _SYSTEMS_NAMED = 12
-_WHAT_FAILS = {"error": "errors fail", "warning": "warnings and errors fail", "info": "all findings fail"}
 
 
 def closing(report: Report, options: RenderOptions) -> str:
@@ -34,44 +33,15 @@ def closing(report: Report, options: RenderOptions) -> str:
         *not_checked_lines(report, options),
         *inventory_lines(report),
         scope_line(report),
-        outcome(report, options.fail_on) + offer_to_fix(options),
+        " ".join([*outcome_of(report, options.fail_on).sentences(), *offer_to_fix(options)]),
     ]
     return "\n".join(lines) + "\n"
 
 
-def offer_to_fix(options: RenderOptions) -> str:
-    """Return the sentence that follows the outcome, with a space before it; "" if `--fix` would correct nothing."""
+def offer_to_fix(options: RenderOptions) -> list[str]:
+    """Return the sentence that offers `--fix`, or nothing if it would correct no error."""
     count = options.fixable_errors
-    return f" `archlint check --fix` corrects {counted(count, 'error')}." if count else ""
-
-
-def outcome(report: Report, fail_on: str) -> str:
-    """Return whether the run has passed, as a sentence."""
-    return verdict_and_outcome(report, fail_on)[1]
-
-
-def verdict_and_outcome(report: Report, fail_on: str) -> tuple[str, str]:
-    """Return whether the run has passed, as a word for a heading and as a sentence."""
-    summary = report.summary
-    if report.faults:
-        return "failed", "Failed: not all checks could run."
-    if summary.no_verdict:
-        return "no verdict", "No verdict."
-    if report.gaps:
-        return "failed", "Failed: a system has no verdict."
-    if report.source_errors:
-        return "failed", "Failed: a file has a mistake, and could not be read."
-    if exit_codes.fails_as_not_judged(report, fail_on):
-        return "failed", "Failed: a file that is not judged fails this run."
-    if exit_codes.exit_code(report, fail_on) != exit_codes.CLEAN:
-        return "failed", f"Failed: {_WHAT_FAILS[fail_on]} this run."
-    if report.not_judged:
-        return "incomplete", "Incomplete."
-    if report.since is None and not summary.has_workload:
-        return PASSED, "Passed, but no workload (a service or a job) was read."
-    if fail_on == "never" and (summary.error or summary.warning):
-        return PASSED, "Passed: no finding fails this run (--fail-on never)."
-    return PASSED, "Passed: only errors fail (--fail-on warning changes that)." if summary.warning else "Passed."
+    return [f"`archlint check --fix` can fix {counted(count, 'error')}."] if count else []
 
 
 def _count_lines(report: Report, options: RenderOptions) -> list[str]:
@@ -102,24 +72,24 @@ def inventory_lines(report: Report) -> list[str]:
 
 def other_system_lines(report: Report) -> Iterator[str]:
     """Yield one line for the other systems that were read, one for each that was not, and one on what they accept."""
-    noted = [f"{system.name} ({system.note})" for system in report.other_systems if system.note]
-    plain = [system.name for system in report.other_systems if not system.note]
+    noted = [f"'{system.name}' ({system.note})" for system in report.other_systems if system.note]
+    plain = [f"'{system.name}'" for system in report.other_systems if not system.note]
     if noted or plain:
         yield f"Other systems read: {listed([*noted, *plain], most=len(noted) + _SYSTEMS_NAMED)}."
     yield from unread_system_lines(report)
     own = report.scope.own_sites
     by_others = (risk for risk in report.accepted if risk.system != risk.accepted_in)
     if risks := [risk for risk in by_others if risk.is_found and risk.system in own]:
-        teams = listed(sorted({risk.owner or risk.accepted_in for risk in risks}), most=4)
-        systems = listed(sorted({risk.system for risk in risks}), most=4)
-        yield f"{teams} accepted {counted(len(risks), 'risk')} in {systems}: `archlint check --show-accepted` says why."
+        teams = listed_names(sorted({risk.owner or risk.accepted_in for risk in risks}), most=4)
+        systems = listed_names(sorted({risk.system for risk in risks}), most=4)
+        yield f"{teams} accepted {counted(len(risks), 'risk')} in {systems} (see `archlint check --show-accepted`)."
 
 
 def unread_system_lines(report: Report) -> Iterator[str]:
     for unread in report.unread_systems[:_SYSTEMS_NAMED]:
-        yield f"Not read: {unread.name} ({unread.reason}; {unread.advice})."
+        yield f"Not read: {unread.name} ({unread.reason}). {as_sentence(unread.advice)}"
     if rest := report.unread_systems[_SYSTEMS_NAMED:]:
-        yield f"Not read either: {', '.join(unread.name for unread in rest)}."
+        yield f"Also not read: {', '.join(unread.name for unread in rest)}."
 
 
 def all_notes(report: Report) -> list[str]:
@@ -129,7 +99,7 @@ def all_notes(report: Report) -> list[str]:
 
 
 def fault_line(fault: Fault) -> str:
-    origin = f" of {fault.distribution}" if fault.distribution else ""
+    origin = f" from {fault.distribution}" if fault.distribution else ""
     return visible(f"fault: {fault.kind} {fault.name}{origin} failed: {fault.message}")
 
 
@@ -153,7 +123,7 @@ def counts_line(summary: Summary, color: bool = False) -> str:
         return f"{findings}{'; ' if findings else ''}no verdict: {summary.no_verdict}"
     files = counted(summary.files, "file")
     if summary.read_share < 1 and not findings:
-        files = f"what was read: {files}"
+        files = f"what could be read: {files}"
     start = f"{findings} in " if findings else NO_FINDINGS_IN
     return f"{start}{files}, {counted(summary.components, 'component')}"
 
@@ -162,7 +132,7 @@ def scope_line(report: Report) -> str:
     """Return the date of the run, and the numbers of checks and of suppressed findings."""
     summary = report.summary
     suppressed = f"; {counted(summary.suppressed, 'finding')} suppressed" if summary.suppressed else ""
-    return f"Judged as of {report.today.isoformat()} with {counted(summary.checks, 'check')}{suppressed}."
+    return f"Ran {counted(summary.checks, 'check')} as of {report.today.isoformat()}{suppressed}."
 
 
 def not_checked_lines(report: Report, options: RenderOptions) -> list[str]:
@@ -180,7 +150,7 @@ def uncompared_lines(report: Report) -> list[str]:
     if report.since is not None:
         return []
     names_by_heading = {
-        "Not checked, because archlint knows no limits for": report.without_limits,
-        "Not compared with the load": report.uncompared_ceilings,
+        "Not checked (no known limits)": report.without_limits,
+        "Not checked against the load": report.uncompared_ceilings,
     }
     return [f"{heading}: {listed(names, most=6)}." for heading, names in names_by_heading.items() if names]

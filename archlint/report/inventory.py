@@ -28,15 +28,16 @@ def what_was_read(contents: Contents, size: str) -> str:
         "production" if contents.is_production else "unnamed"
     )
     others = _names_that_fit(contents.other_environments, _WIDTH // 2)
-    note = "" if contents.is_production else ", which is not production"
-    return f"Read {name}{note}: {size}." + (f" Other environments (--env): {others}." if others else "")
+    note = "" if contents.is_production else " (not production)"
+    return f"Read {name}{note}: {size}." + (f" Other environments (`--env`): {others}." if others else "")
 
 
 def productions_not_judged(contents: Contents) -> Iterator[str]:
     """Yield a line that names the other production environments, because a run reads only one."""
     if others := contents.other_productions:
-        noun = "productions" if others[1:] else "production"
-        yield visible(f"Not judged: the {noun} {_names_that_fit(others, _WIDTH)} (--env {shell_words(others[0])}).")
+        noun = "environments" if others[1:] else "environment"
+        names = _names_that_fit([f"'{name}'" for name in others], _WIDTH)
+        yield visible(f"Not checked: production {noun} {names} (use `--env {shell_words(others[0])}`).")
 
 
 def what_was_not_read(contents: Contents, *, with_environments: bool = True) -> list[str]:
@@ -45,9 +46,9 @@ def what_was_not_read(contents: Contents, *, with_environments: bool = True) -> 
     if groups := _unread_groups(contents):
         example = next((group[0] for group in groups if group[0].advice), groups[0][0])
         forms = ", ".join(counted(len(group), group[0].form) for group in groups)
-        reason = f": {example.reason}" if example.reason else ""
-        advice = f" To read it: {example.advice}." if example.advice else ""
-        lead = ", such as" if len(contents.of("unread")) > 1 else ","
+        reason = f" ({example.reason})" if example.reason else ""
+        advice = f" To include it, {example.advice}." if example.advice else ""
+        lead = ", such as" if len(contents.of("unread")) > 1 else " at"
         lines.append(f"Not read: {forms}{lead} {example.path}{reason}.{advice}")
     return [visible(line) for line in (*lines, *_set_aside_lines(contents))]
 
@@ -58,7 +59,7 @@ def full_lines(contents: Contents, most: int = 20) -> list[str]:
     lines = [*_environment_line(contents, 2 * _WIDTH), *_set_aside_lines(contents)]
     lines += [f"Not read: {entry.form} {_path_with_reason(entry)}" for entry in unread[:most]]
     if len(unread) > most:
-        lines.append(f"Not read: {len(unread) - most:,} more; `--format json` lists all.")
+        lines.append(f"Not read: {len(unread) - most:,} more (`--format json` lists all).")
     return [visible(line) for line in lines]
 
 
@@ -71,7 +72,7 @@ def rule_lines(contents: Contents) -> list[str]:
     lines = [
         f"  {role}, by {rule}: {_names_that_fit(list(groups[role, rule]), _WIDTH)}" for role, rule in sorted(groups)
     ]
-    return ["Roles of files (`roles` in the configuration overrules them):", *map(visible, lines)] if lines else []
+    return ["File roles (override them with `roles` in the configuration):", *map(visible, lines)] if lines else []
 
 
 def as_data(contents: Contents) -> dict[str, object]:
@@ -104,10 +105,10 @@ def _set_aside_lines(contents: Contents) -> Iterator[str]:
         named = [f"{counts[role]:,} {words}" for role, words in _SET_ASIDE.items() if role in counts]
         aside = contents.of(*_SET_ASIDE)
         example = f"{'such as ' if len(aside) > 1 else ''}{aside[0].path}"
-        yield f"Left out as not production: {', '.join(named)} ({example})."
+        yield f"Skipped as non-production: {', '.join(named)} ({example})."
     if not contents.has_deployment and (aside := contents.of("other-environment", *_SET_ASIDE)):
         path = _likeliest_production(aside).path
-        yield f"Set aside: {path}. If it is production, state that under `roles` of the configuration."
+        yield f"Skipped: {path}. If it deploys to production, list it under `roles` in the configuration."
 
 
 def _likeliest_production(aside: Sequence[Entry]) -> Entry:

@@ -19,13 +19,28 @@ from archlint.report.comment_heading import HEADING_START
 _COLOUR = re.compile(r"\x1b\[[\d;]*m")
 _SEVERITY, _CODE = r"(?:error|warning|info)", r"[A-Z]{2,}\d{3}"
 _FINDING = rf".+:\d+:\d+: {_SEVERITY} {_CODE}"
-_DATED = r"(?:Judged as of|, dated) \d{4}-\d\d-\d\d(?: with [\d,]+ checks?(?:; [\d,]+ findings? suppressed)?)?\.?"
+_DATED = (
+    r"(?:Ran [\d,]+ checks? as of|Judged as of|, dated) \d{4}-\d\d-\d\d(?: with [\d,]+ checks?)?"
+    r"(?:; [\d,]+ findings? suppressed)?\.?"
+)
 _COUNTS = r"(?:[Nn]o findings|[\d,]+ (?:errors?|warnings?|info))(?:[,;.]| in )|[Nn]o verdict: "
 _OUTCOME = (
     r"(?:Passed(?:: (?:only|no) .+|, but no .+)?|Failed: (?:not all|a|errors|warnings|all) .+|Incomplete|No verdict)\.?"
 )
 _PASSED_CHANGE = r"(?:nothing differs from|no finding is new since|\d.* since) .+\. (?:Passed(?:: .+)?|Incomplete)\.$"
 """The last line of a change that is not stopped, and often the only one."""
+_CHANGE_COUNTS = (
+    r"no (?:new findings|changes) since |[\d,]+ (?:new finding|finding|waiver).* since |[\d,]+ files? not checked; "
+    r"|this change relaxes the checks; "
+)
+_VERDICT = (
+    rf"(?:Passed|Failed|Incomplete): (?:{_COUNTS}|{_CHANGE_COUNTS})"
+    r"|Failed: (?:some checks couldn't run|a system couldn't be checked|a file is invalid and|a changed file wasn't)"
+)
+_REMARK = (
+    r"Use `--fail-on warning`|(?:Warnings also fail|Any finding fails|Findings don't fail) this run"
+    r"|No service or job was found|`archlint check --fix` can fix"
+)
 # Patterns are only ever added to these two: a report of an earlier release must still be known.
 _TEXT_STARTS = (
     _FINDING,
@@ -51,6 +66,12 @@ _TEXT_STARTS = (
     r"Good to know \(--format full shows",
     rf"(?:assumed|Not (?:checked|compared|read|judged)|Environment|Set aside|Left out as not production)[:, ]"
     rf"(?s:.*)\n(?:{_COUNTS})",
+    _VERDICT,
+    _REMARK,
+    _CHANGE_COUNTS,
+    r"For information \(see `--format|Missing information \(|File roles \(override ",
+    r"(?:(?:assumed|Not \w+|Environment|Skipped|Deleted|Other systems read|This change)[:, ]|[A-Z][\w ]+:\s+\S+:\d+)"
+    rf"(?s:.*)\n(?:{_VERDICT}|{_COUNTS}|{_DATED})",
 )
 _TEXT_ENDS = (
     _FINDING,
@@ -63,6 +84,8 @@ _TEXT_ENDS = (
     _COUNTS,
     r"nothing differs from |no finding is new since |\d.* since |[\d,]+ files? not judged; ",
     rf"{_OUTCOME}$",
+    _VERDICT,
+    rf"(?:Passed|Failed|No verdict)\.(?:$| (?:{_REMARK}))",
 )
 
 

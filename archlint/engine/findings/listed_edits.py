@@ -49,26 +49,28 @@ class ListedEdit:
     """Whether a manifest states it. Else it follows from deployment files."""
     former_owner: str = ""
     """The other component or link that had the value `before`, and whose work the owner takes over."""
+    quoted_owners: tuple[str, ...] = ()
+    """All owners as a sentence names them. It may be empty if `owner` is a plain name."""
 
     @property
     def owners(self) -> str:
         """Return the owner, and how many more there are."""
-        owners = (self.owner, *self.other_owners)
+        owners = self.quoted_owners or (f"'{self.owner}'",)
         return listed(owners) if len(owners) <= 3 else first_few(owners, 1)
 
     @property
     def text(self) -> str:
-        """Return the edit of a field in words, such as "`replicas` of web goes from 3 to 1"."""
-        subject = f"`{self.field}` of {self.owners}" if self.field else self.owners
+        """Return the edit of a field in words, such as "`replicas` on 'web' changes from 3 to 1"."""
+        subject = f"`{self.field}` on {self.owners}" if self.field else self.owners
         origin = f" ({self.origin})" if self.origin else ""
         if self.former_owner:
-            now = "not stated" if self.after is None else f"{self.after}{origin}"
+            now = "not set" if self.after is None else f"{self.after}{origin}"
             return f"{subject} is {now} ({self.former_owner} had {self.before or 'no value'})"
         if self.after is None:
-            default = f", so it is {self.default}" if self.default else ""
-            return f"{subject} is no longer stated (it was {self.before}){default}"
+            default = f", so it defaults to {self.default}" if self.default else ""
+            return f"{subject} is no longer set (was {self.before}){default}"
         if self.before is None:
             return f"{subject} is now {self.after}{origin}"
         if self.before == self.after:
-            return f"{subject} stays {self.after}, and is now {self.origin}"
-        return f"{subject} goes from {self.before} to {self.after}{origin}"
+            return f"{subject} is still {self.after}, but its origin is now `{self.origin}`"
+        return f"{subject} changes from {self.before} to {self.after}{origin}"

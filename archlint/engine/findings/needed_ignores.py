@@ -30,7 +30,7 @@ class NeededIgnore:
 
     @property
     def where(self) -> str:
-        return "in a file that this change touches" if self.subject else f"above {self.file}:{self.line}"
+        return "to any changed file" if self.subject else f"above {self.file}:{self.line}"
 
 
 def merge_ignores(ignores: Sequence[NeededIgnore]) -> tuple[NeededIgnore, ...]:
@@ -48,5 +48,5 @@ def merge_ignores(ignores: Sequence[NeededIgnore]) -> tuple[NeededIgnore, ...]:
 
 def suggest_ignores(ignores: Sequence[NeededIgnore]) -> str:
     """Return the sentence that says where to write these ignores, or "" if there are none."""
-    comments = ", and ".join(f"{ignore.where}: `{ignore.comment}`" for ignore in ignores)
-    return f"To accept it, write {comments}." if comments else ""
+    comments = ", and ".join(f"this {ignore.where}: `{ignore.comment}`" for ignore in ignores)
+    return f"To suppress it, add {comments}." if comments else ""

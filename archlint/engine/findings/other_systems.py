@@ -81,10 +81,10 @@ class AcceptedRisk:
     @property
     def text(self) -> str:
         """Return who has accepted it, how, until when and why."""
-        who = f"{self.owner} (system {self.accepted_in})" if self.owner else f"the system {self.accepted_in}"
+        who = f"'{self.owner}' (system '{self.accepted_in}')" if self.owner else f"system '{self.accepted_in}'"
         figure = "" if self.at is None else f", at an exposure of {self.at:.3g}"
-        end = f"until {self.until}" if self.until else "with no end"
-        return f"Accepted by {who} in its {self.by}{figure}, {end}: {self.reason or 'no reason is given'}"
+        end = f"until {self.until}" if self.until else "with no expiry"
+        return f"Accepted by {who} in its {self.by}{figure}, {end}: {self.reason or 'no reason given'}"
 
 
 @dataclass(frozen=True, slots=True)

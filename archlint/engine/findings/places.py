@@ -77,8 +77,8 @@ def _default_and_anchor_places(system: System, path: Path) -> list[RelatedPlace]
     places: list[RelatedPlace] = []
     default = default_path(document, path)
     if default is not None:
-        places.append(RelatedPlace(document.name, document.spans.nearest(default)[1], "the default that states it"))
+        places.append(RelatedPlace(document.name, document.spans.nearest(default)[1], "inherited from this default"))
     anchor = document.spans.anchor_of(path)
     if anchor is not None:
-        places.append(RelatedPlace(document.name, anchor, "the anchor that it comes from"))
+        places.append(RelatedPlace(document.name, anchor, "inherited from this anchor"))
     return places

@@ -145,6 +145,10 @@ class Suppressed:
     is_extended: bool = field(default=False, compare=False)
 
 
+THERE, DIFFERENT = "there", "different"
+"""Placeholders for an old value that is not shown, because it is a whole element or may be a secret."""
+
+
 @dataclass(frozen=True, slots=True)
 class Edit:
     """A changed value that a new finding follows from. `before` is empty where nothing was stated."""
@@ -157,6 +161,10 @@ class Edit:
     @property
     def words(self) -> str:
         """Return the edit in words, such as `replicas was 3` or `replicas is new`."""
+        if self.before == THERE:
+            return f"{self.name} was removed"
+        if self.before == DIFFERENT:
+            return f"{self.name} has a new value"
         return f"{self.name} was {self.before}" if self.before else f"{self.name} is new"
 
     @property
@@ -470,8 +478,8 @@ class UnjudgedFinding:
 
     @property
     def text(self) -> str:
-        reason = ", and ".join(edit.text for edit in self.edits) or "it now needs an unknown value"
-        return f"{self.finding.code} is no longer judged: {reason}. Before: {self.finding.message}"
+        reason = ", and ".join(edit.text for edit in self.edits) or "a value it needs is now unknown"
+        return f"{self.finding.code} is no longer checked: {reason}. It used to report: {self.finding.message}"
 
 
 @dataclass(frozen=True, slots=True)

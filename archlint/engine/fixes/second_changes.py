@@ -59,14 +59,17 @@ def _as_sentences(alternatives: Sequence[ReportedAlternative]) -> tuple[Reported
 
 def _no_value_fits(limit: ReportedFinding) -> str:
     """Return the remedy for the case that every sufficient value breaks this hard limit."""
-    return f"Lower the need, or use another technology. No value fits: {limit.summary} ({limit.selector})."
+    return (
+        f"Reduce the demand or use another technology. Any sufficient value hits a hard limit: "
+        f"{limit.summary} ({limit.selector})."
+    )
 
 
 def _second_change(added: Sequence[ReportedFinding], applied: Sequence[AdvisedValue]) -> tuple[str, list[AdvisedValue]]:
     """Return the sentences on what else to change for the most urgent risks, one for each purpose, and their values."""
     most_urgent = added[0]
     if _way_out(most_urgent, applied) is None:
-        return f"That adds another risk: {most_urgent.summary or most_urgent.name} ({most_urgent.selector}).", []
+        return f"This introduces another risk: {most_urgent.summary or most_urgent.name} ({most_urgent.selector}).", []
     ways = [(risk, way) for risk in added if (way := _way_out(risk, applied))]
     changes: dict[str, list[str]] = {}
     values: list[AdvisedValue] = []

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 Cache = Callable[[Sequence[str], Callable[[], list[TriedFix]]], list[TriedFix]]
 LARGE_WORKSPACE = 200
 """Components from which a plain manifest is tried without the other manifests of the run."""
-TOO_LARGE = "this run is too large to try each Fix against shared limits: check again after you follow one"
+TOO_LARGE = "this run is too large to test every fix against shared limits, so check again after applying one"
 
 
 def with_tried_fixes(
@@ -85,7 +85,7 @@ def _with_results(report: Report, fixes: Mapping[str, TriedFix]) -> Report:
         fix = fixes.get(finding.fingerprint)
         findings.append(finding.with_alternatives(fix.alternatives) if fix and not fix.is_skipped else finding)
         if fix and fix.refusal:
-            notes.append(f"the Fix of {finding.selector} at {finding.path} could not be tried: {fix.refusal}")
+            notes.append(f"the fix for {finding.selector} at {finding.path} couldn't be tested: {fix.refusal}")
     skipped = {fingerprint for fingerprint, fix in fixes.items() if fix.is_skipped}
     if any(finding.severity >= WARNING for finding in report.findings if finding.fingerprint in skipped):
         notes.append(TOO_LARGE)

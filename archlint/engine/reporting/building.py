@@ -448,7 +448,7 @@ def _related_places(finding: Finding, location: Located) -> Iterator[RelatedPlac
 
 
 def _with_subject(related: Related) -> str:
-    """Return the text of a related place with the name of what stands there: `browse: is stopped`."""
+    """Return the text of a related place with the name of what stands there: `browse: goes down`."""
     element = related.at
     name = (element.component or element).name
     if name in related.message.replace(":", " ").split() or f"'{name}'" in related.message:

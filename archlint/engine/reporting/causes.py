@@ -239,20 +239,20 @@ def _same_cause_remarks(finding: ReportedFinding, repeats: list[ReportedFinding]
         elif (repeat.summary or repeat.message) != (finding.summary or finding.message):
             risks[repeat.summary or repeat.message] = None
     if places:
-        yield f"Also in {abridged(list(places), MAX_NAMED_REPEATS)}"
+        yield f"Also applies to {abridged(list(places), MAX_NAMED_REPEATS)}"
     if risks:
-        yield f"Also: {abridged(list(risks), MAX_NAMED_REPEATS, '; ')}"
+        yield f"Same cause: {abridged(list(risks), MAX_NAMED_REPEATS, '; ')}"
 
 
 def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> str:
-    """Return where a repeat is: an address, a component, or an item such as "its call to ledger".
+    """Return where a repeat is: an address, a component, or an item such as "its call to 'ledger'".
 
     Return "" if that is also the place of the finding.
     """
     if repeat.address is not None and (repeat.address.format != KUBERNETES or not repeat.component):
         return "" if repeat.address == finding.address else str(repeat.address)
     if repeat.component != finding.component:
-        return repeat.component
+        return f"'{repeat.component}'" if repeat.component else ""
     item = repeat.path[: repeat.path.rfind("]") + 1]
     if finding.path.startswith(item):
         return ""
@@ -260,4 +260,5 @@ def _name_place_of_repeat(repeat: ReportedFinding, finding: ReportedFinding) -> 
     field, _, name = route.removesuffix("]").partition("[")
     if field not in _ITEM_LABELS or "[" in name:
         return route
-    return f"its {_ITEM_LABELS[field]} {'/'.join(dict.fromkeys(name.strip(chr(34)).split('/')))}"
+    target = "/".join(dict.fromkeys(name.strip('"').split("/")))
+    return f"its {_ITEM_LABELS[field]} '{target}'"

@@ -54,4 +54,4 @@ def _no_setting_text(edit: FieldEdit, place: Element) -> str:
     component = (edit.at or place).component
     technology = None if component is None else known_technology(component)
     name = "Its provider" if technology is None else technology.name
-    return f"{name} has no setting for this. Move the work to a technology that has one, or accept the risk."
+    return f"{name} has no setting for this. Switch to a technology that does, or accept the risk."

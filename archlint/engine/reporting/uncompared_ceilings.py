@@ -26,10 +26,11 @@ def uncompared_ceilings(system: System, analyses: Analyses, multiple: float = 1.
 
         for part, share, rate in part_ceilings(component, analyses.measures):
             if share < multiple:
-                allowed = "" if rate is None else f"{show(rate, '/s')}; "
-                yield f"{part} of {component.label} ({allowed}full above {show(share, 'fraction')} of the load)"
+                allowed = "" if rate is None else f" of {show(rate, '/s')}"
+                threshold = f"{show(share, 'fraction')} of the load"
+                yield f"whether {part} of '{component.label}' exceeds its limit{allowed} ({threshold})"
         for key in uncompared_settings(component, analyses.measures):
-            yield f"`{key}` of {component.label}"
+            yield f"`{key}` on '{component.label}'"
 
 
 def without_limits(system: System, analyses: Analyses) -> list[str]:

@@ -82,14 +82,14 @@ class FileSubjects:
     ) -> Iterator[Finding]:
         """Call a file check on one subject, and yield its findings that are valid today as findings at elements."""
         if check.needs or check.states:
-            raise CheckError("`needs` and `states` name fields of a manifest; raise Unknown in their place")
+            raise CheckError("`needs` and `states` refer to manifest fields; raise Unknown instead")
         if check.applies is not None and not check.applies(subject.arguments[0]):
             raise NotApplicable
         twins: Counter[str] = Counter()
         finding: object
         for finding in check.function(*(*subject.arguments, options)[: _parameter_count(check.function)]):
             if not isinstance(finding, FileFinding) or not isinstance(finding.at, Origin):
-                raise CheckError("a check of files yields a FileFinding, whose `at` is the `origin` of a value")
+                raise CheckError("a file check must yield a FileFinding whose `at` is the `origin` of a value")
             if today < finding.valid_from:
                 continue
             if isinstance(change := subject.arguments[0], Change) and change.after is None and not is_built_in(check):

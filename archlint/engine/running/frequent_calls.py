@@ -15,6 +15,7 @@ from archlint.engine.running.readings import with_assumption
 from archlint.fix import Fix, Remedy, as_fix, implied_edit, in_lower_case, manual_step, quoted_edit
 from archlint.plugin import INFO, WARNING, Call, Related, Rise, show
 from archlint.records import replace
+from archlint.system.naming import name_targets
 
 _RISE = Rise(6, INFO, WARNING)
 """Older baselines have such a finding as information, whatever its check."""
@@ -24,20 +25,20 @@ def explain_with_both_call_rates(raised: Raised, calls: Sequence[Call], least: K
     """Return the finding with both rates of the first call, and with the line that decides as its first Fix."""
     finding = raised.finding
     call = calls[0]
-    sends = f"{call.caller.label} calls {call.called}"
+    sends = f"'{call.caller.label}' calls {name_targets(call)}"
     lower = show(_rate(call, least), "/s")
     if may_be_for_batch(call):
         higher = show(_rate(call, most), "/s")
-        assumes = f"{sends} for each message ({higher}), not once for each batch ({lower})"
-        related = Related(call, "follows a batch", "per_request")
-        statement = f"If {sends} once for each batch, state " + _once_for_each_batch(call) + " on that call"
+        assumes = f"{sends} once per message ({higher}), not once per batch ({lower})"
+        related = Related(call, "may run once per batch", "per_request")
+        statement = f"If {sends} once per batch, set " + _once_for_each_batch(call) + " on that call"
     else:
         higher = show(_rate(call, least) + most.at_least(call.caller) * calls_per_request(call.spec), "/s")
-        assumes = f"{sends} for a `share` of its requests too ({higher}), not only on its timer ({lower})"
-        related = Related(call, "has a timer and a share", "share")
-        statement = f"If {sends} only on its timer, remove `share` from that call" + implied_edit("share", "", call)
+        assumes = f"{sends} both on a timer and for a `share` of requests ({higher}, or {lower} on the timer alone)"
+        related = Related(call, "sets both a timer and `share`", "share")
+        statement = f"If {sends} only on a timer, remove `share` from that call" + implied_edit("share", "", call)
     if len(calls) > 1:
-        statement = manual_step(f"{statement}, and likewise for each such call")
+        statement = manual_step(f"{statement} and any similar ones")
     usual = in_lower_case(Fix(as_fix(finding.remedy).alternatives[:1]))
     remedy = Fix((*as_fix(statement + ".").alternatives, *usual.alternatives))
     finding = replace(finding, remedy=remedy, related=(*finding.related, related), clears=())
@@ -54,7 +55,7 @@ def _once_for_each_batch(call: Call) -> Remedy:
     """Return the `per_request` of a call that is made once for the largest batch of its caller."""
     size = max(map(messages_in_batch, consumes_causing(call)))
     if size == math.inf:
-        return manual_step("1 divided by the messages of a batch as `per_request`")
+        return manual_step("`per_request` to 1 divided by the batch size")
     # Rounded down: once for each batch is known to fit, and no more.
     digits = math.ceil(math.log10(size)) + 2
     share = math.floor(10**digits / size) / 10**digits

@@ -42,7 +42,9 @@ def lower_findings_from_guesses(
         if without_guesses is not None and without_guesses.severity >= raised.severity:
             return replace(raised, finding=_with_certain_wording(raised.finding, without_guesses.finding))
         edge = _nearest_guess(raised, guessed)
-        guess = f"{edge.source.label} needs {edge.targets[0].label}, which is a guess" if edge else "a guessed call"
+        guess = "a call that archlint only inferred"
+        if edge:
+            guess = f"'{edge.source.label}' depends on '{edge.targets[0].label}' (inferred, not declared)"
         finding = replace(raised.finding, also_assumes=(*raised.finding.also_assumes, guess))
         severity = None if without_guesses is None else without_guesses.severity
         return lowered_for_guess(replace(raised, finding=finding), severity, edge.item.path if edge else None)

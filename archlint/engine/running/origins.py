@@ -348,9 +348,9 @@ def _describe_assumptions(assumed: list[Figure], finding: Finding) -> str:
     fields = tuple(f"].{_short_route(figure, finding)}" for figure in assumed)
     assumed = [figure for figure in assumed if not _short_route(figure, finding).endswith(fields)]
     phrases = [
-        f"an estimate of {_short_route(figure, finding)}"
+        f"an estimated value for `{_short_route(figure, finding)}`"
         if figure[1].is_estimate
-        else f"the {figure[1].title} for {_short_route(figure, finding)}"
+        else f"the {figure[1].title} for `{_short_route(figure, finding)}`"
         for figure in assumed[:_MAX_NAMED_FIGURES]
     ]
     if len(assumed) > _MAX_NAMED_FIGURES:

@@ -24,6 +24,7 @@ from archlint.engine.running.readings import (
     with_assumption,
     with_harsher_reading,
 )
+from archlint.fix import capitalised
 from archlint.plugin import WARNING, Check, Finding, Related, Trait, given, show
 from archlint.records import replace
 from archlint.system.elements import Broker, Call, Component, Consume, Element, Publish
@@ -106,10 +107,12 @@ def _name_hidden_load(raised: Raised, load: DemandedLoad) -> Raised:
     name = hidden.component.label
     finding = replace(
         raised.finding,
-        message=f"{raised.finding.message}; {hidden.shortfall.reason}",
+        message=f"{raised.finding.message}. {capitalised(hidden.shortfall.reason)}",
         related=(*raised.finding.related, Related(hidden.component, "hides this load", hidden.field)),
     )
-    assumes = f"{name} must serve its whole peak" if hidden.field == RATE_LIMIT else f"the senders of {name} are right"
+    assumes = f"the load that callers send to '{name}' is correct"
+    if hidden.field == RATE_LIMIT:
+        assumes = f"'{name}' must serve its full peak load"
     return replace(raised, finding=with_assumption(finding, assumes))
 
 
@@ -158,8 +161,8 @@ def reruns_on_hidden_load(check: Check, subject: Element, behind_hidden: Set[Com
 
 
 def _as_lower_bound(raised: Raised) -> Raised:
-    """Return the finding with the added assumption "only the load that is stated"."""
-    assumptions = (*raised.finding.also_assumes, "only the load that is stated")
+    """Return the finding with the added assumption "no load beyond what is declared"."""
+    assumptions = (*raised.finding.also_assumes, "no load beyond what is declared")
     return replace(raised, finding=replace(raised.finding, also_assumes=assumptions))
 
 
@@ -214,12 +217,11 @@ def _add_publish_assumption(
 ) -> Finding:
     """Return the finding with the assumed messages per request of the first publish, and the overload threshold."""
     busiest = publishes[0]
-    messages = "one message" if share == 1 else f"{show(share)} messages, as on average,"
-    assumes = f"{messages} for each request of {busiest.publisher.label}"
-    assumes += ", as no `share` is stated"
+    messages = "one message" if share == 1 else f"an average of {show(share)} messages"
+    assumes = f"each '{busiest.publisher.label}' request publishes {messages}, because `share` is not set"
     if threshold is not None and threshold * share <= 1:
-        assumes += f" (there is no risk if at most {show(threshold * share, 'fraction')} of requests publish)"
-    related = [Related(publish, "states no share", "share") for publish in publishes[:3]]
+        assumes += f" (safe if at most {show(threshold * share, 'fraction')} of requests publish)"
+    related = [Related(publish, "doesn't set `share`", "share") for publish in publishes[:3]]
     finding = replace(finding, related=(*finding.related, *related))
     return with_assumption(finding, assumes)
 
@@ -227,6 +229,7 @@ def _add_publish_assumption(
 def _add_forward_assumption(finding: Finding, forward: Forward) -> Finding:
     """Return the finding with the assumption that a component gets all that its source handles."""
     assumes = (
-        f"{forward.target.label} gets each {forward.unit} of {forward.source.label}, as its peak load is not stated"
+        f"'{forward.target.label}', whose peak load is not set, receives every {forward.unit} "
+        f"from '{forward.source.label}'"
     )
     return with_assumption(finding, assumes)

@@ -93,7 +93,7 @@ def _assume_default_setting(raised: Raised) -> Raised:
     A finding that already has an assumption stays as it is.
     """
     finding = raised.finding
-    assumption = f"the default of `{finding.unstated.removeprefix('settings.')}`"
+    assumption = f"the default value of `{finding.unstated.removeprefix('settings.')}`"
     return raised if finding.assumes else _cap_at_warning(replace(raised, finding=replace(finding, assumes=assumption)))
 
 
@@ -161,20 +161,20 @@ def _with_unproven(outcomes: Outcomes, checks: dict[str, Check]) -> Outcomes:
 def _unproven_finding(check: Check, element: Element, needs: tuple[str, ...]) -> Finding:
     """Return the warning that an element cannot be shown safe, placed at the first field that would decide it."""
     if element.kind == IN_FILES:
-        message = f"{element.name} cannot be shown safe: the files leave {_join_in_backticks(needs)} open"
-        remedy = "Write the value into the files. Or give it with `--values` or `--var-file`."
+        message = f"Can't verify '{element.name}' because the files don't determine {_join_in_backticks(needs)}"
+        remedy = "Set the value in the files, or pass it with `--values` or `--var-file`."
         return Finding(at=element, severity=WARNING, key="unproven", message=message, remedy=remedy)
-    entries = [f"{_join_in_backticks(entry.fields)} of {entry.owner}" for entry in missing_fields_of(element, needs)]
+    entries = [f"{_join_in_backticks(entry.fields)} on '{entry.owner}'" for entry in missing_fields_of(element, needs)]
     if len(entries) > _MAX_NAMED_OWNERS:
-        entries[_MAX_NAMED_OWNERS:] = [f"fields of {len(entries) - _MAX_NAMED_OWNERS:,} more"]
+        entries[_MAX_NAMED_OWNERS:] = [f"fields on {len(entries) - _MAX_NAMED_OWNERS:,} more"]
     missing = " and ".join(entries)
-    reason = f"{missing} not stated" if missing else "what is stated does not decide it"
+    reason = f"without {missing}" if missing else "from the declared values"
     return Finding(
         at=element,
         field=next((need for need in needs if has_field(element, need)), ""),
         severity=WARNING,
-        message=f"{element.kind} {element.name} cannot be shown safe: {reason}",
-        remedy=f"State {missing}." if missing else f"See what it needs: `archlint explain {check.code}`.",
+        message=f"Can't verify {element.kind} '{element.name}' {reason}",
+        remedy=f"Set {missing}." if missing else f"Run `archlint explain {check.code}` to see what the check needs.",
         cause=f"unproven {check.code} {_join_in_backticks(needs)}",
     )
 

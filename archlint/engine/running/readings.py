@@ -48,7 +48,7 @@ def with_harsher_reading(mild: Outcomes, harsh: Outcomes, explained: list[Raised
 
 def with_assumption(finding: Finding, assumes: str) -> Finding:
     if finding.assumes:
-        assumes = f"{finding.assumes}, and {assumes}"
+        assumes = f"{finding.assumes}. Also assumes {assumes}"
     return replace(finding, assumes=assumes)
 
 

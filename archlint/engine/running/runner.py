@@ -99,7 +99,7 @@ class _CheckRunner:
             self._mentions.update(check.mentions)
             if self.files is None and check.subject != EVALUATION and not is_subject(check.subject):
                 hint = "; write `Change[Object]` or `Change[Resource]`" if "Change" in check.subject else ""
-                self._record_fault(check, f"visits `{check.subject}`, which is no subject{hint}")
+                self._record_fault(check, f"visits `{check.subject}`, which is not a valid subject{hint}")
             else:
                 (evaluation_checks if check.subject == EVALUATION else ordinary_checks).append(check)
         self._run_all(ordinary_checks)
@@ -188,7 +188,7 @@ class _CheckRunner:
             self.outcomes.add(check_outcomes)
         else:
             # Its findings are dropped, because they may be about its own change.
-            self._record_fault(check, f"changes the model, which is put back: {change}; what it found is left out")
+            self._record_fault(check, f"modified the model: {change}. The change was reverted and its findings dropped")
             self._discard_analyses(check)
 
     def _analyses_for(self, check: Check) -> Analyses:

@@ -129,7 +129,7 @@ def _describe_change(saved: _Saved) -> str:
         return f"{container.kind} `{container.name}` ({_describe_changed_keys(before, after)})"
     if isinstance(container, dict) or isinstance(after, dict):
         return f"a {type(container).__name__} ({_describe_changed_keys(before, after)})"
-    return f"a {type(container).__name__} of {len(before)}, now of {len(after)}"
+    return f"a {type(container).__name__} (length {len(before)}, now {len(after)})"
 
 
 def _describe_changed_keys(before: dict[Any, Any], after: dict[Any, Any]) -> str:

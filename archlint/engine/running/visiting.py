@@ -152,7 +152,7 @@ def describe_failure(subject: Element, error: BaseException) -> str:
     from archlint.manifest.text.credentials import without_credentials
 
     if isinstance(error, CheckError):
-        return f"failed on `{without_credentials(subject.name)}` of the deployment files: {error}"
+        return f"failed on `{without_credentials(subject.name)}` in the deployment files: {error}"
     return f"failed on {subject.kind} `{subject.name}`: {type(error).__name__}: {without_credentials(str(error))}"
 
 
@@ -237,7 +237,7 @@ class Visit:
         if not isinstance(finding, Finding):
             raise TypeError(f"yields a {type(finding).__name__}, not a Finding")
         if finding.rule and finding.rule not in self.check.rules:
-            raise ValueError(f"`{finding.rule}` is not among its `rules`")
+            raise ValueError(f"`{finding.rule}` is not listed in its `rules`")
         return Raised(self.check, subject, finding)
 
     def _other_arguments(self) -> tuple[object, ...]:

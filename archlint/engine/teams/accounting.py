@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from archlint.engine.findings.other_systems import Others, Unread
 from archlint.engine.findings.results import FileVerdict, Report
 from archlint.notes import Note
+from archlint.phrases import listed_names
 from archlint.records import replace
 
 
@@ -26,8 +27,8 @@ def with_others_named(report: Report, others: Others, needed: Sequence[Unread] =
         since = replace(since, files=(*since.files, *verdicts))
     notes = report.note_records
     if since is not None and since.other_productions and others.read:
-        names = ", ".join(pair.name for pair in since.other_productions)
-        notes = (*notes, Note(f"other systems are linked to the first production; judged without them: {names}"))
+        names = listed_names(pair.name for pair in since.other_productions)
+        notes = (*notes, Note(f"checked {names} without other systems, which link only to the first environment"))
     return replace(
         report,
         note_records=notes,

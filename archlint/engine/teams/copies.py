@@ -39,7 +39,7 @@ def plain_copy(manifest: Described, request: Request, of_plugins: Container[str]
     try:
         joined, _ = join_with_files(manifest.loaded, request)
     except UsageError:  # its message may quote their files
-        reason = f"the deployment files of {manifest.file} give no whole system"
+        reason = f"the deployment files of {manifest.file} don't describe a complete system"
         return Unread(manifest.name, reason, "use its export, or ask its team to run `archlint check`")
     text = export_text(joined.document, request.today, load_catalogue(request), of_plugins=of_plugins)
     return Source(manifest.file, text.encode(), is_other=True)
@@ -56,9 +56,9 @@ def why_invalid(manifest: Described) -> Unread | None:
         return None
     version = (loaded.document.data or {}).get("archlint")
     if isinstance(version, int) and version > _LANGUAGE_VERSION:
-        return Unread(manifest.name, f"{manifest.file} is for a newer archlint", "update archlint")
-    reason = f"{manifest.file} is invalid, or for a newer archlint"
-    return Unread(manifest.name, reason, f"`archlint check --isolated {shell_words(manifest.file)}` says why")
+        return Unread(manifest.name, f"{manifest.file} needs a newer archlint", "update archlint")
+    reason = f"{manifest.file} is invalid or needs a newer archlint"
+    return Unread(manifest.name, reason, f"run `archlint check --isolated {shell_words(manifest.file)}` for details")
 
 
 def missing_settings(manifest: Described, of_plugins: Mapping[str, str]) -> Unread | None:
@@ -69,7 +69,7 @@ def missing_settings(manifest: Described, of_plugins: Mapping[str, str]) -> Unre
         return None
     readers = listed(sorted({of_plugins[key] for key in keys}), most=4)
     names = listed([f"`{key}`" for key in keys], most=4)
-    reason = f"its export leaves out settings that are needed by {readers}: {names}"
+    reason = f"its export omits settings needed by {readers}: {names}"
     return Unread(manifest.name, reason, f"ask its team to run `archlint export` with {readers}")
 
 
@@ -77,18 +77,18 @@ def describe_copy(manifest: Described, today: datetime.date, catalogue: Catalogu
     """Return the record of a valid copy, with its date if it is old, and with its unknown technologies."""
     notes = list(_old_dates(manifest.loaded, today))[:1]
     if manifest.twins:
-        notes.append(f"not from {listed([twin.file for twin in manifest.twins], most=4)}")
+        notes.append(f"ignoring {listed([twin.file for twin in manifest.twins], most=4)}")
     data = manifest.loaded.document.data or {}
     components = (fields for section in data.keys() & COMPONENT_SECTIONS for fields in data[section].values())
     technologies = {fields["technology"] for fields in components if "technology" in fields}
     if unknown := sorted(name for name in technologies if not catalogue.recognises(name)):
-        notes.append(f"no limits are known here for {without_credentials(listed(unknown, most=4))}")
+        notes.append(f"no known limits for {without_credentials(listed(unknown, most=4))}")
     return OtherSystem(manifest.name, "; ".join(notes))
 
 
 def _old_dates(loaded: Loaded, today: datetime.date) -> Iterator[str]:
     assert loaded.manifest is not None
-    for words, date in (("exported on", export_date(loaded.document)), ("figures of", loaded.manifest.as_of)):
+    for words, date in (("exported on", export_date(loaded.document)), ("values as of", loaded.manifest.as_of)):
         if date is not None and today - date > MAX_AGE:
             yield f"{words} {date.isoformat()}"
 

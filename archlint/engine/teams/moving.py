@@ -14,10 +14,11 @@ from archlint.engine.findings.between_systems import (
 )
 from archlint.engine.findings.results import RelatedPlace, ReportedAlternative, ReportedFinding
 from archlint.manifest.text.problems import Place
-from archlint.phrases import listed
+from archlint.phrases import listed, listed_names
 from archlint.plugin import WARNING
 from archlint.records import replace
 from archlint.system.elements import Component, Element, Flow, System
+from archlint.system.naming import name_flows
 from archlint.system.workspace import Workspace
 
 _MAX_NAMED = 4
@@ -47,9 +48,9 @@ def moved(
     system = workspace.systems[finding.system]
     subject = subject_of(finding, workspace)
     name = full_name(subject) if subject else system.name
-    remark = f"This is in the system {_with_owner(system, subject)}"
+    remark = f"This risk is in system {_with_owner(system, subject)}"
     if subject and (flows := flows_through(subject)):
-        remark += f", and affects the {_flows_text(flows)}"
+        remark += f" and affects {_flows_text(flows)}"
     alternatives = _alternatives(finding, workspace, own_files, own_fix)
     return replace(
         finding,
@@ -57,7 +58,7 @@ def moved(
         place=place,
         excerpt=None if file in own_files else "",
         elsewhere=name,
-        related=(RelatedPlace(finding.file, finding.place, f"{name} is described here"), *finding.related),
+        related=(RelatedPlace(finding.file, finding.place, f"'{name}' is declared here"), *finding.related),
         remarks=(remark, *finding.remarks),
         hint="",
         alternatives=alternatives,
@@ -82,13 +83,13 @@ def remark_on_other_teams(finding: ReportedFinding, workspace: Workspace) -> str
         return ""
     flows = flows_through(subject)
     if (target := target_in_other_system(finding, subject)) is not None:
-        affected = f", and affects the {_flows_text(flows)}" if flows else ""
-        return f"This leads to the system {_with_owner(target.system, target)}{affected}"
+        affected = f". This affects {_flows_text(flows)}" if flows else ""
+        return f"The target is in system {_with_owner(target.system, target)}{affected}"
     users = _users_by_system(subject, flows)
     # A system that the finding names suffers most.
     named = {related.file for related in finding.related}
     systems = sorted(users, key=lambda system: system.document.name not in named)
-    parts = [f"{_users_text(users[system])} of {_with_owner(system, users[system][0])}" for system in systems]
+    parts = [f"{_users_text(users[system])} in {_with_owner(system, users[system][0])}" for system in systems]
     return f"This affects {listed(parts, most=_MAX_NAMED)}" if parts else ""
 
 
@@ -104,17 +105,17 @@ def _users_by_system(subject: Component, flows: Sequence[Flow]) -> dict[System, 
 
 def _with_owner(system: System, element: Element | None) -> str:
     owner = owner_of(system, element)
-    return f"{system.name} (owner: {owner})" if owner else f"{system.name} (it states no owner)"
+    return f"'{system.name}' (owner: {owner or 'not set'})"
 
 
 def _flows_text(flows: Sequence[Element]) -> str:
-    return f"{'flow' if len(flows) == 1 else 'flows'} {listed(list(map(full_name, flows)), most=_MAX_NAMED)}"
+    return name_flows(list(map(full_name, flows)), _MAX_NAMED)
 
 
 def _users_text(elements: Sequence[Element]) -> str:
     if isinstance(elements[0], Flow):
-        return f"the {_flows_text(elements)}"
-    return listed(list(map(full_name, elements)), most=_MAX_NAMED)
+        return _flows_text(elements)
+    return listed_names(map(full_name, elements), most=_MAX_NAMED)
 
 
 def _alternatives(
@@ -143,9 +144,10 @@ def _request(
     systems = (system for system in workspace.systems.values() if system.document.name in files)
     system = next(systems, workspace.systems[finding.system])
     subject = subject_of(finding, workspace) if system.name == finding.system else None
-    team = owner_of(system, subject) or "its team"
+    team = owner_of(system, subject)
+    owner = f"the owner ({team})" if team else "the owner"
     advice = theirs[0].sentence if theirs else finding.hint
-    start = f"Ask {team} to change {system.name} first"
+    start = f"Ask {owner} to change '{system.name}' first"
     return f"{start}: {_lower_first(advice)}" if advice else f"{start}."
 
 

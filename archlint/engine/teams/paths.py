@@ -18,7 +18,7 @@ from archlint.files.paths import relative_path
 from archlint.records import dataclass
 
 _KEY = "others"
-_NAME_IT = "call it NAME.archlint.yaml, or name it with --others"
+_NAME_IT = "rename it to NAME.archlint.yaml, or pass it with `--others`"
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,12 +69,12 @@ def manifests_in(other: OtherPath) -> list[Source] | Unread:
     path = other.path
     name = relative_path(path)
     if not os.path.exists(path):
-        return Unread(name, "`others` names it, and it does not exist", "clone it, or correct the path")
+        return Unread(name, "it is listed in `others` but doesn't exist", "clone it, or correct the path")
     if not os.path.isdir(path) and not os.path.isfile(path):
-        return Unread(name, "`others` names it, and it is neither a file nor a folder", "correct the path")
+        return Unread(name, "it is listed in `others` but isn't a file or folder", "correct the path")
     is_foreign_file = other.root is not None and os.path.isfile(path) and why_outside(path, other.root) is not None
     if is_foreign_file and not is_manifest(os.path.basename(path)):
-        return Unread(name, "it lies outside the repository, and is not named like a manifest", _NAME_IT)
+        return Unread(name, "it is outside the repository and isn't named like a manifest", _NAME_IT)
     try:
         # A checkout may hold older copies of third systems further down.
         files = sorted(discover([Path(path)]), key=lambda file: len(file.parts))
@@ -82,4 +82,4 @@ def manifests_in(other: OtherPath) -> list[Source] | Unread:
     except UsageError as error:
         return Unread(name, str(error).replace(path, name), "correct the path")
     advice = "put exports named NAME.archlint.yaml into it, or run `git submodule update --init`"
-    return sources or Unread(name, "`others` names it, and it has no manifest", advice)
+    return sources or Unread(name, "it is listed in `others` but contains no manifest", advice)

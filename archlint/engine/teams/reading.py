@@ -169,8 +169,8 @@ def _absent_systems(
         behind = _with_users(manifests, [*own, *linked])
         files = frozenset(manifest.file for manifest in behind if manifest in own)
         through = frozenset(manifest.name for manifest in behind if manifest not in own)
-        reason = f"{manifests[0].name} uses this system, and its manifest was not read"
-        yield Unread(name, reason, "name its export or its folder in `others` or with --others", files, through)
+        reason = f"'{manifests[0].name}' uses this system, but its manifest wasn't read"
+        yield Unread(name, reason, "add its export or folder to `others`, or pass it with `--others`", files, through)
 
 
 def _with_users(start: Sequence[Described], manifests: Sequence[Described]) -> list[Described]:

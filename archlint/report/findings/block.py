@@ -36,7 +36,7 @@ def block(finding: ReportedFinding, sources: Sources, options: RenderOptions) ->
         lines += _paragraph(f"{label.capitalize()}: {text}.", options, "faint")
     for evidence in finding.evidence:
         if evidence.is_refusal:
-            lines += _paragraph(f"It is {evidence.name} {evidence.text}.", options)
+            lines += _paragraph(f"This finding is {evidence.name} {evidence.text}.", options)
     return [*lines, *repeat_lines([finding], _INDENT, options), ""]
 
 
@@ -46,7 +46,7 @@ def unproven_lines(findings: Sequence[ReportedFinding], options: RenderOptions) 
     for finding in findings[:_UNPROVEN_SHOWN]:
         lines += [_place_and_title(finding.name, finding, options), *_paragraph(f"{finding.message}.", options)]
     if rest := findings[_UNPROVEN_SHOWN:]:
-        text = f"Not shown: {len(rest):,} more that cannot be shown safe (--format concise lists all)."
+        text = f"Not shown: {len(rest):,} more that can't be verified (`--format concise` lists all)."
         lines += wrapped(text, options.columns)
     return [*lines, ""] if lines else []
 

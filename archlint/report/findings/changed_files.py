@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from archlint.phrases import first_few
+from archlint.phrases import as_sentence, first_few
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import FileVerdict, Report
@@ -17,7 +17,7 @@ def not_judged_line(verdict: FileVerdict, files: str = "") -> str:
     """Return why a file was not judged, with advice. `files` replaces the name of the file."""
     # A backtick in a file name would pair up with one in the advice, and garble the line to paste.
     names = (files or verdict.file).replace("`", r"\x60")
-    return f"Not judged: {names} ({verdict.reason}; {verdict.advice})."
+    return f"Not checked: {names} ({verdict.reason}). {as_sentence(verdict.advice)}"
 
 
 def not_judged_lines(report: Report, most: int | None = None, most_files: int = _FILES_NAMED) -> Iterator[str]:
@@ -36,7 +36,7 @@ def not_judged_lines(report: Report, most: int | None = None, most_files: int = 
     for group in groups[:most]:
         yield not_judged_line(group[0], _file_names(group, most_files))
     if rest := sum(map(len, groups[most:])):
-        yield f"Not judged: {rest:,} more (--format concise lists all)."
+        yield f"Not checked: {rest:,} more (`--format concise` lists all)."
 
 
 def unused_lines(report: Report) -> Iterator[str]:

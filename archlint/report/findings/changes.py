@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.priority import by_urgency
 from archlint.engine.reporting.causes import distinct_findings
+from archlint.phrases import counted, listed_names
 from archlint.plugin import Severity
 from archlint.records import replace
 from archlint.report.findings.folding import changed_values, place_of
@@ -17,33 +18,41 @@ if TYPE_CHECKING:
 _DELETIONS_NAMED = 3
 
 
-def change_counts(report: Report, since: Since, shown: Sequence[ReportedFinding]) -> dict[str, int]:
-    """Return how many of the `shown` findings are new and worse, and what became of others. No count is zero."""
+def change_counts(report: Report, since: Since, shown: Sequence[ReportedFinding]) -> list[str]:
+    """Return the non-zero counts of a change, such as "2 new findings" and "1 fixed"."""
     worse = sum(finding.fingerprint in since.worse for finding in shown)
     counts = {
-        "new": len(shown) - worse,
-        "worse": worse,
-        "accepted": len(accepted_by_change(report)),
+        "made worse": worse,
+        "suppressed": len(accepted_by_change(report)),
         "fixed": len(since.fixed),
+        "no longer checked": len(since.no_longer_judged),
+        "suppressed but worse": len(accepted_worse(since)),
     }
-    counts["no longer judged"] = len(since.no_longer_judged)
-    counts["accepted but worse"] = len(accepted_worse(since))
-    prolonged = len(since.prolonged_waivers)
-    counts["waiver prolonged" if prolonged == 1 else "waivers prolonged"] = prolonged
-    return {name: count for name, count in counts.items() if count}
+    new = len(shown) - worse
+    parts = [counted(new, "new finding")] if new else []
+    for state, count in counts.items():
+        if count:
+            parts.append(f"{count:,} {state}" if parts else f"{counted(count, 'finding')} {state}")
+    if since.prolonged_waivers:
+        parts.append(f"{counted(len(since.prolonged_waivers), 'waiver')} extended")
+    return parts
+
+
+def coverage_gaps(report: Report, since: Since) -> list[str]:
+    """Return a phrase for the changed files that were not checked, and one if the change relaxes the checks."""
+    gaps = [f"{counted(len(report.not_judged), 'file')} not checked"] if report.not_judged else []
+    if since.switched_off:
+        gaps.append("this change relaxes the checks")
+    return gaps
 
 
 def headline(report: Report, since: Since, detail: str = "") -> str:
-    """Return a summary such as `1 new, 2 fixed since main`. `detail` follows the revision."""
-    counts = change_counts(report, since, distinct_findings(report.findings))
-    counts_text = ", ".join(f"{count:,} {name}" for name, count in counts.items())
-    findings = f"{counts_text or 'no finding is new'} since {since.revision}{detail}"
-    gaps = ["less is checked from now on"] if since.switched_off else []
-    if count := len(report.not_judged):
-        gaps.append(f"{count:,} {'file' if count == 1 else 'files'} not judged")
-    if gaps:
+    """Return a summary such as `1 new finding, 2 fixed since main`. `detail` follows the revision."""
+    counts_text = ", ".join(change_counts(report, since, distinct_findings(report.findings)))
+    findings = f"{counts_text or 'no new findings'} since {since.revision}{detail}"
+    if gaps := coverage_gaps(report, since):
         return "; ".join((findings, *gaps) if counts_text else (*gaps, findings))
-    return f"nothing differs from {since.revision}" if since.is_same and not counts_text else findings
+    return f"no changes since {since.revision}" if since.is_same and not counts_text else findings
 
 
 def accepted_by_change(report: Report) -> list[tuple[ReportedFinding, str]]:
@@ -68,22 +77,22 @@ def waiver_lines(report: Report, since: Since) -> Iterator[str]:
 def noted_waivers(report: Report, since: Since) -> Iterator[tuple[DatedWaiver, str]]:
     """Yield each waiver that the change prolongs, and each that has expired and is no finding, with its line."""
     for waiver in since.prolonged_waivers:
-        dates = f"ends on {waiver.until}, not on {waiver.until_before}"
-        yield waiver, f"Prolonged: {_waiver_text(waiver)} {dates}. Reason: {waiver.reason or 'none'}"
+        dates = f"now expires on {waiver.until} instead of {waiver.until_before}"
+        yield waiver, f"Extended: {_waiver_text(waiver)} {dates}. Reason: {waiver.reason or 'none'}"
     shown = {(finding.system, finding.path) for finding in report.unsuppressed}
     for waiver in since.expired_waivers:
         if (waiver.system, waiver.route) not in shown:
-            owner = f" Ask {waiver.owner} to decide again." if waiver.owner else ""
-            yield waiver, f"Expired: {_waiver_text(waiver)} ended on {waiver.until}.{owner}"
+            owner = f" Ask '{waiver.owner}' to renew or remove it." if waiver.owner else ""
+            yield waiver, f"Expired: {_waiver_text(waiver)} expired on {waiver.until}.{owner}"
 
 
 def _waiver_text(waiver: DatedWaiver) -> str:
-    """Return text such as `archlint.yaml:9: the waiver of LAW120 for services.web in prod-us`."""
-    text = f"{waiver.file}:{waiver.line}: the waiver of {waiver.check}"
+    """Return text such as `archlint.yaml:9: the LAW120 waiver for services.web in 'prod-us'`."""
+    text = f"{waiver.file}:{waiver.line}: the {waiver.check} waiver"
     if waiver.path:
         text += f" for {waiver.path}"
     if waiver.productions:
-        text += f" in {', '.join(waiver.productions)}"
+        text += f" in {listed_names(waiver.productions)}"
     return text
 
 
@@ -105,18 +114,18 @@ def change_lines(report: Report, since: Since, most_revealed: int | None = None)
     """Yield a line for each accepted finding, for the worst revealed older risks, and for what says less."""
     # The reviewer needs all of these, so they are never cut.
     for finding, reason in accepted_by_change(report):
-        yield f"Accepted: {place_of(finding)} {finding.selector}: {finding.full_message}. Reason: {reason}"
+        yield f"Suppressed: {place_of(finding)} {finding.selector}: {finding.full_message}. Reason: {reason}"
     yield from waiver_lines(report, since)
     yield from (f"{sentence}." for sentence in since.switched_off)
     for finding in accepted_worse(since):
-        line = f"Accepted earlier, and now worse: {place_of(finding)} {finding.selector}: {finding.full_message}."
+        line = f"Suppressed earlier, but now worse: {place_of(finding)} {finding.selector}: {finding.full_message}."
         yield with_changed_values(line, finding)
     revealed = revealed_findings(since)
     for finding, reason in revealed[:most_revealed]:
-        line = f"Not new: {place_of(finding)} {finding.selector}: {finding.full_message} ({reason})."
-        yield with_changed_values(line, finding)
+        line = f"Not blocking: {place_of(finding)} {finding.selector}: {finding.full_message}."
+        yield with_changed_values(f"{line} {why_not_blocking(reason)}", finding)
     if most_revealed is not None and len(revealed) > most_revealed:
-        yield f"Not new: {len(revealed) - most_revealed:,} more (--format concise lists all)."
+        yield f"Not blocking: {len(revealed) - most_revealed:,} more (`--format concise` lists all)."
     yield from unjudged_lines(since)
     if since.named_edits:
         from archlint.report.findings.edits import named_edit_lines
@@ -137,10 +146,14 @@ def unjudged_lines(since: Since) -> Iterator[str]:
             yield f"{unjudged.edits[0].file}:{unjudged.edits[0].line}: {unjudged.text}."
 
 
+def why_not_blocking(reason: str) -> str:
+    return f"Not counted as new because {reason}."
+
+
 def deletion_lines(since: Since) -> Iterator[str]:
     """Yield one line, if the change deletes values and no check has judged that."""
     named = ", ".join(edit.text for edit in since.unread_deletions[:_DELETIONS_NAMED])
     rest = len(since.unread_deletions) - _DELETIONS_NAMED
     if named:
         more = f", and {rest:,} more" if rest > 0 else ""
-        yield f"Deleted, and judged by no check: {named}{more}."
+        yield f"Deleted, and not covered by any check: {named}{more}."

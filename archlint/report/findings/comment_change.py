@@ -50,9 +50,9 @@ def lines_to_look_at(report: Report, since: Since, edits: Sequence[ListedEdit], 
     """Yield what a reviewer decides on: removed data, accepted risks, then what is checked or promised less."""
     yield from (edit_line(edit, writer) for edit in edits if _removes_data(edit))
     for finding, reason in accepted_by_change(report):
-        yield f"Accepted: {finding_line(finding, writer)} {writer.text(f'Reason: {reason}')}"
+        yield f"Suppressed: {finding_line(finding, writer)} {writer.text(f'Reason: {reason}')}"
     for finding in accepted_worse(since):
-        yield f"Accepted earlier, and now worse: {finding_line(finding, writer)}"
+        yield f"Suppressed earlier, but now worse: {finding_line(finding, writer)}"
     yield from map(writer.text, waiver_lines(report, since))
     yield from (writer.text(f"{sentence}.") for sentence in since.switched_off)
     yield from map(writer.text, unjudged_lines(since))
@@ -78,7 +78,7 @@ def picture_blocks(since: Since) -> list[str]:
     picture, left_out = picture_of(since.edits)
     if not picture:
         return []
-    more = f"\n\nThe picture leaves out {counted(left_out, 'component')}." if left_out else ""
+    more = f"\n\nThe diagram omits {counted(left_out, 'component')}." if left_out else ""
     return [f"```mermaid\n{picture}\n```{more}"]
 
 

@@ -51,10 +51,10 @@ class Findings:
         blocks = list(first_that_fit(min(room, _ROOM_FOR_WHOLE_FINDINGS), map(self._whole, groups)))
         whole, rest = groups[: len(blocks)], groups[len(blocks) :]
         if lines := list(first_that_fit(room - size_of(blocks), map(self._line, rest))):
-            blocks.append(f"More findings:\n\n{bullets(lines)}")
+            blocks.append(f"Other findings:\n\n{bullets(lines)}")
         if left_out := len(rest) - len(lines):
             count = counted(left_out, "finding")
-            blocks.append(f"No room for {count}, none worse than these (--format concise lists all).")
+            blocks.append(f"{count} not shown, none more severe than these (`--format concise` lists all).")
         return blocks, {edit for group in whole for edit in self._edits_named_by(group)}
 
     def _whole(self, group: Fold) -> str:
@@ -67,11 +67,12 @@ class Findings:
             places = list(dict.fromkeys(map(self._named_place, group.others)))
             items.append(f"Also at {', '.join(cut(_ROOM_FOR_PLACES, places))}.")
         items += (text(with_full_stop(remark)) for remark in finding.remarks)
-        if finding.assumptions:
-            items.append(text(f"Assumes: {'; '.join(finding.assumptions)}."))
+        items += (text(f"Assumes: {assumption}.") for assumption in finding.assumptions)
         if fix := finding.fix_text:
             items.append(text(f"Fix: {fix}"))
-        items += (text(f"It is {figure.name} {figure.text}.") for figure in finding.evidence if figure.is_refusal)
+        items += (
+            text(f"This finding is {figure.name} {figure.text}.") for figure in finding.evidence if figure.is_refusal
+        )
         items += self._repeats(group, with_fixes=True)
         items += self._ways_to_accept(group)
         return f"{self._title(finding)}: {text(with_full_stop(finding.message))}\n{bullets(items)}".rstrip()
@@ -82,7 +83,7 @@ class Findings:
     def summary(self, group: Fold, *sentences: str) -> str:
         """Return the group and these sentences as one list item, with a nested item for each separate repeat."""
         finding = group.finding
-        more = f", and at {counted(len(group.others), 'more place')}" if group.others else ""
+        more = f" (also in {counted(len(group.others), 'other place')})" if group.others else ""
         summary = self._writer.text(with_full_stop((finding.summary or finding.message) + more))
         line = " ".join([f"{self._title(finding)}: {summary}", *sentences])
         return "\n  - ".join([line, *self._repeats(group, with_fixes=False)])
@@ -101,7 +102,7 @@ class Findings:
         return cut(_ROOM_FOR_REPEATS, items)
 
     def _title(self, finding: ReportedFinding) -> str:
-        worse = ", worse" if finding.fingerprint in self._worse else ""
+        worse = ", now worse" if finding.fingerprint in self._worse else ""
         return f"**{finding.severity.label}{worse}** {self._place(finding)} {self._writer.text(finding.selector)}"
 
     def _place(self, finding: ReportedFinding) -> str:
@@ -125,7 +126,7 @@ class Findings:
         for comment, places in places_by_comment.items():
             lines = listed(cut(_ROOM_FOR_LINES_TO_IGNORE, list(places), rest="{:,} more"))
             each_of = "each of " if len(places) > 1 else ""
-            ways.append(f"To accept it, write above {each_of}{lines}: {code_of(comment)}.")
+            ways.append(f"To suppress it, add this above {each_of}{lines}: {code_of(comment)}.")
         return cut(_ROOM_FOR_IGNORES, [*ways, *others])
 
     def _causes(self, group: Fold) -> Iterator[str]:
@@ -199,7 +200,7 @@ def _single_line_ignore(finding: ReportedFinding) -> NeededIgnore | None:
 
 
 def _as_cause(edit: ListedEdit) -> str:
-    """Return an edit as a statement, such as "service fraud is new"."""
+    """Return an edit as a statement, such as "service 'fraud' was added"."""
     if edit.field or edit.kind in ("renamed", "replaced"):
         return sentence_of(edit)
-    return f"{name_of(edit)} is {'new' if edit.kind == 'added' else 'removed'}"
+    return f"{name_of(edit)} was {'added' if edit.kind == 'added' else 'removed'}"

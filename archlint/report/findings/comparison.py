@@ -19,8 +19,8 @@ from archlint.report.style import visible
 
 _MOST_NAMED = 3
 _KEPT_BECAUSE: dict[Unjudged, str] = {
-    "project": "of a project that was not judged",
-    "production": "of a production that was not judged",
+    "project": "from a project that wasn't checked",
+    "production": "from a production environment that wasn't checked",
     "file": "whose files were not all read",
     "check": "whose check did not run there",
 }
@@ -68,12 +68,12 @@ def as_text(compared: Comparison) -> str:
 
 def _difference_lines(compared: Comparison) -> Iterator[str]:
     for finding in compared.errors:
-        yield f"never accepted: {_finding_line(finding)}"
+        yield f"can't be baselined: {_finding_line(finding)}"
     for finding in compared.missing:
         yield f"missing: {_finding_line(finding)}"
     for finding in compared.outgrown:
         before = ", ".join(f"{row.name} {row.text}" for row in compared.match.remembered(finding))
-        yield f"outgrown: {_finding_line(finding)} ({before})"
+        yield f"worse: {_finding_line(finding)} ({before})"
     for entry in compared.stale:
         yield f"stale: {_entry_line(entry)}"
 
@@ -89,15 +89,15 @@ def _entry_line(entry: Entry) -> str:
 
 
 def _summary_line(compared: Comparison) -> str:
-    """Return the baseline's name, with the number of differences of each kind or with "holds"."""
+    """Return the baseline's name, with the number of differences of each kind or with "up to date"."""
     baseline = compared.baseline
     counts = (
-        (len(compared.errors), "never accepted"),
+        (len(compared.errors), "can't be baselined"),
         (len(compared.missing), "missing"),
-        (len(compared.outgrown), "outgrown"),
+        (len(compared.outgrown), "worse"),
         (len(compared.stale), "stale"),
     )
-    counts_text = ", ".join(f"{count:,} {name}" for count, name in counts if count) or "holds"
+    counts_text = ", ".join(f"{count:,} {name}" for count, name in counts if count) or "up to date"
     return f"{visible(baseline.name)}: {counts_text}; {entry_count_text(baseline)}{unjudged_suffix(compared)}"
 
 
@@ -107,9 +107,9 @@ def entry_count_text(baseline: Baseline) -> str:
 
 
 def unjudged_suffix(compared: Comparison) -> str:
-    """Return ", N of them not judged by this run", or "" if all entries were judged."""
+    """Return ", N of them not checked in this run", or "" if all entries were judged."""
     count = len(compared.unjudged)
-    return f", {count:,} of them not judged by this run" if count else ""
+    return f", {count:,} of them not checked in this run" if count else ""
 
 
 def as_change(action: str, update: Update, compared: Comparison, sources: str = "") -> str:
@@ -126,7 +126,7 @@ def as_change(action: str, update: Update, compared: Comparison, sources: str = 
         lines.append(f"next: archlint check {visible(sources)}--baseline {visible(shell_words(after.name))}")
     if compared.errors:
         errors = counted(len(compared.errors), "manifest error")
-        lines.append(f"{errors}: no baseline accepts them, and entries of systems that they stop are kept")
+        lines.append(f"{errors} can't be baselined, so the entries of the affected systems were kept")
     return "".join(f"{line}\n" for line in lines)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from archlint.phrases import listed
+from archlint.phrases import listed, listed_names
 from archlint.queries.cost_change import Bill, CostChange, PriceGap
 from archlint.report.answers.cost_text import usd
 
@@ -18,7 +18,7 @@ def cost_lines(changes: Iterable[CostChange]) -> list[str]:
     lines = [" ".join(_sentences(change)) for change in changes if _is_worth_a_line(change)]
     if len(lines) <= MAX_SYSTEMS:
         return lines
-    return [*lines[:MAX_SYSTEMS], f"The cost changes in {len(lines):,} systems in total (`archlint cost`)."]
+    return [*lines[:MAX_SYSTEMS], f"Costs change in {len(lines):,} systems in total (see `archlint cost`)."]
 
 
 def is_large_change(change: CostChange) -> bool:
@@ -39,8 +39,8 @@ def _is_worth_a_line(change: CostChange) -> bool:
 
 def _sentences(change: CostChange) -> Iterator[str]:
     """Yield the monthly cost before and after a change, and which parts have no price."""
-    title = f"Cost of {change.system} a month" if change.system else "Cost a month"
-    after = "not known" if change.is_false_saving else _total_text(change.after)
+    title = f"Monthly cost of '{change.system}'" if change.system else "Monthly cost"
+    after = "unknown" if change.is_false_saving else _total_text(change.after)
     if change.before is not None and _format_bill(change.before) == _format_bill(change.after):
         yield f"{title}: no price for {_gaps_text(change.new_gaps)}."
         return
@@ -51,12 +51,12 @@ def _sentences(change: CostChange) -> Iterator[str]:
     else:
         yield f"{title}: {_total_text(change.before)} → {after} ({_difference_text(change.before, change.after)})."
     if change.new_gaps:
-        yield f"No price now: {_gaps_text(change.new_gaps)}."
+        yield f"Unpriced after this change: {_gaps_text(change.new_gaps)}."
     named = {gap.name for gap in change.new_gaps}
     if closed := [gap for gap in change.closed_gaps if gap.name not in named]:
-        yield f"No price before: {_gaps_text(closed)}."
+        yield f"Unpriced before this change: {_gaps_text(closed)}."
     if others := list(dict.fromkeys(gap.name for gap in change.after.gaps if gap.name not in named)):
-        yield f"Not fully priced: {listed(others, most=MAX_NAMES + 1)}."
+        yield f"Not fully priced: {listed_names(others, most=MAX_NAMES + 1)}."
 
 
 def _format_bill(bill: Bill) -> str:
@@ -64,25 +64,25 @@ def _format_bill(bill: Bill) -> str:
 
 
 def _total_text(bill: Bill) -> str:
-    """Return the amount of a bill. If prices are missing, say "at least" or "not known"."""
+    """Return the amount of a bill. If prices are missing, say "at least" or "unknown"."""
     if not bill.gaps:
         return _format_bill(bill)
-    return f"at least {_format_bill(bill)}" if bill.most else "not known"
+    return f"at least {_format_bill(bill)}" if bill.most else "unknown"
 
 
 def _difference_text(before: Bill, after: Bill) -> str:
-    """Return text such as `+6,880 USD, most of it loans`. For ranges, give the difference at each end."""
+    """Return text such as `+6,880 USD, mostly 'loans'`. For ranges, give the difference at each end."""
     total = after.most - before.most
     at_least = _signed_usd(after.least - before.least)
     at_most = _signed_usd(total)
     if at_least != at_most:
-        ends = {f"{at_least} at the smallest scale": after.least - before.least, f"{at_most} at full scale": total}
+        ends = {f"{at_least} at minimum scale": after.least - before.least, f"{at_most} at maximum scale": total}
         return ", ".join(text for text, difference in ends.items() if difference)
     shares = {
         name: (after.parts.get(name, 0) - before.parts.get(name, 0)) / total for name in (*after.parts, *before.parts)
     }
     largest = max(shares, key=shares.__getitem__)
-    return f"{at_most}, most of it {largest}" if shares[largest] > 0.5 else at_most
+    return f"{at_most}, mostly '{largest}'" if shares[largest] > 0.5 else at_most
 
 
 def _signed_usd(amount: float) -> str:
@@ -94,4 +94,4 @@ def _gaps_text(gaps: Iterable[PriceGap]) -> str:
     reasons: dict[str, str] = {}
     for gap in gaps:
         reasons.setdefault(gap.name, gap.reason)
-    return listed([f"{name} ({reason})" for name, reason in reasons.items()], most=MAX_NAMES + 1)
+    return listed([f"'{name}' ({reason})" for name, reason in reasons.items()], most=MAX_NAMES + 1)

@@ -17,31 +17,30 @@ _MOST_ON_SCREEN = 10
 _EFFECTS = get_args(EffectKind)
 _KINDS = ("replaced", "added", "gone", "renamed", "changed")
 _VERBS = {"added": "added", "gone": "removed", "renamed": "renamed", "replaced": "replaced"}
+_NOUNS = {"publish": "publisher", "consume": "consumer", "kind of change": "change type"}
 _PLURALS = {
-    "publish": "publishes",
     "dependency": "dependencies",
     "capacity": "capacities",
     "availability": "availabilities",
     "technology": "technologies",
-    "kind of change": "kinds of change",
 }
 _SUMMARIES = {
     "replaced": ("table", "replaced"),
     "weakened": ("safeguard", "weakened"),
-    "cut": ("limit", "cut"),
-    "deleted": ("fact", "deleted"),
+    "cut": ("limit", "reduced"),
+    "deleted": ("field", "deleted"),
     "raised": ("capacity", "raised"),
-    "measured": ("figure", "measured"),
+    "measured": ("value", "measured"),
 }
 _EASED_SUMMARIES = {
-    "objective": ("objective", "lowered"),
+    "objective": ("SLO", "lowered"),
     "load": ("load", "lowered"),
     "capacity": ("capacity", "raised"),
-    "time": ("time", "lowered"),
+    "time": ("duration", "lowered"),
     "availability": ("availability", "raised"),
     "harm": ("risk", "declared harmless"),
-    "technology": ("technology", "made unknown"),
-    "origin": ("figure", "doubted"),
+    "technology": ("technology", "no longer recognised"),
+    "origin": ("value", "marked as uncertain"),
     "coverage": ("manifest", "detached"),
 }
 
@@ -58,7 +57,7 @@ def by_importance(edits: Iterable[ListedEdit]) -> list[ListedEdit]:
 
 
 def summary_line(edits: Sequence[ListedEdit]) -> str:
-    """Return a line such as "1 service and 2 calls added, 1 objective lowered"."""
+    """Return a line such as "1 service and 2 calls added, 1 SLO lowered"."""
     whole_first = sorted(by_importance(edits), key=lambda edit: (bool(edit.field), not edit.field and bool(edit.links)))
     nouns_by_verb: dict[str, Counter[str]] = {}
     for noun, verb in map(_noun_and_verb, whole_first):
@@ -71,14 +70,18 @@ def summary_line(edits: Sequence[ListedEdit]) -> str:
 
 def _noun_and_verb(edit: ListedEdit) -> tuple[str, str]:
     if not edit.field:
-        return edit.noun, _verb(edit)
+        return _noun(edit), _verb(edit)
     if edit.effect == "eased":
         return _EASED_SUMMARIES[edit.effect_name]
     if edit.effect == "weakened" and edit.after is None:
         return "safeguard", "deleted"
     if edit.effect is not None:
         return _SUMMARIES[edit.effect]
-    return "value", "stated" if edit.kind == "added" else "changed"
+    return "value", "set" if edit.kind == "added" else "changed"
+
+
+def _noun(whole: ListedEdit) -> str:
+    return _NOUNS.get(whole.noun, whole.noun)
 
 
 def _verb(whole: ListedEdit) -> str:
@@ -87,13 +90,9 @@ def _verb(whole: ListedEdit) -> str:
 
 def label_of(edit: ListedEdit) -> str:
     """Return the word that starts the line of an edit, such as "Weakened" or "Added"."""
-    if not edit.field:
-        return _verb(edit).capitalize()
-    if edit.effect is None:
-        return "Stated" if edit.kind == "added" else "Changed"
-    if edit.after is None:
-        return "Not kept" if edit.former_owner else "Deleted"
-    return _noun_and_verb(edit)[1].capitalize() if edit.effect == "eased" else edit.effect.capitalize()
+    if edit.field and edit.effect is not None and edit.after is None:
+        return "Not carried over" if edit.former_owner else "Deleted"
+    return _noun_and_verb(edit)[1].capitalize()
 
 
 def sentence_of(edit: ListedEdit) -> str:
@@ -101,19 +100,19 @@ def sentence_of(edit: ListedEdit) -> str:
     if edit.effect_name == "coverage":
         return f"{edit.text}, so its deployment files are not checked"
     if edit.field:
-        source = f", but its origin {edit.unchanged_source} did not change" if edit.unchanged_source else ""
+        source = f", but its source {edit.unchanged_source} didn't change" if edit.unchanged_source else ""
         return edit.text + source
     if edit.kind == "renamed":
-        return f"{edit.noun} {edit.before} is now {edit.after}"
+        return f"{_noun(edit)} '{edit.before}' is now '{edit.after}'"
     if edit.kind == "replaced":
-        return f"'{edit.after}' replaces {edit.noun} '{edit.before}'"
+        return f"'{edit.after}' replaces {_noun(edit)} '{edit.before}'"
     facts = (edit.after or edit.before or "{}").removeprefix("{").removesuffix("}")
-    return f"{name_of(edit)}, with `{facts}`" if facts else name_of(edit)
+    return f"{name_of(edit)} (`{facts}`)" if facts else name_of(edit)
 
 
 def name_of(whole: ListedEdit) -> str:
-    """Return the thing that comes or goes, such as "service fraud"."""
-    return whole.owner if whole.owner.startswith(f"{whole.noun} ") else f"{whole.noun} {whole.owner}"
+    """Return the thing that comes or goes, such as "service 'fraud'"."""
+    return whole.owners if whole.owner.startswith(f"{whole.noun} ") else f"{_noun(whole)} {whole.owners}"
 
 
 def named_edit_lines(report: Report, since: Since) -> Iterator[str]:
@@ -128,4 +127,4 @@ def named_edit_lines(report: Report, since: Since) -> Iterator[str]:
     for edit in (*replacements, *edits[:_MOST_ON_SCREEN]):
         yield f"{label_of(edit)}: {edit.file}:{edit.line} {sentence_of(edit)}."
     if len(edits) > _MOST_ON_SCREEN:
-        yield f"And more: {summary_line(edits[_MOST_ON_SCREEN:])} (--format markdown lists them)."
+        yield f"Other edits: {summary_line(edits[_MOST_ON_SCREEN:])} (`--format markdown` lists them)."

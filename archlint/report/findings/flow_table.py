@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 FLOWS = 20
 _ARROW = " → "
-_NOT_STATED = "not stated"
+_NOT_STATED = "not set"
 
 
 def flow_table(changes: Sequence[FlowChange]) -> list[tuple[str, ...]]:
@@ -34,7 +34,7 @@ def flow_table(changes: Sequence[FlowChange]) -> list[tuple[str, ...]]:
 
 
 def _says_something(head: str, cells: list[str]) -> bool:
-    if head in ("Flow", "Objective", "Availability"):
+    if head in ("Flow", "SLO", "Availability"):
         return any(cells)
     return any(_ARROW in cell for cell in cells)
 
@@ -55,7 +55,7 @@ def _cell(change: FlowChange, describe: Callable[[FlowSummary], str]) -> str:
         return ""
     if before == after or _is_only_worded_otherwise(change, describe):
         return after
-    missing = "not known" if describe is _cost_cell else _NOT_STATED
+    missing = "unknown" if describe is _cost_cell else _NOT_STATED
     return f"{before or missing}{_ARROW}{after or missing}"
 
 
@@ -89,7 +89,7 @@ def _chance_cell(flow: FlowSummary) -> str:
 
 def _failure_text(flow: FlowSummary) -> str:
     """Return why a flow fails whatever its availability says: overload or a missing host. Else return ""."""
-    return "calls a host that is gone" if flow.is_cut else "overloaded at peak" if flow.promised.saturated else ""
+    return "calls a removed host" if flow.is_cut else "overloaded at peak" if flow.promised.saturated else ""
 
 
 def _first_limit_cell(flow: FlowSummary) -> str:
@@ -111,9 +111,9 @@ def _cost_cell(flow: FlowSummary) -> str:
 
 
 _COLUMNS: dict[str, Callable[[FlowSummary], str]] = {
-    "Objective": _objective_cell,
+    "SLO": _objective_cell,
     "Availability": _availability_cell,
-    "Chance to meet its target": _chance_cell,
-    "Full at (x peak)": _first_limit_cell,
-    "USD a month": _cost_cell,
+    "Chance of meeting SLO": _chance_cell,
+    "Max load (x peak)": _first_limit_cell,
+    "USD/month": _cost_cell,
 }

@@ -10,20 +10,27 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.exit_codes import fails_run
-from archlint.phrases import counted, listed
+from archlint.phrases import as_sentence, counted, listed, listed_names
 from archlint.plugin import INFO
 from archlint.records import NamedTuple
 from archlint.report import closing
 from archlint.report.comment_heading import NOTHING_TO_REPORT, PASSED, comment_heading
 from archlint.report.findings import comment_change
 from archlint.report.findings.changed_files import not_judged_lines, unused_lines
-from archlint.report.findings.changes import accepted_by_change, change_counts, revealed_findings
+from archlint.report.findings.changes import (
+    accepted_by_change,
+    change_counts,
+    coverage_gaps,
+    revealed_findings,
+    why_not_blocking,
+)
 from archlint.report.findings.comment_findings import Findings
 from archlint.report.findings.comment_text import Writer, cut, first_that_fit, size_of, titled_list
 from archlint.report.findings.core_risks import worst_core_risks
 from archlint.report.findings.edits import summary_line
 from archlint.report.findings.folding import Fold, fold_similar
 from archlint.report.findings.not_checked import HEADING, missing_field_lines, not_checked_line
+from archlint.report.outcome import outcome_of
 
 if TYPE_CHECKING:
     from archlint.engine.findings.listed_edits import ListedEdit
@@ -40,7 +47,7 @@ _ROOM_FOR_THE_FRAME = 1_000
 """For the heading, the line below it, and the title of the fold."""
 _EDITS_IN_ONE_LINE = 3
 _FILES_OF_ONE_REASON = (500, 50, 5)
-_REVEALED = "Shown for the first time, but not caused by this change"
+_REVEALED = "Newly reported, but not blocking"
 
 
 class _Part(NamedTuple):
@@ -70,7 +77,7 @@ class _Comment:
         self.finding_blocks += self._core_risks(folded_groups)
         folded_blocks, self.mentioned_in_fold = self.findings.blocks(folded_groups, _ROOM_FOR_A_LIST)
         self.information = _Part(counted(len(folded_groups), "info finding"), folded_blocks)
-        self.verdict, self.outcome = closing.verdict_and_outcome(report, options.fail_on)
+        self.outcome = outcome_of(report, options.fail_on)
 
     def _is_only_information(self, group: Fold) -> bool:
         finding = group.finding
@@ -81,14 +88,13 @@ class _Comment:
         """Return a line for each of the worst `info` findings on the core risks. Their details stay in the fold."""
         risks = set(map(id, worst_core_risks(group.finding for group in folded_groups)))
         lines = [self.findings.summary(group) for group in folded_groups if id(group.finding) in risks]
-        return titled_list("Good to know", lines, _ROOM_FOR_A_SHORT_LIST)
+        return titled_list("For information", lines, _ROOM_FOR_A_SHORT_LIST)
 
     def framed(self, counts: str, lead: str, shown: Sequence[str], parts: Sequence[_Part], footer: str) -> list[str]:
         """Return the whole comment: the heading, its `lead`, what is shown, the fold and the footer."""
         # Where findings fail the run, they are the reason. The fail level is then only small print.
         is_plain = any(fails_run(group.finding, self.options.fail_on) for group in self.groups)
-        reason = self.outcome.partition(" ")[2].removeprefix("verdict.")
-        reason = reason[:1].upper() + reason[1:]
+        reason = as_sentence(self.outcome.cause) or self.outcome.remark
         lead, footer = (lead, f"{footer} {reason}") if is_plain else (f"{lead} {reason}", footer)
         start = [self.heading(counts), *filter(None, [self.writer.text(lead).strip()]), *shown]
         end = self.small(footer)
@@ -96,7 +102,7 @@ class _Comment:
         return [*start, *_fold(listed([part.name for part in parts]) if parts else "", parts), end]
 
     def heading(self, counts: str) -> str:
-        return comment_heading(self.verdict, self.writer.text(counts))
+        return comment_heading(self.outcome.status, self.writer.text(counts))
 
     def small(self, text: str) -> str:
         return f"<sub>{self.writer.text(text.strip())}</sub>"
@@ -136,7 +142,7 @@ class _Audit(_Comment):
             *self.notes(closing.all_notes(report)),
             *self.not_checked(report),
         ]
-        figures = _Part("the figures", self.figures_of_findings())
+        figures = _Part("details", self.figures_of_findings())
         return self.framed(counts, "", shown, [self.information, figures], closing.scope_line(report))
 
 
@@ -159,15 +165,15 @@ class _Change(_Comment):
             *self.faults(),
             *self._not_judged(),
             *self.finding_blocks,
-            *titled_list("Needs a look", self.to_look_at, _ROOM_FOR_A_LIST),
+            *titled_list("Needs review", self.to_look_at, _ROOM_FOR_A_LIST),
             *self._cost_lines(is_large=True),
             *self.notes(self._new_notes()),
         ]
         not_checked = self.not_checked(comment_change.with_touched_fields(report, self.since))
-        if self.verdict == PASSED and not shown and not (self.options.show_unknown and not_checked):
+        if self.outcome.status == PASSED and not shown and not (self.options.show_unknown and not_checked):
             return self._two_lines(not_checked)
         edits = f"{summary_line(self.since.edits)}." if self.since.edits else ""
-        lead = f"{edits} {_sentence(report.summary.no_verdict)}".strip()
+        lead = f"{edits} {as_sentence(report.summary.no_verdict)}".strip()
         return self.framed(self._counts(), lead, [*shown, *not_checked], self._parts(), self._footer())
 
     def _two_lines(self, not_checked: Sequence[str]) -> list[str]:
@@ -177,7 +183,7 @@ class _Change(_Comment):
         parts = self._parts()
         if not parts:
             # `archlint.cli.comment` writes no comment with this heading.
-            line = "No file differs." if since.is_same else "No finding is new."
+            line = "No files changed." if since.is_same else "No new findings."
             return [self.heading(NOTHING_TO_REPORT), f"{line} {footer}"]
         heading = self.heading(self._counts())
         if len(parts) == 1 and 0 < len(self.other_edits) <= _EDITS_IN_ONE_LINE:
@@ -188,15 +194,8 @@ class _Change(_Comment):
 
     def _counts(self) -> str:
         """Return text such as `2 new findings, 1 fixed`."""
-        parts: list[str] = []
-        for name, count in change_counts(self.report, self.since, [group.finding for group in self.groups]).items():
-            needs_noun = not parts and " " not in name
-            parts.append(counted(count, f"{name} finding") if needs_noun else f"{count:,} {name}")
-        if files := len(self.report.not_judged):
-            parts.append(f"{counted(files, 'file')} not judged")
-        if self.since.switched_off:
-            parts.append("less is checked from now on")
-        return ", ".join(parts) or "no new finding"
+        counts = change_counts(self.report, self.since, [group.finding for group in self.groups])
+        return ", ".join([*counts, *coverage_gaps(self.report, self.since)]) or "no new findings"
 
     def _not_judged(self) -> list[str]:
         """Return a paragraph for each reason why files were not judged, with as many names as there is room for."""
@@ -205,7 +204,11 @@ class _Change(_Comment):
             lines = [self.writer.text(line) for line in not_judged_lines(self.report, reasons, most_files)]
             if size_of(lines) <= _ROOM_FOR_A_LIST:
                 break
-        return cut(_ROOM_FOR_A_LIST, lines, rest="Not judged for {:,} more reasons (--format concise lists all).")
+        return cut(
+            _ROOM_FOR_A_LIST,
+            lines,
+            rest="More files were not checked, for {:,} other reasons (`--format concise` lists all).",
+        )
 
     def _new_notes(self) -> list[str]:
         report = self.report
@@ -232,17 +235,17 @@ class _Change(_Comment):
         edits = counted(len(self.other_edits), "more edit" if is_rest else "edit")
         fixed = [self.writer.text(f"{finding.selector}: {finding.message}.") for finding in since.fixed]
         older = [
-            f"{comment_change.finding_line(finding, self.writer)} {self.writer.text(_sentence(reason))}"
+            f"{comment_change.finding_line(finding, self.writer)} {self.writer.text(why_not_blocking(reason))}"
             for finding, reason in revealed_findings(since)
         ]
         flows = comment_change.flow_blocks(self._figures.flows) if self._figures else []
         parts = [
             _Part(edits, titled_list("Edits", self._edit_lines(self.other_edits), _ROOM_FOR_A_LIST)),
-            _Part("a picture", comment_change.picture_blocks(since)),
+            _Part("a diagram", comment_change.picture_blocks(since)),
             _Part(counted(len(fixed), "fixed finding"), titled_list("Fixed", fixed, _ROOM_FOR_A_SHORT_LIST)),
-            _Part(counted(len(older), "older finding"), titled_list(_REVEALED, older, _ROOM_FOR_A_SHORT_LIST)),
+            _Part(counted(len(older), "non-blocking finding"), titled_list(_REVEALED, older, _ROOM_FOR_A_SHORT_LIST)),
             self.information,
-            _Part("the figures", [*self._cost_lines(is_large=False), *flows, *self.figures_of_findings()]),
+            _Part("details", [*self._cost_lines(is_large=False), *flows, *self.figures_of_findings()]),
         ]
         return [part for part in parts if part.blocks]
 
@@ -257,18 +260,14 @@ class _Change(_Comment):
         report = self.report
         inventory = report.inventory
         is_other_environment = inventory is not None and not inventory.is_production and inventory.environments
-        environment = f" for {', '.join(inventory.environments)}" if inventory and is_other_environment else ""
+        environment = f" for {listed_names(inventory.environments)}" if inventory and is_other_environment else ""
         yield f"Compared with {self.since.revision}{environment}."
-        if self.verdict == "incomplete":
-            yield "A file that is not judged stops no change (--fail-on-not-judged changes that)."
+        if self.outcome.status == "incomplete":
+            yield "Unchecked files don't block a change unless you pass `--fail-on-not-judged`."
         if older := report.summary.suppressed - len(report.newly_accepted):
-            yield f"Not shown: {counted(older, 'older or accepted finding')}."
+            yield f"Not shown: {counted(older, 'existing or suppressed finding')}."
         unread = set(closing.unread_system_lines(report))
         yield from (line for line in closing.other_system_lines(report) if line not in unread)
-
-
-def _sentence(text: str) -> str:
-    return f"{text[:1].upper()}{text[1:]}." if text else ""
 
 
 def _parts_that_fit(parts: Sequence[_Part], used: int) -> list[_Part]:

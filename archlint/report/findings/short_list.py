@@ -50,7 +50,7 @@ def repeat_lines(
         text = f"Also {severity}{repeat.selector} at {repeat.file}:{repeat.place.line}: {summary}"
         yield from wrapped(text, options.columns, indent, indent + _INDENT)
     if rest := len(repeats) - len(shown):
-        yield f"{indent}Also {rest:,} more (--format json lists all)"
+        yield f"{indent}Also {rest:,} more (`--format json` lists all)"
 
 
 def _groups(findings: Sequence[ReportedFinding]) -> Iterator[list[ReportedFinding]]:
@@ -72,7 +72,7 @@ def _entry(finding: ReportedFinding, others: int, options: RenderOptions) -> lis
     """Return the place, the rule and the summary of a finding. Only a long summary takes a second line."""
     place = f"{place_of(finding)}:"
     title = f"{finding.severity.label} {finding.selector}"
-    text = _in_short(finding) + (f" (and {others:,} more of this check)" if others else "")
+    text = _in_short(finding) + (f" (and {others:,} more like this)" if others else "")
     # The start is never broken, so that an editor finds the place.
     start = f"{_INDENT}{place} {title}"
     first, *rest = wrapped(text, options.columns, start, _INDENT * 2)

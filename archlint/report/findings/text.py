@@ -79,18 +79,20 @@ def _finding_lines(
     lines = [line for finding in whole for line in block(finding, sources, options)]
     is_gate = report.since is not None
     if listed and not options.quiet:
-        heading = f"{'More findings' if whole else 'Good to know'} ({_where_to_read_more(listed[0])})"
+        heading = f"{'Other findings' if whole else 'For information'} ({_where_to_read_more(listed[0])})"
         lines += [paint(line, "strong", options.color) for line in wrapped(heading, options.columns, "", "  ")]
     if listed:
         lines += [*short_lines(listed, options), ""]
     elif whole and not is_gate and not options.quiet:
-        more = wrapped(f"More: {_where_to_read_more(whole[0])}.", options.columns, "", "  ")
+        more = wrapped(
+            f"For details, use `--format full` or `archlint explain {whole[0].code}`.", options.columns, "", "  "
+        )
         lines += [*(paint(line, "faint", options.color) for line in more), ""]
     return lines
 
 
 def _where_to_read_more(finding: ReportedFinding) -> str:
-    return f"--format full shows all with their Fix; archlint explain {finding.code} says why"
+    return f"see `--format full` for fixes, or `archlint explain {finding.code}`"
 
 
 def _is_urgent(finding: ReportedFinding, options: RenderOptions) -> bool:

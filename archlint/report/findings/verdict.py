@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from archlint.engine import exit_codes
-from archlint.phrases import counted
+from archlint.phrases import as_sentence, counted, listed_names
 from archlint.plugin import INFO
 from archlint.report.closing import (
     counts_line,
@@ -15,12 +15,12 @@ from archlint.report.closing import (
     not_checked_lines,
     offer_to_fix,
     other_system_lines,
-    outcome,
     severity_counts,
     uncompared_lines,
 )
 from archlint.report.findings.changed_files import not_judged_lines, unused_lines
 from archlint.report.findings.not_checked import not_checked_in_short
+from archlint.report.outcome import outcome_of
 from archlint.report.style import paint, visible, wrapped
 
 if TYPE_CHECKING:
@@ -58,10 +58,19 @@ def last_lines(report: Report, options: RenderOptions) -> Iterator[str]:
 
 
 def verdict(report: Report, fail_on: str) -> str:
-    """Return what the run found, and whether it has passed."""
-    if report.summary.no_verdict:
-        return f"{counts_line(report.summary)}."
-    return f"{_findings_in_short(report, fail_on)}. {outcome(report, fail_on)}"
+    """Return whether the run has passed, and what it found."""
+    return " ".join(_verdict_sentences(report, fail_on))
+
+
+def _verdict_sentences(report: Report, fail_on: str) -> list[str]:
+    """Return the verdict with its counts, then the sentences that qualify it."""
+    summary = report.summary
+    if summary.no_verdict:
+        return [as_sentence(counts_line(summary))]
+    sentences = outcome_of(report, fail_on).sentences(_findings_in_short(report, fail_on))
+    if report.since is not None and summary.suppressed and not _is_brief(report, fail_on):
+        sentences.append(f"Not shown: {counted(summary.suppressed, 'existing or suppressed finding')}.")
+    return sentences
 
 
 def _paragraph(text: str, options: RenderOptions) -> list[str]:
@@ -101,12 +110,11 @@ def _not_read(report: Report) -> Iterator[str]:
 
 
 def _verdict_lines(report: Report, options: RenderOptions) -> Iterator[str]:
-    """Yield the verdict. Where it is too long for one line, the outcome has the last line to itself."""
-    offer = offer_to_fix(options)
-    lines = _paragraph(verdict(report, options.fail_on) + offer, options)
-    if len(lines) > 1 and not report.summary.no_verdict:
-        lines = _paragraph(f"{_findings_in_short(report, options.fail_on)}.", options)
-        lines += _paragraph(outcome(report, options.fail_on) + offer, options)
+    """Yield the verdict. If its remarks don't fit on the same line they come first, so the verdict ends the report."""
+    result, *remarks = *_verdict_sentences(report, options.fail_on), *offer_to_fix(options)
+    lines = _paragraph(" ".join((result, *remarks)), options)
+    if remarks and len(lines) > 1:
+        lines = [*_paragraph(" ".join(remarks), options), *_paragraph(result, options)]
     has_failed = exit_codes.exit_code(report, options.fail_on) != exit_codes.CLEAN
     return (paint(line, "error" if has_failed else "strong", options.color) for line in lines)
 
@@ -118,15 +126,16 @@ def _is_brief(report: Report, fail_on: str) -> bool:
 
 
 def _files_compared(report: Report) -> str:
-    """Return text such as `; 2 files compared, 1 file of another environment`."""
+    """Return text such as `; 2 files compared, 1 file for another environment`."""
     statuses = Counter(verdict.status for verdict in report.since.files) if report.since else Counter()
     parts = []
     if statuses["compared"]:
         inventory = report.inventory
-        environment = f" for {', '.join(inventory.environments)}" if inventory and not inventory.is_production else ""
+        is_other_environment = inventory is not None and not inventory.is_production and inventory.environments
+        environment = f" for {listed_names(inventory.environments)}" if inventory and is_other_environment else ""
         parts.append(f"{counted(statuses['compared'], 'file')} compared{environment}")
     if statuses["other-environment"]:
-        parts.append(f"{counted(statuses['other-environment'], 'file')} of another environment")
+        parts.append(f"{counted(statuses['other-environment'], 'file')} for another environment")
     return f"; {', '.join(parts)}" if parts else ""
 
 
@@ -136,18 +145,15 @@ def _size_text(summary: Summary) -> str:
 
 
 def _findings_in_short(report: Report, fail_on: str) -> str:
-    """Return the counts of the findings, as the first half of the verdict."""
+    """Return the counts of the findings for the verdict."""
     summary = report.summary
     severities = severity_counts(summary)
     if report.since is not None:
         from archlint.report.findings.changes import headline
 
         text = headline(report, report.since, f" ({severities})" if severities else "")
-        if _is_brief(report, fail_on):
-            return text + _files_compared(report)
-        older = f"; {counted(summary.suppressed, 'older or accepted finding')} not shown" if summary.suppressed else ""
-        return text + older
-    extent = "what was read" if summary.read_share < 1 else _size_text(summary)
+        return text + _files_compared(report) if _is_brief(report, fail_on) else text
+    extent = "the files that could be read" if summary.read_share < 1 else _size_text(summary)
     suppressed = f"; {summary.suppressed:,} suppressed" if summary.suppressed else ""
     return (severities or f"no findings in {extent}") + suppressed + _without_objective(report)
 
@@ -160,4 +166,4 @@ def _without_objective(report: Report) -> str:
     from archlint.engine.asking.questions import rounds_of
 
     is_asked = any("slo" in question.path.split(".") for question in next(rounds_of(report.questions), ()))
-    return "; no objective (`slo`) is stated" if is_asked else ""
+    return "; no SLO is set (`slo`)" if is_asked else ""

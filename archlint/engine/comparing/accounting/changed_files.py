@@ -165,7 +165,7 @@ class ChangedFileVerdicts:
             for unread in side.unread_inputs:
                 if unread.path in known or unread.is_refused or unread.form or not self._revision.holds(unread.path):
                     continue
-                reason = f"production {verb} uses it, and {unread.reason}"
+                reason = f"production {verb} uses it, but {unread.reason}"
                 yield unread.path, FileVerdict(shown_path(unread.path), "not-judged", reason, unread.advice)
 
 
@@ -197,7 +197,7 @@ def _inputs_by_address(side: Side) -> dict[Address, Inputs]:
 
 def _not_judged(path: str, unread: UnreadInput) -> FileVerdict:
     """Return the verdict "not judged" for a file, with the reason and advice of its unread part."""
-    advice = unread.advice or "correct it, then check again"
+    advice = unread.advice or "fix the file and run the check again"
     return FileVerdict(shown_path(path), "not-judged", unread.reason, advice, has_old_state=not unread.is_other_version)
 
 

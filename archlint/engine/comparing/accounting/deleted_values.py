@@ -8,9 +8,8 @@ from archlint.engine.comparing.deciding.change import Compared
 from archlint.engine.comparing.edits.fields import differences, single_values
 from archlint.engine.comparing.edits.lines import HEADING, ChangedFile, safe_to_show, stated_on
 from archlint.engine.comparing.edits.secrets import open_values
-from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.comparing.matching.systems import Pair
-from archlint.engine.findings.results import Edit, Report
+from archlint.engine.findings.results import THERE, Edit, Report
 from archlint.files.revision import Revision
 from archlint.knowledge.words import word_set
 from archlint.plugin import WARNING

@@ -30,12 +30,12 @@ def exclude_advice(paths: Sequence[str], inputs: Iterable[str], request: Request
     exclusion = TrackedExclusion(configuration.exclusion())
     missing = [path for path in paths if not exclusion.leaves_out_path_or_parent(path)]
     # The base commit's configuration decides, so a pattern that this change adds has no effect yet.
-    advice = dict.fromkeys(paths, "the new `exclude` skips it once this change is merged")
+    advice = dict.fromkeys(paths, "The new `exclude` skips it once this change is merged")
     in_use = {os.getcwd(), *(str(folder) for path in inputs for folder in Path(path).parents)}
     targets = sorted({_file_or_folder(path, in_use) for path in missing})
     instruction = None if request.overrides_exclude else _configuration_edit(targets, configuration)
     instruction = instruction or _options(targets, configuration)
-    return advice | dict.fromkeys(missing, f"to skip it permanently, {instruction}")
+    return advice | dict.fromkeys(missing, f"To skip it permanently, {instruction}")
 
 
 def _current_configuration(request: Request) -> Configuration:
@@ -73,7 +73,7 @@ def _configuration_edit(targets: Sequence[str], configuration: Configuration) ->
         return f"{instruction} instead of the current list"
     if file.table:
         return f"{instruction} under `[{'.'.join(file.table)}]`"
-    return f"{instruction} at the top"
+    return f"{instruction} at the top level"
 
 
 def _options(targets: Sequence[str], configuration: Configuration) -> str:

@@ -27,7 +27,7 @@ def verdicts_without_old_state(
     """
     for path, name in revision.filtered.items():
         if path in verdicts and verdicts[path].status in ("compared", "not-judged"):
-            yield _not_judged(path, f"git keeps it under the filter {name}, so it is not compared", AUDIT_ADVICE)
+            yield _not_judged(path, f"git stores it through the '{name}' filter, so it can't be compared", AUDIT_ADVICE)
     for path in revision.moved_submodules:
         if _may_deploy(path, revision, older):
             yield path, moved_submodule_verdict(path)
@@ -35,13 +35,13 @@ def verdicts_without_old_state(
     if not revision.changed or not all(path.endswith(word_list("ending of a document")) for path in revision.changed):
         for path in _ignored_files(revision, older):
             if not _is_private_input(path):
-                yield _not_judged(path, "git ignores it, so it is not compared", f"commit it, or {AUDIT_ADVICE}")
+                yield _not_judged(path, "git ignores it, so it can't be compared", f"commit it, or {AUDIT_ADVICE}")
 
 
 def notes_on_private_inputs(revision: Revision, older: Iterable[Side]) -> Iterator[str]:
     """Yield a note for each variable or secret file that is read, but that git ignores."""
     for path in filter(_is_private_input, _ignored_files(revision, older)):
-        yield f"git ignores {shown_path(path)}, so a change there is not seen"
+        yield f"git ignores {shown_path(path)}, so changes to it aren't detected"
 
 
 def _ignored_files(revision: Revision, older: Iterable[Side]) -> list[str]:
@@ -65,7 +65,7 @@ def mark_uncompared(report: Report) -> Report:
     def mark_not_judged(finding: ReportedFinding) -> ReportedFinding:
         if finding.file not in reasons or finding.suppressed is None or finding.suppressed.by != "new-since":
             return finding
-        return replace(finding, suppressed=Suppressed("new-since", f"not judged: {reasons[finding.file]}"))
+        return replace(finding, suppressed=Suppressed("new-since", f"not checked: {reasons[finding.file]}"))
 
     revealed = tuple(finding for finding in since.revealed if finding.file not in reasons)
     fixed = tuple(finding for finding in since.fixed if finding.file not in reasons)

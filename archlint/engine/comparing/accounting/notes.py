@@ -31,14 +31,14 @@ def gate_notes(
     `policy` is the result of `changed_policy`.
     """
     if not revision.commit:
-        yield "there is no commit yet to compare with, so no finding is new"
+        yield "there is no commit to compare with yet, so no finding counts as new"
     if changed := [*policy, *_changed_files(revision, [request.baseline] if request.baseline else [])]:
         names = ", ".join(shown_path(path) for path in changed)
-        yield f"{names} changed since {revision.name}, whose version decides what is ignored"
+        yield f"{names} changed since {revision.name}, but the base version still decides what is suppressed"
     yield from _changed_technologies(revision, request)
     if request.stand_in is None:
         for old in vanished_manifests(revision, sources, request, report):
-            yield f"{old.name} was checked at {revision.name}, and is not now"
+            yield f"{old.name} was checked at {revision.name} but is no longer checked"
 
 
 def changed_policy(since: Revision, sources: Sequence[Source], request: Request) -> list[str]:
@@ -74,7 +74,7 @@ def _changed_technologies(since: Revision, request: Request) -> Iterator[str]:
     own = (file for file in files if not _is_installed(file, since, request))
     changed = [shown_path(file) for file in own if _content(file, DISK) != _content(file, since)]
     if changed:
-        yield f"{', '.join(changed)} changed since {since.name}; the new figures decide what is new"
+        yield f"{', '.join(changed)} changed since {since.name}, and the comparison uses the new values"
 
 
 def vanished_manifests(

@@ -39,7 +39,7 @@ def _lost_verdicts(report: Report) -> Iterator[FileVerdict]:
     """Yield "not judged" for each old finding whose check now misses a value."""
     unjudged = report.since.no_longer_judged if report.since else ()
     for finding in (entry.finding for entry in unjudged if entry.misses_value):
-        reason = f"{finding.code} had a finding, and now misses a value"
+        reason = f"{finding.code} reported a finding before, but a value it needs is now missing"
         yield FileVerdict(finding.file, "not-judged", reason, "run `archlint check --show-unknown`")
 
 
@@ -49,8 +49,8 @@ def _unknown_values(report: Report) -> Iterator[FileVerdict]:
     for group in report.not_evaluated:
         if group.code in codes:
             for key, file in map(key_and_file, group.needs):
-                reason = f"`{key}` is not known on one side, so {group.code} cannot compare it"
-                yield FileVerdict(file, "not-judged", reason, "state it in the files, or check it manually")
+                reason = f"`{key}` is unknown before or after the change, so {group.code} can't compare it"
+                yield FileVerdict(file, "not-judged", reason, "set it in the files, or review the change manually")
 
 
 def _unevaluated_cuts(report: Report) -> Iterator[FileVerdict]:
@@ -62,5 +62,5 @@ def _unevaluated_cuts(report: Report) -> Iterator[FileVerdict]:
     for finding in report.unsuppressed:
         if Trait.WEAKENING in finding.traits and finding.code in codes and finding.severity == INFO and finding.address:
             file = finding.edits[0].file if finding.edits else finding.file
-            reason = f"{finding.summary}, and no check can tell what follows"
-            yield FileVerdict(file, "not-judged", reason, f"check it manually, see `archlint explain {finding.code}`")
+            reason = f"{finding.summary}, and archlint can't predict the impact"
+            yield FileVerdict(file, "not-judged", reason, f"review it manually (see `archlint explain {finding.code}`)")

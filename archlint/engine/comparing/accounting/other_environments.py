@@ -13,7 +13,7 @@ from archlint.files.revision import Revision
 from archlint.importers.selection.environments import PRODUCTION, Label, read_path
 
 _PATH = re.compile(r"[\w.-]{0,200}[./][\w./-]{1,400}")
-_ADVICE = "check that production is meant to get it"
+_ADVICE = "confirm that production should use it"
 
 
 class OtherEnvironments:
@@ -37,7 +37,7 @@ class OtherEnvironments:
                     continue
                 # A file may deploy several environments. This line is for production if it was, or if that reads it.
                 if any(_is_production_counterpart(name, other) for other in replaced) or self._is_newly_read(name):
-                    reason = f"production now takes {name} in line {line}, which is for {label.kind}"
+                    reason = f"line {line} now points production at {name}, which is for {label.kind}"
                     return FileVerdict(compared.file, "not-judged", reason, _ADVICE)
         return None
 

@@ -1,4 +1,4 @@
-"""Accounts for a change in a sparse, partial clone, which does not have all deployment files."""
+"""Accounts for a change in a sparse, partial clone, which is missing some deployment files."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from archlint.notes import Note
 from archlint.plugin import ERROR
 from archlint.records import replace
 
-_REASON = "this partial clone does not have all deployment files"
+_REASON = "this partial clone is missing some deployment files"
 _ADVICE = "add their folders with `git sparse-checkout add`"
 
 

@@ -52,8 +52,8 @@ def with_policy_changes(
     kept = (finding for finding in report.findings if not _is_about_unused_waiver(finding, waived))
     since = replace(report.since, switched_off=tuple(_sentences(easings)))
     if missing := set(dropped).difference(entry.distribution for entry in find_entry_points()):
-        reason = f"it drops {listed(sorted(missing))}, which is not installed, so the checks that end are not known"
-        verdict = FileVerdict(shown_path(changed[0]), "not-judged", reason, "install that for this change")
+        reason = f"it removes {listed(sorted(missing))}, which isn't installed, so the lost checks are unknown"
+        verdict = FileVerdict(shown_path(changed[0]), "not-judged", reason, "install the plugin to check this change")
         since = replace(since, files=(*since.files, verdict))
     return replace(with_findings(report, (*kept, *warnings)), since=since)
 
@@ -84,10 +84,10 @@ def _sentences(easings: Sequence[Easing]) -> Iterator[str]:
 
 def _easings_of_plugin(plugin: str, report: Report) -> Iterator[Easing]:
     """Yield the easing for a plug-in that is no longer required, and one for each of its checks."""
-    yield Easing(f"no longer requires the plug-in {plugin}")
+    yield Easing(f"no longer requires the plugin '{plugin}'")
     for rule in report.rules:
         if rule.distribution == plugin and isinstance(check := rule.definition, Check):
-            yield Easing("no longer requires the plug-in of {}", check, check.code, is_listed=False)
+            yield Easing("no longer requires the plugin that provides {}", check, check.code, is_listed=False)
 
 
 def _warning(easing: Easing, changed: Sequence[str], compared: Compared, request: Request) -> ReportedFinding:
@@ -101,8 +101,8 @@ def _warning(easing: Easing, changed: Sequence[str], compared: Compared, request
         code=check.code,
         name=check.name,
         severity=WARNING,
-        message=f"This change {easing.text}, a check that may not be ignored",
-        summary=f"{check.code} is switched off or lowered",
+        message=f"This change {easing.text}, which is a mandatory check",
+        summary=f"{check.code} is disabled or downgraded",
         file=file,
         place=Place(line, 1, line, 1),
         excerpt="",
@@ -111,7 +111,7 @@ def _warning(easing: Easing, changed: Sequence[str], compared: Compared, request
         system=system,
         fingerprint=fingerprint(check.code, system, "", "switched off"),
         priority=priority(check.harm, check.when, 1),
-        hint=f"Keep {check.code} as it was. If its owners agree to this change, add the waiver `{waiver}`.",
+        hint=f"Revert the change to {check.code}. Or, if its owners agree, add the waiver `{waiver}`.",
         traits=(Trait.NOT_IGNORABLE,),
         suppressed=_new_waiver(check, compared, request),
     )

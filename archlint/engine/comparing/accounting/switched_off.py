@@ -81,7 +81,7 @@ def _of_settings(before: Settings, after: Settings) -> Iterator[Easing]:
     checks = {check.code: check for check in after.checks}
     for check in before.checks:
         if check.code not in checks:
-            yield Easing("switches off {}", check, check.code)
+            yield Easing("disables {}", check, check.code)
         else:
             yield from _of_check(check, checks[check.code], before, after)
     if PROFILES.index(after.profile) < PROFILES.index(before.profile):
@@ -92,13 +92,13 @@ def _of_check(old: Check, new: Check, before: Settings, after: Settings) -> Iter
     code = old.code
     lowered = _lowered_severity(old, new, "", before, after)
     if lowered is not None:
-        yield Easing(f"lowers {{}} to {lowered.label}", old, code)
+        yield Easing(f"downgrades {{}} to {lowered.label}", old, code)
     for rule in (rule for rule in old.rules if before.selects(code, rule)):
         if not after.selects(code, rule):
-            yield Easing("switches off {}", old, f"{code}/{rule}")
+            yield Easing("disables {}", old, f"{code}/{rule}")
         elif (severity := _lowered_severity(old, new, rule, before, after)) not in (None, lowered):
             assert severity is not None
-            yield Easing(f"lowers {{}} to {severity.label}", old, f"{code}/{rule}")
+            yield Easing(f"downgrades {{}} to {severity.label}", old, f"{code}/{rule}")
     # No program can say whether another figure or condition finds less.
     if (code in before.options or code in after.options) and _options(old, before) != _options(new, after):
         yield Easing(_OTHER_OPTIONS, old, code)
@@ -123,9 +123,9 @@ def _of_run(before: Configuration, after: Configuration, manifest: str, settings
     if passing:
         yield Easing(f"raises `fail-on` from {old_level} to {new_level}")
     if _is_switched_on(before, "fail-on-not-judged") and not _is_switched_on(after, "fail-on-not-judged"):
-        yield Easing("switches off `fail-on-not-judged`")
+        yield Easing("disables `fail-on-not-judged`")
     if _is_switched_on(before, "others") and not _is_switched_on(after, "others"):
-        yield Easing("no longer reads the systems of other teams (`others`)")
+        yield Easing("no longer reads other teams' systems (`others`)")
     old_patterns = {pattern for stated in before.lists("exclude") for pattern in stated.value}
     added = [pattern for stated in after.lists("exclude") for pattern in stated.value if pattern not in old_patterns]
     yield from (Easing(f"excludes `{pattern}` from all checks") for pattern in added if not pattern.startswith("!"))
@@ -134,7 +134,7 @@ def _of_run(before: Configuration, after: Configuration, manifest: str, settings
         if is_excluded:
             yield Easing(f"excludes {manifest} from {{}}", check, check.code, is_listed=False)
         elif settings.severities.get((check.code, ""), check.severity) in passing:
-            yield Easing("lets a run pass despite {}", check, check.code, is_listed=False)
+            yield Easing("stops failing the run on {}", check, check.code, is_listed=False)
 
 
 def _is_switched_on(configuration: Configuration, key: str) -> bool:

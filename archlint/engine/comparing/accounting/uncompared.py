@@ -69,11 +69,11 @@ def _without_older_system(compared: Compared) -> Iterator[FileVerdict]:
     valid = {site.manifest for system, site in scope.sites.items() if system in scope.systems}
     for name in repaired_manifests(compared.before, compared.after):
         if name not in valid:
-            yield FileVerdict(name, "not-judged", "its older state has errors", AUDIT_ADVICE)
+            yield FileVerdict(name, "not-judged", "the base version has errors", AUDIT_ADVICE)
 
 
 def moved_submodule_verdict(path: str) -> FileVerdict:
-    reason = "the submodule has another commit, and is not checked out"
+    reason = "the submodule points to a different commit and isn't checked out"
     return FileVerdict(shown_path(path), "not-judged", reason, "run `git submodule update --init`", False)
 
 
@@ -81,7 +81,9 @@ def _first_files(report: Report) -> Iterator[FileVerdict]:
     """Yield a verdict for each file whose warnings or errors pass only because there is no older state."""
     passed = (finding for finding in report.findings if finding.suppressed and finding.suppressed.by == "new-since")
     for file in sorted({finding.file for finding in passed if finding.severity >= WARNING}):
-        yield FileVerdict(file, "not-judged", "it has a risk, and no older state", AUDIT_ADVICE, has_old_state=False)
+        yield FileVerdict(
+            file, "not-judged", "it has findings but no base version to compare with", AUDIT_ADVICE, has_old_state=False
+        )
 
 
 def _moved_submodules(revision: Revision, request: Request) -> Iterator[FileVerdict]:

@@ -28,14 +28,14 @@ def unread_verdicts(unread: Mapping[str, Sequence[Source]], after: Side, request
     for path, owners in unread.items():
         if path in how_to_exclude:
             reason, how_to_read = _why_not_named(path, [owner for owner in owners if owner in live], request)
-            advice = f"{how_to_read}; {how_to_exclude[path]}"
+            advice = f"{how_to_read}. {how_to_exclude[path]}"
         elif plain := [owner for owner in owners if owner not in detached]:
-            reason = "a manifest without `from` reads no deployment file"
+            reason = "the manifest has no `from`, so deployment files aren't read"
             names = " and ".join(owner.name for owner in plain)
-            advice = f"{_how_to_read(path, plain[0])}; to check only the manifest, write `from: none` in {names}"
+            advice = f"{_how_to_read(path, plain[0])}. To check only the manifest, write `from: none` in {names}"
         else:
             reason = "this change stops reading deployment files"
-            advice = "review it by hand; later changes will skip it"
+            advice = "review it manually. Later runs will skip it"
         yield FileVerdict(shown_path(path), "not-judged", reason, advice)
 
 
@@ -50,16 +50,16 @@ def _inputs(side: Side) -> set[str]:
 def _why_not_named(path: str, live: Sequence[Source], request: Request) -> tuple[str, str]:
     """Return why `--from` or the `live` manifests miss a file, and how to have it read."""
     if is_manifest(os.path.basename(path)):
-        return "--from reads no manifest", "run without --from, with `from: auto` in the manifest"
+        return "`--from` ignores manifests", "run without `--from`, and set `from: auto` in the manifest"
     if request.stand_in is not None:
-        return "--from does not name it", "to have it read, use `--from auto`"
+        return "`--from` doesn't include it", "to include it, use `--from auto`"
     if not live:
-        return "no manifest names it", "to have it read, add `--from auto`"
-    return "`from` does not name it", _how_to_read(path, live[0])
+        return "no manifest includes it", "to include it, add `--from auto`"
+    return "`from` doesn't include it", _how_to_read(path, live[0])
 
 
 def _how_to_read(path: str, manifest: Source) -> str:
     home = os.path.realpath(os.path.dirname(manifest.name))
     shared = os.path.commonpath([home, os.path.dirname(path)])
     line = "from: auto" if shared == home else f"from: {{auto: {relative_path(shared, home)}}}"
-    return f"to have it read, write `{line}` in {manifest.name}"
+    return f"to include it, write `{line}` in {manifest.name}"

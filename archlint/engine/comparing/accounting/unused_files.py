@@ -18,7 +18,7 @@ from archlint.importers.selection.record import StatedRole
 from archlint.importers.selection.rules import CONFIGURED, OTHER_PRODUCTION
 from archlint.knowledge.words import word_list, word_set
 
-_STATE_ITS_ROLE = "state its role under `roles` of the configuration"
+_STATE_ITS_ROLE = "list it under `roles` in the configuration"
 _USED_BY_OTHERS = ("applied-elsewhere", "installed-elsewhere", "base-of-others")
 MODULE_FILES = (".tf", ".tofu", ".tf.json")
 VARIABLE_FILES = (".tfvars", ".tfvars.json")
@@ -77,16 +77,16 @@ class UnusedFiles:
         if entry.rule in _USED_BY_OTHERS:
             return FileVerdict(shown_path(path), "other-environment", entry.reason)
         if entry.role in ("unused", "generated", "vendored"):
-            unused = FileVerdict(shown_path(path), "unused", entry.reason or f"it is set aside as {entry.role}")
+            unused = FileVerdict(shown_path(path), "unused", entry.reason or f"it is skipped as {entry.role}")
             return self.by_name(path) or unused
         is_production = entry.environment and Wanted(entry.environment).kind == PRODUCTION
         if entry.environment in self._new.other_productions or (is_production and self._is_decided_by_rule(entry)):
-            reason = f"it is of {entry.environment}, and was not read"
+            reason = f"it belongs to '{entry.environment}', which wasn't read"
             return FileVerdict(
                 shown_path(path), "not-judged", reason, f"run again with `--env {shell_words(entry.environment)}`"
             )
         if entry.rule == "repeated-root" and not self._is_left_by_choice(entry):
-            advice = f"run the gate on it alone, with `--from auto {shell_words(entry.path)}`"
+            advice = f"check it separately with `--from auto {shell_words(entry.path)}`"
             return self.by_name(path) or FileVerdict(shown_path(path), "not-judged", entry.reason, advice)
         return FileVerdict(shown_path(path), "other-environment", f"it is for {entry.environment or entry.role}")
 
@@ -105,12 +105,12 @@ class UnusedFiles:
         if not self.is_searched(path) or holds_secrets(path):
             return None
         if path.endswith(MODULE_FILES):
-            return self.by_name(path) or FileVerdict(shown_path(path), "unused", "production does not call its module")
+            return self.by_name(path) or FileVerdict(shown_path(path), "unused", "production doesn't use this module")
         if purpose_of(self._revision.from_root(path)) or not _may_hold_values(self._revision.from_root(path)):
             return None
-        reason = "no release or module that was read takes its values"
+        reason = "no known release or module uses these values"
         option = "--var-file" if path.endswith((*VARIABLE_FILES, ".json")) else "--values"
-        unread = FileVerdict(shown_path(path), "not-judged", reason, f"name it with `{option}`, or {_STATE_ITS_ROLE}")
+        unread = FileVerdict(shown_path(path), "not-judged", reason, f"pass it with `{option}`, or {_STATE_ITS_ROLE}")
         return self.by_name(path) or unread
 
     def by_name(self, path: str) -> FileVerdict | None:

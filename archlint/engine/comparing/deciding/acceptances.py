@@ -78,8 +78,9 @@ def _new_reason_at(finding: ReportedFinding, change: Comparison) -> str:
 
 def _shown_again(finding: ReportedFinding, label: str, change: Comparison, advice: str = "") -> ReportedFinding:
     """Return the finding unsuppressed, with an evidence row on how far its ignore or waiver reaches."""
-    text = f"only for what had this risk at {change.revision.revision}"
-    evidence = (*finding.evidence, EvidenceRow(label, text, "", text))
+    base = change.revision.revision
+    row = EvidenceRow(label, f"only for what had this risk at {base}", "", f"only where the risk existed at {base}")
+    evidence = (*finding.evidence, row)
     return replace(finding, suppressed=None, evidence=evidence, hint=f"{finding.hint} {advice}".strip())
 
 
@@ -93,12 +94,12 @@ def _without_shared_acceptance(finding: ReportedFinding, change: Comparison) -> 
         if accepted.is_new:
             return finding
         label = "waived"
-        advice = f"To accept it here too, add {production or 'production'} to `productions` of the waiver."
+        advice = f"To suppress it here too, add '{production or 'production'}' to the waiver's `productions`."
     else:
         if change.request.allow_new_ignores and _adds_reason(change, accepted.shared_in, accepted.reason):
             return replace(finding, suppressed=replace(accepted, is_new=True))
         label = "ignored"
-        advice = f"The ignore in {accepted.shared_in} covers only what it covered before."
+        advice = f"The ignore in {accepted.shared_in} doesn't extend to new findings."
     return _shown_again(finding, label, change, advice)
 
 

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING
 from archlint.engine.acceptance.undecided import UnevaluatedPlaces
 from archlint.engine.comparing.deciding.retired_work import Retirement
 from archlint.engine.comparing.edits.fields import ChangedField, overlap
-from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.comparing.matching.findings import Matching
 from archlint.engine.findings.fingerprint import Route, route_steps
 from archlint.engine.findings.manifest_errors import MANIFEST_ERRORS
+from archlint.engine.findings.results import THERE
 from archlint.engine.running.runner import EVALUATION
 from archlint.plugin import Trait
 

@@ -235,7 +235,7 @@ class LostParts:
         if unexpected := [*filter(self._is_unexpectedly_aside, fresh), *filter(self._is_named_more, named)]:
             return list(map(_with_reason, unexpected))
         unknown = () if fresh else dict.fromkeys(hidden)
-        return [Entry(name, "unread", reason="what it deploys is not known") for name in unknown]
+        return [Entry(name, "unread", reason="archlint can't tell what it deploys") for name in unknown]
 
 
 def _parts_around(file: str, parts: Iterable[Entry]) -> list[Entry]:
@@ -251,9 +251,9 @@ def _has_moved(deleted: ChangedFile, others: Iterable[ChangedFile]) -> bool:
 
 def _with_reason(aside: Entry) -> Entry:
     """Return a set-aside entry with a reason and advice for the user."""
-    description = f"the environment {aside.environment}" if aside.environment else aside.role.replace("-", " ")
-    advice = "if it is production, give it a name of production, or first add it to `roles` of the configuration"
-    return replace(aside, reason=f"it is set aside as {description}", advice=advice)
+    description = f"the '{aside.environment}' environment" if aside.environment else aside.role.replace("-", " ")
+    advice = "if it is production, name it accordingly or first list it under `roles` in the configuration"
+    return replace(aside, reason=f"it is skipped as {description}", advice=advice)
 
 
 def _count_word(name: str, text: str) -> int:

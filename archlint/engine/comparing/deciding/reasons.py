@@ -279,28 +279,28 @@ def _is_like_siblings(finding: ReportedFinding, change: JudgedChange) -> bool:
 # The first reason that applies counts. The order decides the sentence and the flags, never whether a finding is new.
 REASONS = (
     # The same risk, no worse. These come first, so that no other reason lists a finding that nobody needs to hear of.
-    Reason("stood at {revision}", _existed_before, is_listed=False, for_changes=True),
-    Reason("only names or the form have changed", _has_same_facts, is_listed=False),
+    Reason("already existed at {revision}", _existed_before, is_listed=False, for_changes=True),
+    Reason("only names or formatting changed", _has_same_facts, is_listed=False),
     Reason("it only reaches more flows, which doesn't block for this risk", _only_reaches_more_flows),
     # Production had the risk, whatever the change edits.
-    Reason("the branch that is merged has it", _is_merged, for_changes=True),
+    Reason("it already exists on the merged branch", _is_merged, for_changes=True),
     Reason("the change adds the first manifest", _is_in_first_manifest),
-    Reason("the manifest only states more", _follows_from_new_facts),
-    Reason("only the guess of what users reach has changed", _follows_from_other_guess),
+    Reason("the change only documents an existing risk", _follows_from_new_facts),
+    Reason("only the inferred entry points changed", _follows_from_other_guess),
     # After those above, which show that nothing was repaired. Before those below, which would hide the repair.
-    Reason("it is what is left of a worse finding", _is_left_by_repair, is_rest_of_fixed=True),
+    Reason("it remains from a more severe finding that was partly fixed", _is_left_by_repair, is_rest_of_fixed=True),
     # One side could not be seen. From the whole thing down to one value, because the larger cause explains more.
-    Reason("it is imported, so it ran before", _is_imported),
-    Reason("it was not known before whether this is deployed", _was_undecided),
-    Reason("it follows from what is no longer read", _follows_from_lost_part, for_changes=True),
-    Reason("its files were not read before", _was_unread),
-    Reason("its value was not known before", _was_unknown),
-    Reason("this alarm was missing before too", _follows_from_first_alarms),
+    Reason("the resource is imported and was already running", _is_imported),
+    Reason("the resource may already have been deployed", _was_undecided),
+    Reason("it is caused by files that are no longer read", _follows_from_lost_part, for_changes=True),
+    Reason("its files weren't read before", _was_unread),
+    Reason("the value was unknown before", _was_unknown),
+    Reason("this alarm was already missing", _follows_from_first_alarms),
     # Nobody suffers from it. A part comes one commit before its first use, and goes one commit after its last.
-    Reason("it is not used yet, or no longer", _is_unused),
+    Reason("the component is currently unused", _is_unused),
     # Last, because these risks do grow. Both hold only for missing practices.
-    Reason("it is unchanged, and only has a new user", _only_has_new_caller),
-    Reason("two or more of its siblings do the same", _is_like_siblings),
+    Reason("the component is unchanged and only gained a new caller", _only_has_new_caller),
+    Reason("at least two similar components already have this finding", _is_like_siblings),
 )
 
 

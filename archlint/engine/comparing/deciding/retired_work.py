@@ -7,9 +7,9 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from archlint.engine.comparing.edits.fields import ChangedField
-from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.comparing.matching.risks import risk_of
 from archlint.engine.findings.fingerprint import ALARMS, COMPONENT, Route
+from archlint.engine.findings.results import THERE
 
 if TYPE_CHECKING:
     from archlint.engine.comparing.matching.systems import Pair

@@ -18,9 +18,8 @@ from archlint.engine.comparing.edits.fields import (
 )
 from archlint.engine.comparing.edits.lines import HEADING, ChangedFile, ChangedValue, safe_to_show, stated_on
 from archlint.engine.comparing.edits.secrets import open_values
-from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.findings.fingerprint import COMPONENT, Route, route_steps
-from archlint.engine.findings.results import Edit, ReportedFinding
+from archlint.engine.findings.results import DIFFERENT, THERE, Edit, ReportedFinding
 from archlint.manifest.text.credentials import names_a_secret
 from archlint.records import replace
 
@@ -310,7 +309,7 @@ class Edits:
             name = "a secret"  # what looks like a key may be a line of a file that the Secret holds
         if value.old is None:
             return Edit(file, value.line, name, "")
-        unquoted = "there" if value.new is None else "different"
+        unquoted = THERE if value.new is None else DIFFERENT
         return Edit(file, value.line, name, self._safe_old_value(value, public) or unquoted)
 
     def _safe_old_value(self, value: ChangedValue, public: Container[str]) -> str:
@@ -354,11 +353,11 @@ class Edits:
             return Edit(*new, keys[0], figure)
         written = list(self._edits_on_lines([new])) if not value and len(route) > 2 else []
         # A "different" value may be a variable.
-        if len(written) == 1 and written[0].before != "different" and written[0].name not in _TARGET_KEYS:
+        if len(written) == 1 and written[0].before != DIFFERENT and written[0].name not in _TARGET_KEYS:
             return written[0]
         name = ".".join(filter(None, route[1:] or route))
         is_secret = names_a_secret(route[-1]) and not (field.old and field.old.is_whole)
-        return Edit(*new, name, "different" if value and is_secret else value)
+        return Edit(*new, name, DIFFERENT if value and is_secret else value)
 
 
 def _values_without_moves(names: Iterable[str], file: Callable[[str], ChangedFile]) -> list[tuple[str, ChangedValue]]:

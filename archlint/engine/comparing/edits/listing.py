@@ -78,7 +78,9 @@ class EditList:
         listed_groups = []
         for (first, edit), *others in groups.values():
             owners = tuple(listed.owner for listed, _ in others)
-            listed_groups.append((replace(first, other_owners=owners), [edit, *(other for _, other in others)]))
+            quoted = (first.owners, *(listed.owners for listed, _ in others))
+            merged = replace(first, other_owners=owners, quoted_owners=quoted)
+            listed_groups.append((merged, [edit, *(other for _, other in others)]))
         return listed_groups
 
     def _listed(self, edit: JudgedEdit) -> ListedEdit:
@@ -105,6 +107,7 @@ class EditList:
             links=() if owner.keys else tuple(_links(owner, change.either)),
             is_stated=edit.is_stated,
             former_owner=edit.former_owner,
+            quoted_owners=(label_of(owner, version, is_quoted=True),),
         )
 
     def _line(self, change: ChangedField) -> tuple[str, int]:
@@ -197,6 +200,7 @@ def _from_edit(pair: Pair) -> ListedEdit | None:
     line = manifest.spans.place_of((FROM,), "key").line
     kind = _kind(before, after, "changed")
     edit = ListedEdit(kind, pair.name, FROM, "system", "the system", FROM, before, after, manifest.name, line)
+    edit = replace(edit, quoted_owners=(edit.owner,))
     return edit if is_detached(old) else replace(edit, effect="eased", effect_name="coverage")
 
 

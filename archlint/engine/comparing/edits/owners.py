@@ -61,15 +61,19 @@ def ends_of(link: Owner, version: Version) -> list[tuple[str, str]]:
     return [(target, source) for source, target in ends] if link.kind == "consumes" else ends
 
 
-def label_of(owner: Owner, version: Version) -> str:
+def label_of(owner: Owner, version: Version, *, is_quoted: bool = False) -> str:
     """Return how reports name an owner: `web`, `events/placed`, `web -> orders`, `flow buy`, `the system`."""
+
+    def shown(name: object) -> str:
+        return f"'{name}'" if is_quoted else str(name)
+
     if owner.is_link:
-        sources, targets = (" or ".join(dict.fromkeys(names)) for names in zip(*ends_of(owner, version), strict=True))
-        return f"{sources} -> {targets}"
+        ends = zip(*ends_of(owner, version), strict=True)
+        return " -> ".join(" or ".join(map(shown, dict.fromkeys(names))) for names in ends)
     if owner.kind == TOPICS:
-        return f"{owner.path[1]}/{owner.path[3]}"
+        return shown(f"{owner.path[1]}/{owner.path[3]}")
     if len(owner.path) == 4:
-        return f"operation {owner.path[3]} of {owner.path[1]}"
+        return f"operation {shown(owner.path[3])} of {shown(owner.path[1])}"
     if len(owner.path) == 1:
-        return "the system" if owner.kind in ("system", "as_of") else owner.kind
-    return str(owner.path[1]) if owner.kind in COMPONENT_SECTIONS else f"{owner.noun} {owner.path[1]}"
+        return "the system" if owner.kind in ("system", "as_of") else shown(owner.kind)
+    return shown(owner.path[1]) if owner.kind in COMPONENT_SECTIONS else f"{owner.noun} {shown(owner.path[1])}"

@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
-from archlint.engine.comparing.loading.values import THERE
-from archlint.engine.findings.results import Edit, ReportedFinding
+from archlint.engine.findings.results import DIFFERENT, THERE, Edit, ReportedFinding
 from archlint.records import replace
 
 
 def advise_rollback(edit: Edit) -> str:
     """Return the sentence that takes an edit back."""
     if not edit.before:
-        return f"Leave out the new `{edit.name}`."
-    if edit.before in (THERE, "different"):
-        return f"Keep `{edit.name}` as it was."
-    return f"Keep `{edit.name}` at {edit.before}."
+        return f"Remove the new `{edit.name}`."
+    if edit.before in (THERE, DIFFERENT):
+        return f"Restore `{edit.name}`."
+    return f"Revert `{edit.name}` to {edit.before}."
 
 
 def with_rollback(finding: ReportedFinding) -> ReportedFinding:
@@ -21,7 +20,7 @@ def with_rollback(finding: ReportedFinding) -> ReportedFinding:
     edits = finding.edits
     if not finding.fix_text or all(_only_states_risk(edit, finding) or _is_advised(edit, finding) for edit in edits):
         return finding
-    rollback = "take the edit back." if len(edits) == 1 else "take the edits back."
+    rollback = "revert the edit." if len(edits) == 1 else "revert the edits."
     return replace(finding, rollback=rollback)
 
 

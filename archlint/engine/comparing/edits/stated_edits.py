@@ -232,7 +232,7 @@ def _lost_in(takeover: Takeover, pair: Pair, others: Sequence[ChangedField]) -> 
     """Yield an edit for each safeguard that a takeover loses. For a successor, also for each other lost fact."""
     changes = differences_from(takeover, pair)
     judge = ChangeJudge([*others, *changes])
-    former_owner = label_of(owner_of(takeover.old.path), takeover.old.version)
+    former_owner = label_of(owner_of(takeover.old.path), takeover.old.version, is_quoted=True)
     for change in changes:
         effect = judge.effect_of(change)
         if effect is None or not _is_stated(change):

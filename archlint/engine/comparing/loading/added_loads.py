@@ -55,7 +55,7 @@ class AddedLoad:
     @property
     def remark(self) -> str:
         name = f"{self.system}/{self.component}"
-        return f"{name} states {show(self.stated, '/s')}, and this change adds {show(self.added, '/s')}"
+        return f"'{name}' declares a load of {show(self.stated, '/s')}, and this change adds {show(self.added, '/s')}"
 
 
 class JoinedSystems:

@@ -68,8 +68,8 @@ class ChangeConfigurations(Configurations):
         from archlint.engine.configuration.repaired import without_added_suppressions, without_unknown_selectors
 
         self.left_out.append(
-            f"the configuration at {self._files.label.removesuffix(':')} does not load, so the new one decides, "
-            "without the suppressions that it adds"
+            f"the configuration at {self._files.label.removesuffix(':')} fails to load, so the new one is used "
+            "without its new suppressions"
         )
         files = tuple(self._without_broken_files(without_added_suppressions(file, self._files)) for file in now.files)
         registry = self._registry(Configuration(files) if is_of_run else self.of_run(), self._files)

@@ -38,7 +38,9 @@ def with_older_errors_corrected(before: Side, after: Side, request: Request) -> 
     if not contents:
         return None
     since = request.revision.revision
-    notes = [f"{name} had errors at {since}; it is compared as if it had been corrected there" for name in contents]
+    notes = [
+        f"{name} had errors at {since}, so the comparison uses a corrected copy of that version" for name in contents
+    ]
     return replace(request, revision=request.revision.with_contents(contents)), notes
 
 

@@ -6,6 +6,7 @@ from collections.abc import Hashable, Iterator
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
+from archlint.engine.findings.results import THERE
 from archlint.manifest.fast_path.specs import Spec
 from archlint.manifest.text.credentials import HIDDEN, names_a_secret
 from archlint.manifest.text.public_names import PublicNames, declared_names
@@ -17,8 +18,6 @@ if TYPE_CHECKING:
     from archlint.manifest.text.problems import Path
     from archlint.system.elements import Element
 
-THERE = "there"
-"""The `text` of a whole component or list item."""
 _MAX_TEXT_LENGTH = 60
 _SIGNIFICANT_DIGITS = 12
 """`60/m` and `1/s` differ in later digits."""

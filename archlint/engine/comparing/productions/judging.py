@@ -32,6 +32,7 @@ from archlint.files.log import debug
 from archlint.files.revision import Revision
 from archlint.manifest.text.reader import read
 from archlint.notes import Note
+from archlint.phrases import listed_names
 from archlint.records import replace
 
 Compare = Callable[[Sequence[Source], Sequence[ProductionPair]], Compared]
@@ -94,7 +95,7 @@ def _compare_further(
     comparisons = []
     try:
         for number, pair in enumerate(pairs, start=2):
-            Activity.step = f"comparing production {number} of {len(pairs) + 1}"
+            Activity.step = f"comparing environment {number} of {len(pairs) + 1}"
             if unaffected is not None and unaffected.includes(pair):
                 debug("production %s is not drafted: the change leaves its objects as they are", pair.name)
                 continue
@@ -154,7 +155,7 @@ def _notes_on_load(others: Sequence[FurtherComparison], sources: Sequence[Source
     for source in sources:
         names = [pair.after for pair, _ in others if pair.after and source.name in pair.manifests]
         if names and states_load(read(source.content, source.name).data or {}):
-            yield f"the load in {source.name} is that of one production; judged without load: {', '.join(names)}"
+            yield f"checked {listed_names(names)} without load, as the load in {source.name} is for one environment"
 
 
 def _add_file_verdicts(report: Report, default: Compared, comparisons: Sequence[Compared], request: Request) -> Report:

@@ -12,6 +12,7 @@ from archlint.engine.findings.results import Report, ReportedFinding, Since, Sup
 from archlint.files.inventory import ProductionPair
 from archlint.importers.selection.environments import production_of
 from archlint.notes import Note
+from archlint.phrases import listed_names
 from archlint.plugin import ERROR, INFO, Trait
 from archlint.records import replace
 
@@ -91,7 +92,9 @@ def _new_findings_of(pair: ProductionPair, other: Compared, first: Compared) -> 
         if finding.file in pair.manifests and not finding.harm:
             continue
         if pair.before is None and _is_inherited(finding, first.before.report):
-            yield replace(finding, suppressed=Suppressed(SUPPRESSOR_NAME, "the older production has it too"))
+            yield replace(
+                finding, suppressed=Suppressed(SUPPRESSOR_NAME, "the existing production environment has it too")
+            )
         else:
             yield finding
 
@@ -129,12 +132,9 @@ def _merge_equal_findings(named_findings: Sequence[tuple[str, ReportedFinding]])
         causes = tuple(
             cause if owners.setdefault(cause, owner) == owner else (owner, *cause) for cause in finding.causes
         )
-        production_names = ", ".join(dict.fromkeys(filter(None, names)))
-        yield replace(
-            finding,
-            causes=causes,
-            message=f"{finding.message} (in {production_names})" if production_names else finding.message,
-        )
+        production_names = list(dict.fromkeys(filter(None, names)))
+        where = f" (in {listed_names(production_names)})" if production_names else ""
+        yield replace(finding, causes=causes, message=finding.message + where)
 
 
 def _equality_key(finding: ReportedFinding) -> tuple[object, ...]:

@@ -185,7 +185,7 @@ class Authors:
             place=_place_of(edit, self._comparison.file(edit.file).new),
             excerpt=None if edit.file in self._own_files else "",
             elsewhere=f"{finding.system}/{finding.component}",
-            related=(RelatedPlace(finding.file, finding.place, "an audit reports it here"), *finding.related),
+            related=(RelatedPlace(finding.file, finding.place, "a full check reports it here"), *finding.related),
             ignorable_at=((finding.file, finding.place.line),),
         )
 
@@ -254,7 +254,7 @@ class Authors:
         """Return the note that replaces an excused error of a manifest in the repository, or None."""
         if finding.code not in MANIFEST_ERRORS or finding.file in self._copies or not self._is_excused(finding):
             return None
-        return Note(f"{finding.message}; it was so before this change", finding.file, finding.place.line)
+        return Note(f"{finding.message} (this error predates the change)", finding.file, finding.place.line)
 
     def _at_removal(self, error: ReportedFinding) -> ReportedFinding:
         """Return a reference to another system at the edit that breaks it, and any other error as it is."""

@@ -57,6 +57,6 @@ def _is_unread(manifest: Described, *sides: Side) -> bool:
 
 
 def _why_unread(manifest: Described) -> Unread:
-    reason = f"the deployment files of {manifest.file} give no whole system"
-    advice = f"`archlint check {shell_words(manifest.file)}` says why"
+    reason = f"the deployment files of {manifest.file} don't describe a complete system"
+    advice = f"run `archlint check {shell_words(manifest.file)}` for details"
     return why_invalid(manifest) or Unread(manifest.name, reason, advice)

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from archlint.engine.comparing.loading.values import THERE
 from archlint.engine.findings.fingerprint import COMPONENT
-from archlint.engine.findings.results import Edit, ReportedAlternative, ReportedFinding
+from archlint.engine.findings.results import THERE, Edit, ReportedAlternative, ReportedFinding
 from archlint.manifest.routes import RouteError, parse_route, resolve
 from archlint.manifest.text.tree import value_at
 from archlint.records import dataclass, replace
@@ -94,8 +93,8 @@ def broken_by_change(error: ReportedFinding, reference: Reference) -> tuple[Repo
     theirs = ReportedAlternative(f"Stop using `{reference.text}`.")
     finding = replace(
         error,
-        message=f"{user} uses {reference.text}, which this change removes or renames",
-        summary=f"{user} loses {reference.text}",
+        message=f"'{user}' uses '{reference.text}', which this change removes or renames",
+        summary=f"'{user}' loses '{reference.text}'",
         alternatives=(theirs,),
     )
     return finding, f"Keep `{reference.text}` until nothing uses it."

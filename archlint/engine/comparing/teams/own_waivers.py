@@ -49,4 +49,4 @@ def advise_waiver(finding: ReportedFinding, way: Element, today: datetime.date) 
         fields.append(f"at: {exposure_text(finding.exposure)}")
     fields += [f"owner: {scalar(system.spec.owner or system.name)}", f"until: {today + _ADVISED_TERM}"]
     waiver = "{" + ", ".join((*fields, f"reason: {PLACEHOLDER}")) + "}"
-    return f"To accept it at this size, write under `waivers` in {system.document.name}: `- {waiver}`."
+    return f"To suppress it at its current level, add this under `waivers` in {system.document.name}: `- {waiver}`."
