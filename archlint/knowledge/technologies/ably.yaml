@@ -14,7 +14,7 @@ limits:
     scope: message
     kind: hard
     measure: request_size
-    breaks: the message is refused
+    breaks: the message is rejected
     error: 40009 Message too large
     confidence: high
     source: *limits
@@ -24,7 +24,7 @@ limits:
     scope: account
     kind: hard
     measure: request_rate
-    breaks: further messages are refused
+    breaks: excess messages are rejected
     note: each delivery counts too; for a whole hour, the plans allow 69, 1,447 and 5,787 a second
     confidence: high
     source: *limits
@@ -34,7 +34,7 @@ limits:
     scope: account and month
     kind: hard
     measure: requests_per_month
-    breaks: further messages are refused
+    breaks: excess messages are rejected
     confidence: high
     source: *limits
   - id: connections
@@ -43,7 +43,7 @@ limits:
     scope: account
     kind: hard
     measure: connections
-    breaks: further clients cannot connect
+    breaks: new clients can't connect
     confidence: high
     source: *limits
   - id: channel_rate
@@ -51,7 +51,7 @@ limits:
     unit: messages/s
     scope: channel
     kind: hard
-    breaks: further messages of that channel are refused
+    breaks: excess messages on that channel are rejected
     not_compared: no field says which channel a call publishes to
     confidence: high
     source: *limits
@@ -61,7 +61,7 @@ limits:
     scope: account
     kind: quota
     measure: http_request_rate
-    breaks: further requests to the HTTP API are refused
+    breaks: excess HTTP API requests are rejected
     note: "for a server that publishes over a realtime connection, state `protocol: websocket` on its call"
     confidence: high
     source: *limits

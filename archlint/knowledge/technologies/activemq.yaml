@@ -16,7 +16,7 @@ guarantees:
     default: "none"
     kept_by: ["*"]
     given: true
-    otherwise: "each group has one consumer"
+    otherwise: each message group has a single consumer
     source: {title: "ActiveMQ documentation: Exclusive consumer", url: "https://activemq.apache.org/exclusive-consumer.html", year: 2024}
   - gives: PerKeyOrder
     to: messages

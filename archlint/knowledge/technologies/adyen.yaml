@@ -10,7 +10,7 @@ limits:
     unit: d
     scope: request
     kind: hard
-    breaks: a request that is sent again with the same key is done again
+    breaks: a retry with the same idempotency key is processed as a new request
     note: a key may be kept longer
     confidence: high
     source: {title: "Adyen documentation: API idempotency", url: "https://docs.adyen.com/development-resources/api-idempotency", year: 2026}

@@ -14,47 +14,47 @@ guarantees:
     key: strong-consistency
     default: "false"
     kept_by: ["true"]
-    otherwise: "both sides of a network partition accept writes, and one of them is lost"
+    otherwise: both sides of a network partition accept writes, and one of the conflicting writes is lost
     source: {title: "Aerospike documentation: Consistency modes", url: "https://aerospike.com/docs/server/architecture/consistency", year: 2026}
   - gives: DurableWrite
     to: writes
     key: strong-consistency
     default: "false"
     kept_by: ["true"]
-    otherwise: "both sides of a network partition accept writes, and one of them is lost"
+    otherwise: both sides of a network partition accept writes, and one of the conflicting writes is lost
     source: {title: "Aerospike documentation: Consistency modes", url: "https://aerospike.com/docs/server/architecture/consistency", year: 2026}
   - gives: LinearizableWrite
     to: writes
     key: readModeSC
     default: "SESSION"
     kept_by: ["LINEARIZE"]
-    otherwise: "another client can read the old value"
+    otherwise: another client can read a stale value
     source: {title: "Aerospike documentation: Consistency modes", url: "https://aerospike.com/docs/server/architecture/consistency", year: 2026}
   - gives: ReadYourWrites
     to: reads
     key: strong-consistency
     default: "false"
     kept_by: ["true"]
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "Aerospike documentation: Consistency modes", url: "https://aerospike.com/docs/server/architecture/consistency", year: 2026}
   - gives: MonotonicReads
     to: reads
     key: strong-consistency
     default: "false"
     kept_by: ["true"]
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "Aerospike documentation: Consistency modes", url: "https://aerospike.com/docs/server/architecture/consistency", year: 2026}
   - gives: ReadYourWrites
     to: reads
     key: readModeSC
     default: "SESSION"
     kept_by: ["SESSION", "LINEARIZE"]
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "Aerospike documentation: Consistency modes", url: "https://aerospike.com/docs/server/architecture/consistency", year: 2026}
   - gives: MonotonicReads
     to: reads
     key: readModeSC
     default: "SESSION"
     kept_by: ["SESSION", "LINEARIZE"]
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "Aerospike documentation: Consistency modes", url: "https://aerospike.com/docs/server/architecture/consistency", year: 2026}

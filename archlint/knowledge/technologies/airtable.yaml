@@ -14,9 +14,9 @@ limits:
     scope: base
     kind: quota
     measure: request_rate
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 Too Many Requests"
     note: as others quote the source
-    advice: Cache the answers, and write several records in one request
+    advice: Cache responses, and batch several records into each write request
     confidence: low
     source: *rates

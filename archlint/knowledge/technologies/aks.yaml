@@ -34,7 +34,7 @@ limits:
     unit: groups
     scope: cluster
     kind: hard
-    breaks: no node pool can be created
+    breaks: no more node pools can be created
     confidence: high
     source: *quotas
   - id: pods_per_node_max
@@ -43,7 +43,7 @@ limits:
     scope: node
     kind: hard
     measure: pods_per_node
-    breaks: more cannot be configured
+    breaks: a higher value can't be configured
     confidence: high
     source: *quotas
   - id: pods_per_node
@@ -52,7 +52,7 @@ limits:
     scope: node
     kind: default
     key: maxPods
-    breaks: pods stay pending although the node has room
+    breaks: pods stay pending even though the node has spare capacity
     error: "0/1 nodes are available: Too many pods"
     note: >-
       Azure CNI; 110 with kubenet, from the command line; create a new pool to change it
@@ -64,7 +64,7 @@ limits:
     scope: subscription
     kind: quota
     measure: account_components
-    breaks: no cluster can be created
+    breaks: no more clusters can be created
     note: spread over regions, as the cloud's interface throttles
     confidence: high
     source: *quotas
@@ -73,7 +73,7 @@ limits:
     unit: services
     scope: cluster
     kind: hard
-    breaks: the service waits for its external address forever
+    breaks: the service never gets an external IP address
     error: "EXTERNAL-IP <pending>"
     note: standard load balancer; put an ingress in front
     confidence: high
@@ -84,7 +84,7 @@ limits:
     scope: cluster
     kind: recommended
     condition: {tier: free}
-    breaks: the control plane throttles, and nothing promises that it is up
+    breaks: the control plane throttles requests, and it has no uptime SLA
     error: "429 Too Many Requests"
     confidence: high
     source: *quotas
@@ -94,7 +94,7 @@ limits:
     scope: control plane
     kind: hard
     condition: {tier: free}
-    breaks: operators, autoscaler and deploys are throttled together
+    breaks: operators, the autoscaler and deploys are all throttled
     error: "429 Too Many Requests"
     note: changes in flight; 100 reads
     confidence: high
@@ -105,7 +105,7 @@ limits:
     scope: control plane and month
     kind: sla
     condition: {tier: standard}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: none in the free tier
     confidence: medium
     source: *slalist
@@ -115,7 +115,7 @@ limits:
     scope: control plane and month
     kind: sla
     condition: {tier: premium}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: sla_zones
@@ -123,7 +123,7 @@ limits:
     unit: "%"
     scope: control plane and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: node pools in availability zones, standard and premium tiers
     confidence: medium
     source: *slalist
@@ -133,7 +133,7 @@ limits:
     scope: cluster
     kind: price
     condition: {tier: standard}
-    breaks: each small cluster costs as much as a large one
+    breaks: a small cluster costs as much as a large one
     note: 0.10 USD an hour; the free tier costs nothing and promises nothing
     confidence: low
     source: *pricing

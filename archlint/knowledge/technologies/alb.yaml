@@ -27,7 +27,7 @@ limits:
     kind: default
     key: idle_timeout.timeout_seconds
     measure: upstream_wait
-    breaks: a request that gets no byte of its answer for longer ends, while the target keeps working
+    breaks: a request that receives no response data for that long times out while the target keeps processing it
     error: 504 Gateway Timeout
     note: targets should keep idle connections for longer than this, or clients see 502
     confidence: high
@@ -38,7 +38,7 @@ limits:
     scope: connection
     kind: hard
     measure: network_idle_timeout
-    breaks: a longer timeout is refused
+    breaks: a longer timeout is rejected
     confidence: medium
     source: *attributes
   - id: streams_per_connection
@@ -47,7 +47,7 @@ limits:
     scope: HTTP/2 connection
     kind: hard
     measure: streams_per_connection
-    breaks: further requests wait for a free stream
+    breaks: additional requests wait for a free stream
     confidence: high
     source: *listeners
   - id: targets
@@ -66,7 +66,7 @@ limits:
     scope: load balancer
     kind: hard
     measure: target_groups
-    breaks: no further service can stand behind the balancer
+    breaks: no more services can be added behind the load balancer
     error: TooManyUniqueTargetGroupsPerLoadBalancer
     confidence: high
     source: *quotas
@@ -75,7 +75,7 @@ limits:
     unit: rules
     scope: load balancer
     kind: quota
-    breaks: no route can be added; an ingress that many teams share ends here
+    breaks: no more routes can be added, which limits an ingress shared by many teams
     error: TooManyRules
     note: default rules are not counted
     confidence: high
@@ -85,7 +85,7 @@ limits:
     unit: listeners
     scope: load balancer
     kind: quota
-    breaks: no listener can be added
+    breaks: no more listeners can be added
     error: TooManyListeners
     confidence: high
     source: *quotas
@@ -94,7 +94,7 @@ limits:
     unit: entries
     scope: load balancer
     kind: quota
-    breaks: no domain can be added
+    breaks: no more domains can be added
     error: TooManyCertificates
     note: the default certificate is not counted
     confidence: high
@@ -105,7 +105,7 @@ limits:
     scope: account and region
     kind: quota
     measure: account_components
-    breaks: no balancer can be created
+    breaks: no more load balancers can be created
     error: TooManyLoadBalancers
     confidence: high
     source: *quotas
@@ -114,7 +114,7 @@ limits:
     unit: KiB
     scope: request
     kind: hard
-    breaks: the balancer refuses the request
+    breaks: the load balancer rejects the request
     error: 400 Bad Request
     note: the source writes K
     confidence: high
@@ -124,7 +124,7 @@ limits:
     unit: KiB
     scope: header or request line
     kind: hard
-    breaks: the balancer refuses requests with large cookies or long queries
+    breaks: the load balancer rejects requests with large cookies or long query strings
     error: 400 Bad Request
     confidence: high
     source: *quotas
@@ -133,7 +133,7 @@ limits:
     unit: KiB
     scope: response
     kind: hard
-    breaks: the answer of the target is dropped
+    breaks: the target's response is dropped
     error: 502 Bad Gateway
     confidence: high
     source: *quotas
@@ -142,7 +142,7 @@ limits:
     unit: MB
     scope: request and response
     kind: hard
-    breaks: a function behind the balancer gets or gives no more
+    breaks: a function behind the load balancer can't receive or return a larger payload
     error: 413 Request Entity Too Large
     note: a sixth of what the function takes when it is called directly
     confidence: high
@@ -153,7 +153,7 @@ limits:
     scope: target
     kind: default
     key: deregistration_delay.timeout_seconds
-    breaks: requests that outlast it are aborted when a target leaves
+    breaks: longer requests are aborted when a target is deregistered
     confidence: medium
     source: *groups
   - id: sla_multi_az
@@ -162,7 +162,7 @@ limits:
     scope: balancer in two or more zones and month
     kind: sla
     condition: {tier: multi-az}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *elsla
   - id: sla_single_az
@@ -171,7 +171,7 @@ limits:
     scope: balancer in one zone and month
     kind: sla
     condition: {tier: single-az}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *elsla
   - id: hourly_price
@@ -179,7 +179,7 @@ limits:
     unit: USD/month
     scope: load balancer, US East
     kind: price
-    breaks: idle balancers cost as much
+    breaks: idle load balancers are billed at the same rate
     note: 0.0225 USD an hour, without capacity units
     confidence: low
     source: *pricing

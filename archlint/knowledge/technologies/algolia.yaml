@@ -17,7 +17,7 @@ limits:
     scope: record
     kind: quota
     measure: item_size
-    breaks: the record is refused
+    breaks: the record is rejected
     error: Record is too big
     note: paid plans have from 10 KB to 100 KB; for a batch, state its largest record as `payload`
     confidence: high
@@ -28,7 +28,7 @@ limits:
     scope: application
     kind: quota
     measure: total_size
-    breaks: the data does not fit the plan
+    breaks: the data doesn't fit in the plan
     confidence: high
     source: *limits
   - id: indices
@@ -37,7 +37,7 @@ limits:
     scope: application
     kind: quota
     measure: indexes
-    breaks: no further index can be created
+    breaks: no more indexes can be created
     confidence: high
     source: *limits
   - id: batch_size
@@ -46,6 +46,6 @@ limits:
     scope: indexing request
     kind: hard
     measure: request_size
-    breaks: the batch is refused
+    breaks: the batch is rejected
     confidence: high
     source: *limits

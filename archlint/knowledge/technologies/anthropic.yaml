@@ -26,7 +26,7 @@ limits:
     scope: organisation, model and minute
     kind: quota
     measure: requests_per_minute
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: rate_limit_error
     note: the most that any model has; older models have 1,000, 5,000 and 10,000
     confidence: medium
@@ -37,7 +37,7 @@ limits:
     scope: organisation, model and minute
     kind: quota
     measure: input_tokens_per_minute
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: rate_limit_error
     note: of Opus, Sonnet and Haiku; Fable has less; tokens that are read from the prompt cache do not count
     confidence: high
@@ -48,7 +48,7 @@ limits:
     scope: organisation, model and minute
     kind: quota
     measure: output_tokens_per_minute
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: rate_limit_error
     note: of Opus, Sonnet and Haiku; Fable has less
     confidence: high
@@ -59,7 +59,7 @@ limits:
     scope: request of the Messages API
     kind: hard
     measure: request_size
-    breaks: the request is refused
+    breaks: the request is rejected
     error: request_too_large
     note: a batch may have 256 MB, and a file 500 MB
     confidence: high
@@ -72,7 +72,7 @@ limits:
     measure: answer_time
     key: timeout
     key_unit: s
-    breaks: the client gives up on an answer that would have come
+    breaks: the client times out before the response arrives
     confidence: high
     source: *constants
 

@@ -24,7 +24,7 @@ limits:
     scope: account and region
     kind: quota
     measure: account_request_rate
-    breaks: requests to every API of the account are refused
+    breaks: requests to every API in the account are rejected
     error: 429 Too Many Requests
     note: 2,500 in newer regions; REST, HTTP and WebSocket APIs together
     confidence: high
@@ -34,7 +34,7 @@ limits:
     unit: requests/s
     scope: account and region
     kind: quota
-    breaks: requests to every API of the account are refused
+    breaks: requests to every API in the account are rejected
     error: 429 Too Many Requests
     note: regions that opened later, with a burst of 1,250
     confidence: high
@@ -44,7 +44,7 @@ limits:
     unit: requests
     scope: account and region
     kind: hard
-    breaks: a steeper spike is refused, although the rate is within the quota
+    breaks: a larger burst is rejected even if the rate is within the quota
     error: 429 Too Many Requests
     note: set by the provider from the rate
     confidence: high
@@ -58,7 +58,7 @@ limits:
     key_unit: ms
     measure: upstream_wait
     condition: {tier: rest}
-    breaks: the client gets an error while the backend keeps working, and tries again
+    breaks: the client gets an error and retries while the backend is still processing the request
     error: 504 Endpoint request timed out
     note: >-
       REST APIs; since 2024 raised on request for regional and private ones, for less account throughput, never for
@@ -72,7 +72,7 @@ limits:
     kind: hard
     measure: upstream_wait
     condition: {tier: http}
-    breaks: the client gets an error while the backend keeps working, and tries again
+    breaks: the client gets an error and retries while the backend is still processing the request
     error: 503 Service Unavailable
     note: HTTP APIs
     confidence: high
@@ -84,7 +84,7 @@ limits:
     kind: hard
     measure: upstream_wait
     condition: {tier: websocket}
-    breaks: the client gets an error while the backend keeps working
+    breaks: the client gets an error while the backend is still processing the request
     note: WebSocket APIs
     confidence: high
     source: *websocket
@@ -108,7 +108,7 @@ limits:
     key: ResponseTransferMode
     lifted_by: STREAM
     measure: response_size
-    breaks: the backend has done its work and the client gets an error
+    breaks: the client gets an error even though the backend has processed the request
     error: 500 Internal Server Error
     note: of buffered responses; REST APIs can stream more, at 2 MB/s beyond 10 MB
     confidence: high
@@ -118,7 +118,7 @@ limits:
     unit: bytes
     scope: request
     kind: hard
-    breaks: requests with large cookies or tokens are refused
+    breaks: requests with large cookies or tokens are rejected
     error: 431 Request Header Fields Too Large
     confidence: medium
     source: *rest
@@ -127,7 +127,7 @@ limits:
     unit: s
     scope: connection
     kind: hard
-    breaks: a connection that callers keep for longer is closed under them
+    breaks: idle connections are closed while callers still hold them
     confidence: high
     source: *rest
   - id: authorizer_timeout
@@ -146,7 +146,7 @@ limits:
     kind: hard
     key: CacheTtlInSeconds
     key_unit: s
-    breaks: a longer time is refused
+    breaks: a longer TTL is rejected
     error: BadRequestException
     confidence: high
     source: *rest
@@ -155,7 +155,7 @@ limits:
     unit: routes
     scope: API
     kind: quota
-    breaks: no route can be added
+    breaks: no more routes can be added
     error: LimitExceededException
     confidence: high
     source: *rest
@@ -168,7 +168,7 @@ limits:
     if_set: true
     per_key: 1
     measure: route_request_rate
-    breaks: further requests are refused with status 429
+    breaks: excess requests are rejected with HTTP 429
     confidence: high
     source: *notes
   - id: usage_plans
@@ -180,7 +180,7 @@ limits:
     if_set: true
     per_key: 1
     measure: keyed_request_rate
-    breaks: further requests are refused with status 429
+    breaks: excess requests are rejected with HTTP 429
     note: a plan throttles each API key alone; the setting is the sum over all keys
     confidence: high
     source: {title: "Amazon API Gateway developer guide: Throttle requests", url: "https://docs.aws.amazon.com/apigateway/latest/developerguide/api-gateway-request-throttling.html", year: 2026}
@@ -190,7 +190,7 @@ limits:
     scope: account and region
     kind: quota
     measure: account_components
-    breaks: no API can be created; designs with an API for each tenant end here
+    breaks: no more APIs can be created, which limits API-per-tenant designs
     error: LimitExceededException
     note: 120 edge-optimized ones
     confidence: high
@@ -200,7 +200,7 @@ limits:
     unit: keys
     scope: account and region
     kind: hard
-    breaks: no key can be issued to a further customer
+    breaks: no API keys can be issued to new customers
     error: LimitExceededException
     confidence: high
     source: *rest
@@ -219,7 +219,7 @@ limits:
     scope: connection
     kind: hard
     condition: {tier: websocket}
-    breaks: a client that sends nothing is disconnected
+    breaks: idle clients are disconnected
     confidence: high
     source: *websocket
   - id: websocket_duration
@@ -228,7 +228,7 @@ limits:
     scope: connection
     kind: hard
     condition: {tier: websocket}
-    breaks: every client is disconnected and connects again
+    breaks: every client is disconnected and has to reconnect
     confidence: medium
     source: *websocket
   - id: sla
@@ -236,7 +236,7 @@ limits:
     unit: "%"
     scope: region and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: egress_price
@@ -244,7 +244,7 @@ limits:
     unit: USD/GB
     scope: internet, US East
     kind: price
-    breaks: the bill grows with responses
+    breaks: the bill grows with response traffic
     note: the first 10 TB of a month, in addition to the price of requests
     confidence: medium
     source: *egress

@@ -25,7 +25,7 @@ limits:
     scope: request
     kind: hard
     measure: upstream_wait
-    breaks: the client gets an error while the backend keeps working
+    breaks: the client gets an error while the backend is still processing the request
     confidence: high
     source: *limits
   - id: backend_timeout
@@ -34,7 +34,7 @@ limits:
     scope: request that sends no data
     kind: recommended
     measure: upstream_wait
-    breaks: the network may drop the connection, whatever `timeout` the policy has
+    breaks: the network may drop the connection regardless of the policy's `timeout`
     confidence: high
     source: *forward
   - id: request_size
@@ -43,7 +43,7 @@ limits:
     scope: request
     kind: hard
     measure: request_size
-    breaks: the request is refused
+    breaks: the request is rejected
     confidence: high
     source: *limits
   - id: backend_connections
@@ -51,7 +51,7 @@ limits:
     unit: connections
     scope: host of a backend
     kind: hard
-    breaks: no further connection to that backend opens
+    breaks: no more connections to that backend can be opened
     note: in the classic tiers for each unit
     not_compared: no field says how many units it has, or which backends share a host
     confidence: high
@@ -63,7 +63,7 @@ limits:
     scope: region
     kind: recommended
     measure: request_rate
-    breaks: requests become slow, and then fail
+    breaks: requests slow down and then fail
     note: an estimate for each unit, as others quote the source
     confidence: low
     source: *pricing
@@ -73,7 +73,7 @@ limits:
     scope: region
     kind: recommended
     measure: request_rate
-    breaks: requests become slow, and then fail
+    breaks: requests slow down and then fail
     key: capacity
     also: [units]
     per_key: 1000
@@ -86,7 +86,7 @@ limits:
     scope: region
     kind: recommended
     measure: request_rate
-    breaks: requests become slow, and then fail
+    breaks: requests slow down and then fail
     key: capacity
     also: [units]
     per_key: 2500
@@ -99,7 +99,7 @@ limits:
     scope: region
     kind: recommended
     measure: request_rate
-    breaks: requests become slow, and then fail
+    breaks: requests slow down and then fail
     key: capacity
     also: [units]
     per_key: 4000

@@ -14,7 +14,7 @@ limits:
     scope: notification
     kind: hard
     measure: request_size
-    breaks: the notification is refused
+    breaks: the notification is rejected
     note: as others quote the source; a VoIP notification may have 5,120
     confidence: low
     source: *payload

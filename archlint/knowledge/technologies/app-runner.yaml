@@ -18,7 +18,7 @@ limits:
     scope: request
     kind: hard
     measure: request_time
-    breaks: the request is ended
+    breaks: the request is terminated
     note: with the time to read the request and to write the whole response, so streaming does not help
     confidence: high
     source: *develop
@@ -28,7 +28,7 @@ limits:
     scope: instance
     kind: hard
     measure: instance_concurrency
-    breaks: no higher concurrency can be configured
+    breaks: a higher concurrency can't be configured
     confidence: high
     source: *scaling
   - id: memory
@@ -37,7 +37,7 @@ limits:
     scope: instance
     kind: hard
     measure: instance_memory
-    breaks: more cannot be configured
+    breaks: a higher value can't be configured
     confidence: high
     source: *instance
   - id: processors
@@ -46,6 +46,6 @@ limits:
     scope: instance
     kind: hard
     measure: instance_cpu
-    breaks: more cannot be configured
+    breaks: a higher value can't be configured
     confidence: high
     source: *instance

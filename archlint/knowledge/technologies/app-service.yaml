@@ -15,7 +15,7 @@ limits:
     scope: request that sends no data
     kind: hard
     measure: request_time
-    breaks: the load balancer ends the request, and the app keeps working on it
+    breaks: the load balancer terminates the request while the app keeps processing it
     key: stream
     lifted_by: "true"
     confidence: medium

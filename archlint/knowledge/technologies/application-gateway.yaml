@@ -19,7 +19,7 @@ limits:
     key: request_timeout
     key_unit: s
     measure: upstream_wait
-    breaks: the request is sent to a second target and then fails, while the targets keep working
+    breaks: the request is retried on a second target and then fails, while both targets keep processing it
     error: 504 Gateway Timeout
     confidence: high
     source: *errors

@@ -17,7 +17,7 @@ limits:
     scope: query, mutation or subscription
     kind: hard
     measure: upstream_wait
-    breaks: the client gets an error while the resolver may keep working
+    breaks: the client gets an error while the resolver may still be running
     confidence: medium
     source: *timeout
   - id: request_tokens
@@ -26,7 +26,7 @@ limits:
     scope: account and region
     kind: quota
     measure: account_request_rate
-    breaks: further requests are throttled
+    breaks: excess requests are throttled
     note: in tokens, of which a request takes one, and a heavy request several; some regions have 5,000
     confidence: high
     source: *tokens

@@ -79,6 +79,6 @@ limits:
     scope: table
     kind: hard
     measure: indexes
-    breaks: no further index can be created
+    breaks: no more indexes can be created
     confidence: high
     source: *quotas

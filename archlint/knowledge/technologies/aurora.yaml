@@ -61,7 +61,7 @@ limits:
     measure: connections
     condition: {mode: postgresql}
     memory_each: 9531392
-    breaks: new connections are refused, and pools that retry turn that into a storm
+    breaks: new connections are refused, and pools that retry cause a connection storm
     error: "FATAL: sorry, too many clients already"
     note: "at most: memory in bytes / 9,531,392, or 5,000 if that is less"
     confidence: medium
@@ -97,7 +97,7 @@ limits:
     scope: table
     kind: hard
     condition: {mode: postgresql}
-    breaks: no row can be added
+    breaks: no more rows can be added
     note: partition the table
     confidence: high
     source: *limits
@@ -107,7 +107,7 @@ limits:
     scope: table
     kind: hard
     condition: {mode: mysql}
-    breaks: no row can be added
+    breaks: no more rows can be added
     note: partition the table
     confidence: high
     source: *limits
@@ -117,7 +117,7 @@ limits:
     scope: cluster
     kind: hard
     measure: replicas_per_shard
-    breaks: no reader can be added
+    breaks: no more readers can be added
     confidence: high
     source: *replication
   - id: replica_lag
@@ -125,7 +125,7 @@ limits:
     unit: ms
     scope: reader
     kind: recommended
-    breaks: a session that reads what it has just written, at the reader endpoint, may miss it
+    breaks: a session that reads from the reader endpoint may not see its own latest writes
     note: usually well below
     confidence: high
     source: *replication
@@ -134,7 +134,7 @@ limits:
     unit: s
     scope: cluster with a reader
     kind: recommended
-    breaks: the writer endpoint fails until a reader is promoted
+    breaks: the writer endpoint is unavailable until a reader is promoted
     note: often below 30 s; without a reader up to ten minutes
     confidence: high
     source: *availability
@@ -143,7 +143,7 @@ limits:
     unit: regions
     scope: global database
     kind: hard
-    breaks: no secondary region can be added
+    breaks: no more secondary regions can be added
     note: raised from five
     confidence: medium
     source: *globaldb
@@ -152,7 +152,7 @@ limits:
     unit: s
     scope: secondary region
     kind: recommended
-    breaks: what was committed within it is lost with the primary region
+    breaks: commits that haven't replicated yet are lost if the primary region fails
     note: typically below
     confidence: high
     source: *globaldb
@@ -162,7 +162,7 @@ limits:
     scope: instance
     kind: hard
     key: max_capacity
-    breaks: "capacity stops growing: queries queue, connections are refused"
+    breaks: capacity stops scaling, so queries queue up and connections are refused
     note: capacity units of about 2 GiB each; 128 in older versions
     confidence: high
     source: *serverless
@@ -181,7 +181,7 @@ limits:
     scope: account and region
     kind: quota
     measure: account_components
-    breaks: no cluster can be created; designs with one for each tenant end here
+    breaks: no more clusters can be created, which limits cluster-per-tenant designs
     error: DBClusterQuotaExceededFault
     confidence: high
     source: *limits
@@ -191,7 +191,7 @@ limits:
     scope: cluster in several zones and month
     kind: sla
     condition: {tier: multi-az}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *sla
   - id: sla_single_az
@@ -200,7 +200,7 @@ limits:
     scope: cluster in one zone and month
     kind: sla
     condition: {tier: single-az}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *sla
   - id: cross_zone_price
@@ -208,7 +208,7 @@ limits:
     unit: USD/GB
     scope: each direction, between zones
     kind: price
-    breaks: callers in other zones pay for each row
+    breaks: every row sent to a caller in another zone incurs transfer charges
     confidence: medium
     source: *transfer
 
@@ -219,23 +219,23 @@ guarantees:
     default: "none"
     kept_by: ["SESSION", "GLOBAL"]
     given: true
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "Amazon Aurora user guide: Read consistency for write forwarding", url: "https://docs.aws.amazon.com/AmazonRDS/latest/AuroraUserGuide/aurora-mysql-write-forwarding-consistency.html", year: 2026}
   - gives: DurableWrite
     to: writes
     key: synchronous_commit
     default: "on"
     kept_by: ["on", "local", "remote_write", "remote_apply"]
-    otherwise: "a crash loses the last commits, which were acknowledged"
+    otherwise: a crash loses recently acknowledged commits
     source: {title: "PostgreSQL 16 documentation: Write-ahead log settings", url: "https://www.postgresql.org/docs/16/runtime-config-wal.html", year: 2024}
   - gives: DurableWrite
     to: writes
     given: true
-    otherwise: a commit waits for a quorum of the storage
+    otherwise: a commit waits for a quorum of storage nodes
     source: {title: "Amazon Aurora user guide: Best practices with Aurora MySQL", url: "https://docs.aws.amazon.com/AmazonRDS/latest/AuroraUserGuide/AuroraMySQL.BestPractices.html", year: 2023}
   - gives: ReadYourWrites
     to: replica-reads
-    otherwise: a read right after a write can return the old value
+    otherwise: a read right after a write can return stale data
     source: {title: "Amazon Aurora user guide: Replication", url: "https://docs.aws.amazon.com/AmazonRDS/latest/AuroraUserGuide/Aurora.Replication.html", year: 2023}
   - gives: LinearizableWrite
     to: replica-reads
@@ -243,7 +243,7 @@ guarantees:
     default: "none"
     kept_by: ["GLOBAL"]
     given: true
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "Amazon Aurora user guide: Read consistency for write forwarding", url: "https://docs.aws.amazon.com/AmazonRDS/latest/AuroraUserGuide/aurora-mysql-write-forwarding-consistency.html", year: 2026}
 
 settings:

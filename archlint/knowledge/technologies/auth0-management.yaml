@@ -15,7 +15,7 @@ limits:
     scope: production tenant
     kind: quota
     measure: request_rate
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 Too Many Requests"
     note: 2 a second in `free`, and 16 in `enterprise`; the other plans limit each endpoint, and this is the figure for reading users
     confidence: high

@@ -14,7 +14,7 @@ limits:
     scope: tenant
     kind: quota
     measure: request_rate
-    breaks: sign-ins and token requests are refused
+    breaks: sign-ins and token requests are rejected
     error: "429 Too Many Requests"
     note: of the Authentication API in the public cloud; `free` counts 300 a minute. Name the Management API `auth0-management`
     confidence: high

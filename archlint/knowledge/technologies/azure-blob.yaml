@@ -31,7 +31,7 @@ limits:
     unit: MiB
     scope: request
     kind: hard
-    breaks: the upload is refused
+    breaks: the upload is rejected
     note: send it in blocks
     error: "413 RequestBodyTooLarge"
     confidence: high
@@ -42,7 +42,7 @@ limits:
     scope: blob
     kind: hard
     measure: hottest_key_rate
-    breaks: requests for the wanted blob are refused
+    breaks: requests for the hot blob are rejected
     error: "503 ServerBusy"
     note: >-
       a target: up to it; put a cache or several copies in front
@@ -55,7 +55,7 @@ limits:
     kind: quota
     measure: request_rate
     condition: {mode: large-region}
-    breaks: requests for all containers of the account are refused
+    breaks: requests to every container in the account are rejected
     error: "503 ServerBusy"
     note: general-purpose v2; some thirty regions, among them East US, West Europe and Southeast Asia; raised on request
     confidence: high
@@ -67,7 +67,7 @@ limits:
     kind: quota
     measure: request_rate
     condition: {mode: small-region}
-    breaks: requests for all containers of the account are refused
+    breaks: requests to every container in the account are rejected
     error: "503 ServerBusy"
     note: general-purpose v2, in regions that the page does not list; raised on request
     confidence: high
@@ -89,7 +89,7 @@ limits:
     kind: quota
     measure: write_throughput
     condition: {mode: large-region}
-    breaks: writes are refused
+    breaks: writes are rejected
     error: "503 ServerBusy"
     confidence: high
     source: *accounts
@@ -100,7 +100,7 @@ limits:
     kind: quota
     measure: write_throughput
     condition: {mode: small-region}
-    breaks: writes are refused
+    breaks: writes are rejected
     error: "503 ServerBusy"
     confidence: high
     source: *accounts
@@ -109,7 +109,7 @@ limits:
     unit: Gbit/s
     scope: storage account
     kind: quota
-    breaks: reads are refused
+    breaks: reads are rejected
     error: "503 ServerBusy"
     note: up to 200 in the larger regions
     confidence: medium
@@ -119,7 +119,7 @@ limits:
     unit: GiB
     scope: append blob
     kind: hard
-    breaks: no further block can be appended
+    breaks: no more blocks can be appended
     error: "409 BlockCountExceedsLimit"
     note: >-
       50,000 blocks of 4 MiB; begin a new blob
@@ -130,7 +130,7 @@ limits:
     unit: TiB
     scope: page blob
     kind: hard
-    breaks: it cannot be made larger
+    breaks: the blob can't grow any larger
     confidence: high
     source: *blobs
   - id: page_blob_throughput
@@ -138,7 +138,7 @@ limits:
     unit: MiB/s
     scope: page blob
     kind: hard
-    breaks: requests are refused
+    breaks: requests are rejected
     error: "503 ServerBusy"
     confidence: high
     source: *blobs
@@ -147,7 +147,7 @@ limits:
     unit: entries
     scope: container
     kind: hard
-    breaks: no further stored access policy is taken
+    breaks: no more stored access policies can be added
     confidence: high
     source: *blobs
   - id: accounts
@@ -156,7 +156,7 @@ limits:
     scope: subscription and region
     kind: quota
     measure: account_components
-    breaks: no storage account can be created; one for each tenant ends here
+    breaks: no more storage accounts can be created, which limits account-per-tenant designs
     note: 500 on request
     confidence: high
     source: *limits
@@ -165,7 +165,7 @@ limits:
     unit: "%"
     scope: storage account and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: hot tier; cool 99
     confidence: medium
     source: *slalist
@@ -175,7 +175,7 @@ limits:
     scope: storage account and month
     kind: sla
     condition: {tier: ra-grs}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: reads of the hot tier that are tried again in the second region
     confidence: medium
     source: *slalist
@@ -184,7 +184,7 @@ limits:
     unit: USD/GB
     scope: month, East US
     kind: price
-    breaks: the bill grows with what is never deleted, old versions and snapshots included
+    breaks: the bill grows with data that is never deleted, including old versions and snapshots
     note: hot tier, one region, the first 50 TB
     confidence: low
     source: *pricing
@@ -205,19 +205,19 @@ guarantees:
   - gives: DurableWrite
     to: writes
     given: true
-    otherwise: "three copies have a write before it is acknowledged"
+    otherwise: a write reaches three replicas before it is acknowledged
     source: {title: "Azure Storage documentation: Data redundancy", url: "https://learn.microsoft.com/en-us/azure/storage/common/storage-redundancy", year: 2026}
   - gives: DurableWrite
     to: failovers
     where: [regions]
-    otherwise: "the second region gets a write later"
+    otherwise: writes reach the second region asynchronously
     source: {title: "Azure Storage documentation: Data redundancy", url: "https://learn.microsoft.com/en-us/azure/storage/common/storage-redundancy", year: 2026}
   - gives: LinearizableWrite
     to: writes
     given: true
-    otherwise: "the primary region writes its copies synchronously"
+    otherwise: the primary region replicates writes synchronously
     source: {title: "Azure Storage documentation: Data redundancy", url: "https://learn.microsoft.com/en-us/azure/storage/common/storage-redundancy", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads
-    otherwise: "the second region gets a write later"
+    otherwise: writes reach the second region asynchronously
     source: {title: "Azure Storage documentation: Data redundancy", url: "https://learn.microsoft.com/en-us/azure/storage/common/storage-redundancy", year: 2026}

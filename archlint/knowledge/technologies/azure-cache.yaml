@@ -22,7 +22,7 @@ limits:
     scope: node
     kind: hard
     measure: connections
-    breaks: new clients are refused
+    breaks: new client connections are refused
     error: ERR max number of clients reached
     confidence: high
     source: *configure

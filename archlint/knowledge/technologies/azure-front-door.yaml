@@ -15,7 +15,7 @@ limits:
     scope: request
     kind: default
     measure: upstream_wait
-    breaks: the client gets 503 or 504, while the origin keeps working
+    breaks: the client gets a 503 or 504 while the origin is still processing the request
     key: originResponseTimeoutSeconds
     also: [response_timeout_seconds]
     key_unit: s
@@ -28,6 +28,6 @@ limits:
     scope: request
     kind: hard
     measure: upstream_wait
-    breaks: the client gets 503 or 504, while the origin keeps working
+    breaks: the client gets a 503 or 504 while the origin is still processing the request
     confidence: high
     source: *limits

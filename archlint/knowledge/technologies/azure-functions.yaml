@@ -23,7 +23,7 @@ limits:
     key: functionTimeout
     measure: execution_time
     condition: {tier: consumption}
-    breaks: the execution ends and its process restarts, other executions with it
+    breaks: the execution is terminated and its process restarts, which also interrupts other executions
     error: "FunctionTimeoutException: Timeout value of 00:05:00 was exceeded by function"
     confidence: high
     source: *timeout
@@ -34,7 +34,7 @@ limits:
     kind: hard
     measure: execution_time
     condition: {tier: consumption}
-    breaks: the execution ends and its process restarts, other executions with it
+    breaks: the execution is terminated and its process restarts, which also interrupts other executions
     error: "FunctionTimeoutException: Timeout value of 00:10:00 was exceeded by function"
     note: no maximum on the other plans; the plan is for what exists already, new functions go to flex-consumption
     confidence: high
@@ -47,7 +47,7 @@ limits:
     key: functionTimeout
     measure: execution_time
     condition: {tier: flex-consumption}
-    breaks: the execution ends and its process restarts
+    breaks: the execution is terminated and its process restarts
     error: "FunctionTimeoutException: Timeout value of 00:30:00 was exceeded by function"
     note: unbounded where it is set so, with 60 minutes once the plan scales in
     confidence: high
@@ -60,7 +60,7 @@ limits:
     key: functionTimeout
     measure: execution_time
     condition: {tier: premium}
-    breaks: the execution ends and its process restarts
+    breaks: the execution is terminated and its process restarts
     error: "FunctionTimeoutException: Timeout value of 00:30:00 was exceeded by function"
     note: unbounded where it is set so, with 60 minutes once the plan scales in
     confidence: high
@@ -73,7 +73,7 @@ limits:
     key: functionTimeout
     measure: execution_time
     condition: {tier: dedicated}
-    breaks: the execution ends and its process restarts
+    breaks: the execution is terminated and its process restarts
     error: "FunctionTimeoutException: Timeout value of 00:30:00 was exceeded by function"
     note: unbounded where it is set so and Always On is set
     confidence: high
@@ -84,7 +84,7 @@ limits:
     scope: HTTP request
     kind: hard
     measure: response_time
-    breaks: the caller gets an error while the function still runs
+    breaks: the caller gets an error while the function is still running
     error: "502 Bad Gateway"
     note: >-
       the balancer's idle timeout, on every plan and whatever the function's own timeout is; answer at once and do the
@@ -97,7 +97,7 @@ limits:
     scope: execution
     kind: hard
     condition: {tier: premium}
-    breaks: an execution that takes longer dies with an update of the platform
+    breaks: longer executions are killed during platform updates
     note: flex consumption and dedicated plans as well
     confidence: high
     source: *timeout
@@ -107,7 +107,7 @@ limits:
     scope: language worker
     kind: hard
     measure: startup_time
-    breaks: the worker is given up and the instance never gets ready
+    breaks: the worker is abandoned and the instance never becomes ready
     note: cannot be configured
     confidence: high
     source: *timeout
@@ -117,7 +117,7 @@ limits:
     scope: HTTP request
     kind: hard
     measure: request_size
-    breaks: the request is refused
+    breaks: the request is rejected
     error: "413 Payload Too Large"
     note: 100 MB in earlier editions
     confidence: high
@@ -127,7 +127,7 @@ limits:
     unit: bytes
     scope: HTTP request
     kind: hard
-    breaks: the request is refused
+    breaks: the request is rejected
     error: "414 URI Too Long"
     note: 4,096 for the query string
     confidence: high
@@ -162,7 +162,7 @@ limits:
     kind: hard
     measure: instance_memory
     condition: {tier: flex-consumption}
-    breaks: more cannot be configured
+    breaks: a higher value can't be configured
     confidence: high
     source: *limits
   - id: memory
@@ -172,7 +172,7 @@ limits:
     kind: hard
     measure: instance_memory
     condition: {tier: premium}
-    breaks: more cannot be configured
+    breaks: a higher value can't be configured
     confidence: high
     source: *limits
   - id: instances
@@ -182,7 +182,7 @@ limits:
     kind: hard
     measure: instances
     condition: {tier: consumption}
-    breaks: queues behind the triggers grow
+    breaks: the queues that trigger the functions back up
     note: Windows; 100 on Linux
     confidence: high
     source: *limits
@@ -193,7 +193,7 @@ limits:
     kind: hard
     measure: instances
     condition: {tier: flex-consumption}
-    breaks: queues behind the triggers grow
+    breaks: the queues that trigger the functions back up
     confidence: high
     source: *limits
   - id: sla
@@ -201,7 +201,7 @@ limits:
     unit: "%"
     scope: region and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
 

@@ -22,7 +22,7 @@ limits:
     key: idle_timeout_in_minutes
     key_unit: min
     measure: connection_idle_time
-    breaks: the flow is dropped, and by default neither side gets a reset
+    breaks: the connection is dropped, and by default neither side gets a TCP reset
     note: pools must send keep-alives sooner, or close earlier
     confidence: high
     source: *idle

@@ -14,7 +14,7 @@ limits:
     scope: deployment and minute
     kind: quota
     measure: requests_per_minute
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 Too Many Requests"
     confidence: high
     source: *quotas
@@ -24,7 +24,7 @@ limits:
     scope: deployment and minute
     kind: quota
     measure: tokens_per_minute
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 Too Many Requests"
     note: each deployment gets a part of the quota of its subscription, region and model; by default that is 450,000 for gpt-4o
     confidence: high

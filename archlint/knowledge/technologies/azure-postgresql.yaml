@@ -35,7 +35,7 @@ limits:
     scope: server with a standby in another zone, and month
     kind: sla
     condition: {tier: zone-redundant}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *reliability
   - id: sla_single_az
@@ -44,7 +44,7 @@ limits:
     scope: server without a standby, and month
     kind: sla
     condition: {tier: single-az}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *reliability
   - id: max_connections
@@ -54,7 +54,7 @@ limits:
     scope: server
     kind: default
     measure: connections
-    breaks: new connections are refused, and pools that retry turn that into a storm
+    breaks: new connections are refused, and pools that retry cause a connection storm
     key: max_connections
     error: "FATAL: sorry, too many clients already"
     note: Azure keeps 15 of them, and advises its built-in PgBouncer in place of a higher setting

@@ -25,7 +25,7 @@ limits:
     scope: service
     kind: hard
     measure: total_size
-    breaks: no further document is indexed
+    breaks: no more documents can be indexed
     confidence: high
     source: *limits
   - id: storage
@@ -35,7 +35,7 @@ limits:
     scope: service with all its partitions
     kind: hard
     measure: total_size
-    breaks: no further document is indexed
+    breaks: no more documents can be indexed
     note: the size of a partition x the most partitions; services from before April 2024, and some regions, have less
     confidence: high
     source: *limits
@@ -46,7 +46,7 @@ limits:
     scope: service with all its partitions
     kind: hard
     measure: total_size
-    breaks: no further document is indexed
+    breaks: no more documents can be indexed
     note: the size of a partition x the most partitions; services from before April 2024, and some regions, have less
     confidence: high
     source: *limits
@@ -56,7 +56,7 @@ limits:
     scope: service
     kind: hard
     measure: shards
-    breaks: no further partition can be added
+    breaks: no more partitions can be added
     confidence: high
     source: *limits
   - id: request_size

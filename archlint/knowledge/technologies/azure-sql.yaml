@@ -30,7 +30,7 @@ limits:
     scope: database
     kind: hard
     measure: connections
-    breaks: new connections are refused; workers run out long before
+    breaks: new connections are refused, though workers run out much earlier
     error: "Msg 10928: The session limit for the database is 30000 and has been reached"
     confidence: high
     source: *vcore
@@ -51,7 +51,7 @@ limits:
     scope: database
     kind: hard
     measure: concurrent_executions
-    breaks: further queries are refused
+    breaks: additional queries are rejected
     error: "Msg 10928: The request limit for the database has been reached"
     note: a parallel query takes several
     confidence: high
@@ -62,7 +62,7 @@ limits:
     scope: database
     kind: hard
     measure: database_size
-    breaks: writes that need space fail; reads and deletes still work
+    breaks: writes that need more space fail, but reads and deletes still work
     error: "Msg 40544: The database has reached its size quota"
     note: the source writes GB
     confidence: high
@@ -74,7 +74,7 @@ limits:
     kind: hard
     measure: database_size
     condition: {tier: general-purpose}
-    breaks: writes that need space fail; reads and deletes still work
+    breaks: writes that need more space fail, but reads and deletes still work
     error: "Msg 40544: The database has reached its size quota"
     confidence: medium
     source: *vcore
@@ -85,7 +85,7 @@ limits:
     kind: hard
     measure: database_size
     condition: {tier: business-critical}
-    breaks: writes that need space fail; reads and deletes still work
+    breaks: writes that need more space fail, but reads and deletes still work
     error: "Msg 40544: The database has reached its size quota"
     confidence: medium
     source: *vcore
@@ -96,7 +96,7 @@ limits:
     kind: hard
     measure: database_size
     condition: {tier: hyperscale}
-    breaks: writes that need space fail; reads and deletes still work
+    breaks: writes that need more space fail, but reads and deletes still work
     error: "Msg 40544: The database has reached its size quota"
     note: 100 TB in earlier editions
     confidence: high
@@ -106,7 +106,7 @@ limits:
     unit: workers
     scope: database of one vCore
     kind: hard
-    breaks: further queries are refused; long ones that wait for locks use the workers up
+    breaks: additional queries are rejected, and long queries blocked on locks use up the workers
     error: "Msg 10928: The request limit for the database is 75 and has been reached"
     note: general purpose, serverless; grows with the vCores
     confidence: high
@@ -117,7 +117,7 @@ limits:
     scope: database of one vCore
     kind: hard
     condition: {tier: general-purpose}
-    breaks: queries wait for disks
+    breaks: queries wait on disk I/O
     note: serverless; wait type PAGEIOLATCH; grows with the vCores
     confidence: high
     source: *vcore
@@ -138,7 +138,7 @@ limits:
     kind: hard
     measure: write_throughput
     condition: {tier: hyperscale}
-    breaks: writes wait
+    breaks: writes are delayed
     note: wait type LOG_RATE_GOVERNOR; 100 MiB/s in earlier editions
     confidence: high
     source: *hyperscale
@@ -158,7 +158,7 @@ limits:
     scope: database
     kind: hard
     condition: {tier: hyperscale}
-    breaks: there is no larger machine; shard, or move reads to replicas
+    breaks: there is no larger machine, so you have to shard or move reads to replicas
     confidence: high
     source: *hyperscale
   - id: named_replicas
@@ -168,7 +168,7 @@ limits:
     kind: hard
     measure: replicas_per_shard
     condition: {tier: hyperscale}
-    breaks: no replica can be created
+    breaks: no more replicas can be created
     confidence: high
     source: *hyperscale
   - id: geo_replicas
@@ -176,7 +176,7 @@ limits:
     unit: replicas
     scope: primary
     kind: hard
-    breaks: no secondary can be created
+    breaks: no more secondaries can be created
     note: readable ones in the same or other regions; a replica of a replica goes further
     confidence: low
     source: *georeplication
@@ -187,7 +187,7 @@ limits:
     kind: default
     key: retentionDays
     key_unit: d
-    breaks: no moment before it can be restored
+    breaks: you can't restore to an earlier point in time
     note: for recovery to a point in time
     confidence: low
     source: *backups
@@ -199,7 +199,7 @@ limits:
     key: retentionDays
     also: [short_term_retention_policy.retention_days]
     key_unit: d
-    breaks: a longer retention is refused
+    breaks: a longer retention period is rejected
     note: use long-term retention, up to 10 years, in whole backups
     confidence: low
     source: *backups
@@ -208,7 +208,7 @@ limits:
     unit: endpoints
     scope: logical server
     kind: hard
-    breaks: no endpoint can be created
+    breaks: no more endpoints can be created
     confidence: high
     source: *limits
   - id: sla
@@ -216,7 +216,7 @@ limits:
     unit: "%"
     scope: database and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: not zone-redundant
     confidence: medium
     source: *slalist
@@ -226,7 +226,7 @@ limits:
     scope: database and month
     kind: sla
     condition: {tier: zone-redundant}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
 
@@ -243,7 +243,7 @@ guarantees:
     key: transaction_isolation_level
     default: "READ COMMITTED"
     kept_by: ["SERIALIZABLE"]
-    otherwise: "two transactions can act on what the other has just changed, and both commit"
+    otherwise: two concurrent transactions can miss each other's changes and both commit
     source: {title: "SQL Server documentation: SET TRANSACTION ISOLATION LEVEL", url: "https://learn.microsoft.com/en-us/sql/t-sql/statements/set-transaction-isolation-level-transact-sql", year: 2018}
   - gives: DurableWrite
     to: writes
@@ -257,25 +257,25 @@ guarantees:
     key: ApplicationIntent
     default: "ReadWrite"
     kept_by: ["ReadWrite"]
-    otherwise: "a read-only replica answers, which is behind"
+    otherwise: reads go to a lagging read-only replica
     source: {title: "Azure SQL documentation: Use read-only replicas", url: "https://docs.azure.cn/en-us/azure-sql/database/read-scale-out", year: 2026}
   - gives: MonotonicReads
     to: reads
     key: ApplicationIntent
     default: "ReadWrite"
     kept_by: ["ReadWrite"]
-    otherwise: "a read-only replica answers, which is behind"
+    otherwise: reads go to a lagging read-only replica
     source: {title: "Azure SQL documentation: Use read-only replicas", url: "https://docs.azure.cn/en-us/azure-sql/database/read-scale-out", year: 2026}
   - gives: LinearizableWrite
     to: writes
     key: ApplicationIntent
     default: "ReadWrite"
     kept_by: ["ReadWrite"]
-    otherwise: "a read-only replica answers, which is behind"
+    otherwise: reads go to a lagging read-only replica
     source: {title: "Azure SQL documentation: Use read-only replicas", url: "https://docs.azure.cn/en-us/azure-sql/database/read-scale-out", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads
-    otherwise: "a replica has stored the commit, and its queries do not see it yet"
+    otherwise: a commit can be stored on a replica before it is visible to queries there
     source: {title: "Azure SQL documentation: Use read-only replicas", url: "https://docs.azure.cn/en-us/azure-sql/database/read-scale-out", year: 2026}
 
 commands:

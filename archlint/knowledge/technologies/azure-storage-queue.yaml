@@ -21,7 +21,7 @@ limits:
     scope: message
     kind: hard
     measure: message_size
-    breaks: the message is refused
+    breaks: the message is rejected
     confidence: high
     source: *targets
   - id: queue_rate
@@ -30,7 +30,7 @@ limits:
     scope: queue
     kind: hard
     measure: topic_message_rate
-    breaks: further requests are throttled
+    breaks: excess requests are throttled
     note: with messages of 1 KiB
     confidence: medium
     source: *targets
@@ -40,7 +40,7 @@ limits:
     scope: storage account
     kind: quota
     measure: broker_message_rate
-    breaks: further requests are throttled
+    breaks: excess requests are throttled
     note: with messages of 1 KiB
     confidence: medium
     source: *targets

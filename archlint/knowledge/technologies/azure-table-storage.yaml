@@ -28,7 +28,7 @@ limits:
     scope: storage account
     kind: quota
     measure: request_rate
-    breaks: further requests are throttled
+    breaks: excess requests are throttled
     error: 503 Server Busy
     note: with entities of 1 KiB
     confidence: medium
@@ -39,7 +39,7 @@ limits:
     scope: entity
     kind: hard
     measure: item_size
-    breaks: the write is refused
+    breaks: the write is rejected
     confidence: high
     source: *targets
   - id: table_size
@@ -48,6 +48,6 @@ limits:
     scope: table
     kind: hard
     measure: total_size
-    breaks: further writes are refused
+    breaks: further writes are rejected
     confidence: high
     source: *targets

@@ -20,7 +20,7 @@ limits:
     scope: account, region, model and minute
     kind: quota
     measure: requests_per_minute
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: ThrottlingException
     confidence: high
     source: *quotas
@@ -30,7 +30,7 @@ limits:
     scope: account, region, model and minute
     kind: quota
     measure: tokens_per_minute
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: ThrottlingException
     confidence: high
     source: *quotas
@@ -40,7 +40,7 @@ limits:
     scope: body of InvokeModel
     kind: hard
     measure: request_size
-    breaks: the request is refused
+    breaks: the request is rejected
     confidence: high
     source: *model
   - id: client_timeout
@@ -51,7 +51,7 @@ limits:
     measure: answer_time
     key: read_timeout
     key_unit: s
-    breaks: the client gives up on an answer that would have come
+    breaks: the client times out before the response arrives
     error: ReadTimeoutError
     note: of the SDK for Python
     confidence: high

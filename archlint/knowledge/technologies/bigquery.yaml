@@ -34,11 +34,11 @@ limits:
     scope: table
     kind: hard
     measure: write_rate
-    breaks: further statements fail
+    breaks: excess statements fail
     key: tables
     per_key: 1
     note: "25 statements in 10 seconds; one table is assumed unless `settings.tables` states more"
-    advice: Change many rows in one statement, or stream the rows with the Storage Write API
+    advice: Update many rows per statement, or stream the rows with the Storage Write API
     confidence: high
     source: *quotas
   - id: request_size
@@ -47,8 +47,8 @@ limits:
     scope: request
     kind: hard
     measure: request_size
-    breaks: the rows are refused
-    advice: Send fewer rows in one request, or use a load job
+    breaks: the rows are rejected
+    advice: Send fewer rows per request, or use a load job
     confidence: high
     source: *quotas
   - id: write_throughput
@@ -57,7 +57,7 @@ limits:
     scope: project in a multi-region
     kind: quota
     measure: write_throughput
-    breaks: further rows are refused
+    breaks: excess rows are rejected
     error: quotaExceeded
     note: a single region has 300 MB/s
     confidence: high

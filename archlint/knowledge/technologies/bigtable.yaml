@@ -25,7 +25,7 @@ limits:
     kind: recommended
     measure: read_rate_per_node
     condition: {mode: ssd}
-    breaks: processors are busy and latency climbs
+    breaks: CPU usage is high and latency rises
     error: "DEADLINE_EXCEEDED"
     note: rows of 1 KB, reads only; 10,000 and 14,000 in earlier editions
     confidence: high
@@ -37,7 +37,7 @@ limits:
     kind: recommended
     measure: read_rate_per_node
     condition: {mode: hdd}
-    breaks: reads wait for disks, hundreds of milliseconds
+    breaks: reads wait hundreds of milliseconds for disk I/O
     error: "DEADLINE_EXCEEDED"
     note: rows of 1 KB; the kind of disk cannot be changed later
     confidence: high
@@ -49,7 +49,7 @@ limits:
     kind: recommended
     measure: write_rate_per_node
     condition: {mode: ssd}
-    breaks: processors are busy and latency climbs
+    breaks: CPU usage is high and latency rises
     error: "DEADLINE_EXCEEDED"
     note: rows of 1 KB, writes only; replication adds the writes of the other clusters
     confidence: high
@@ -61,7 +61,7 @@ limits:
     kind: recommended
     measure: write_rate_per_node
     condition: {mode: hdd}
-    breaks: processors are busy and latency climbs
+    breaks: CPU usage is high and latency rises
     error: "DEADLINE_EXCEEDED"
     note: rows of 1 KB, writes only
     confidence: high
@@ -72,7 +72,7 @@ limits:
     scope: node
     kind: recommended
     condition: {mode: ssd}
-    breaks: batch jobs slow down the traffic that users wait for
+    breaks: batch jobs slow down user-facing traffic
     confidence: high
     source: *performance
   - id: scan_throughput_per_node
@@ -81,7 +81,7 @@ limits:
     scope: node
     kind: recommended
     condition: {mode: hdd}
-    breaks: batch jobs slow down the traffic that users wait for
+    breaks: batch jobs slow down user-facing traffic
     confidence: high
     source: *performance
   - id: infrequent_read_rate_per_node
@@ -89,7 +89,7 @@ limits:
     unit: reads/s
     scope: node
     kind: recommended
-    breaks: reads of old rows take long and hold up others
+    breaks: reads of old rows are slow and delay other reads
     note: the infrequent access tier
     confidence: high
     source: *performance
@@ -109,7 +109,7 @@ limits:
     scope: row
     kind: recommended
     measure: item_size
-    breaks: reads of the row are slow and heavy on memory
+    breaks: reading the row is slow and uses a lot of memory
     confidence: medium
     source: *quotas
   - id: cell_size
@@ -117,7 +117,7 @@ limits:
     unit: MB
     scope: cell
     kind: hard
-    breaks: the write is refused
+    breaks: the write is rejected
     error: "INVALID_ARGUMENT"
     note: 10 MB are advised
     confidence: medium
@@ -128,7 +128,7 @@ limits:
     scope: row key
     kind: hard
     not_compared: no field states the length of a key
-    breaks: the write is refused
+    breaks: the write is rejected
     error: "INVALID_ARGUMENT"
     confidence: low
     source: *quotas
@@ -159,7 +159,7 @@ limits:
     unit: tables
     scope: instance
     kind: hard
-    breaks: no table can be created; many small tables are slow long before
+    breaks: no more tables can be created, and many small tables hurt performance much earlier
     error: "RESOURCE_EXHAUSTED"
     confidence: medium
     source: *quotas
@@ -168,7 +168,7 @@ limits:
     unit: regions
     scope: instance
     kind: hard
-    breaks: no cluster can be added in a further region
+    breaks: clusters can't be added in any more regions
     confidence: high
     source: *instances
   - id: sla
@@ -176,7 +176,7 @@ limits:
     unit: "%"
     scope: instance and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: one cluster, or routing to a single cluster
     confidence: high
     source: *sla
@@ -186,7 +186,7 @@ limits:
     scope: instance and month
     kind: sla
     condition: {tier: multi-cluster}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: routing to several clusters in fewer than three regions
     confidence: high
     source: *sla
@@ -196,7 +196,7 @@ limits:
     scope: instance and month
     kind: sla
     condition: {tier: multi-region}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: routing to several clusters in three regions or more
     confidence: high
     source: *sla
@@ -211,29 +211,29 @@ guarantees:
     key: routing
     default: "single-cluster"
     kept_by: ["single-cluster"]
-    otherwise: "reads may go to another cluster, which is behind"
+    otherwise: reads may go to another cluster that lags behind
     source: {title: "Bigtable documentation: Routing options", url: "https://docs.cloud.google.com/bigtable/docs/routing", year: 2026}
   - gives: SerializableTransaction
     to: writes
-    otherwise: "each row changes on its own: readers can see one changed and the other not"
+    otherwise: rows are updated independently, so readers can see a partial update
     source: {title: "Bigtable: A distributed storage system for structured data, section 3", url: "https://research.google/pubs/bigtable-a-distributed-storage-system-for-structured-data/", year: 2006}
   - gives: LinearizableWrite
     to: writes
     key: routing
     default: "single-cluster"
     kept_by: ["single-cluster"]
-    otherwise: "each cluster takes writes, and the others get them later"
+    otherwise: every cluster accepts writes and replicates them asynchronously
     source: {title: "Bigtable documentation: Routing options", url: "https://docs.cloud.google.com/bigtable/docs/routing", year: 2026}
   - gives: MonotonicReads
     to: reads
     key: routing
     default: "single-cluster"
     kept_by: ["single-cluster"]
-    otherwise: "a second read can ask a cluster that is behind"
+    otherwise: a second read can go to a lagging cluster
     source: {title: "Bigtable documentation: Routing options", url: "https://docs.cloud.google.com/bigtable/docs/routing", year: 2026}
   - gives: DurableWrite
     to: failovers
-    otherwise: "another cluster gets a write later"
+    otherwise: writes reach other clusters asynchronously
     source: {title: "Bigtable documentation: Routing options", url: "https://docs.cloud.google.com/bigtable/docs/routing", year: 2026}
   - gives: ReadYourWrites
     to: reads
@@ -241,7 +241,7 @@ guarantees:
     default: "false"
     kept_by: ["false"]
     exception: true
-    otherwise: "reads may go to another cluster, which is behind"
+    otherwise: reads may go to another cluster that lags behind
     source: {title: "Bigtable documentation: Routing options", url: "https://docs.cloud.google.com/bigtable/docs/routing", year: 2026}
   - gives: MonotonicReads
     to: reads
@@ -249,5 +249,5 @@ guarantees:
     default: "false"
     kept_by: ["false"]
     exception: true
-    otherwise: "reads may go to another cluster, which is behind"
+    otherwise: reads may go to another cluster that lags behind
     source: {title: "Bigtable documentation: Routing options", url: "https://docs.cloud.google.com/bigtable/docs/routing", year: 2026}

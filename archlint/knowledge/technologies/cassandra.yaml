@@ -30,7 +30,7 @@ limits:
     scope: partition
     kind: recommended
     measure: partition_size
-    breaks: compaction, repair and reads of the partition fill the heap, and its replicas are hotter than the others
+    breaks: compacting, repairing and reading the partition fill the heap, and its replicas become hotspots
     note: a rule of thumb; compaction warns of larger ones
     confidence: high
     source: *partitions
@@ -49,7 +49,7 @@ limits:
     unit: values
     scope: partition
     kind: hard
-    breaks: no value can be added; compaction and reads fail long before
+    breaks: no more values can be added, and compaction and reads fail much earlier
     note: "2^31"
     confidence: high
     source: *limits
@@ -68,7 +68,7 @@ limits:
     scope: value
     kind: recommended
     measure: item_size
-    breaks: coordinators and replicas hold whole values on the heap, and pauses grow
+    breaks: coordinators and replicas hold entire values on the heap, so GC pauses get longer
     note: larger objects belong in an object store, or in pieces
     confidence: high
     source: *limits
@@ -79,7 +79,7 @@ limits:
     kind: default
     key: max_value_size
     measure: item_size
-    breaks: reading it back marks the file as corrupt
+    breaks: reading the value back marks the file as corrupt
     confidence: high
     source: *configuration
   - id: mutation_size
@@ -89,7 +89,7 @@ limits:
     kind: default
     key: max_mutation_size
     measure: request_size
-    breaks: the write is refused
+    breaks: the write is rejected
     error: Mutation of N bytes is too large for the maximum size of 16.000MiB
     note: half of commitlog_segment_size; all changes of one partition in one request
     confidence: high
@@ -110,7 +110,7 @@ limits:
     unit: partitions
     scope: batch
     kind: recommended
-    breaks: one coordinator works for the replicas of all of them
+    breaks: a single coordinator has to write to the replicas of every partition in the batch
     note: the log warns beyond it (unlogged_batch_across_partitions_warn_threshold)
     confidence: high
     source: *configuration
@@ -142,7 +142,7 @@ limits:
     kind: recommended
     direction: min
     measure: replication_factor
-    breaks: with fewer a quorum is all copies, and the loss of one node stops reads and writes
+    breaks: with fewer replicas, a quorum needs all of them, so losing one node blocks reads and writes
     confidence: high
     source: *configuration
   - id: key_size
@@ -151,7 +151,7 @@ limits:
     scope: partition or clustering key
     kind: hard
     not_compared: no field states the length of a key
-    breaks: the write is refused
+    breaks: the write is rejected
     error: Key length of N is longer than maximum of 65535
     confidence: high
     source: *limits
@@ -160,7 +160,7 @@ limits:
     unit: parameters
     scope: query
     kind: hard
-    breaks: the query is refused
+    breaks: the query is rejected
     confidence: high
     source: *limits
   - id: batch_statements
@@ -168,7 +168,7 @@ limits:
     unit: statements
     scope: batch
     kind: hard
-    breaks: the batch is refused
+    breaks: the batch is rejected
     confidence: high
     source: *limits
   - id: compaction_throughput
@@ -177,7 +177,7 @@ limits:
     scope: node
     kind: default
     key: compaction_throughput
-    breaks: compaction falls behind, reads touch more files and the disk fills
+    breaks: compaction falls behind, so reads touch more files and the disk fills up
     note: "16 to 32 times the rate of inserts is advised; 0 switches it off"
     confidence: high
     source: *configuration
@@ -188,7 +188,7 @@ limits:
     kind: default
     key: stream_throughput_outbound
     also: [entire_sstable_stream_throughput_outbound]
-    breaks: a new or replaced node takes long to get its data
+    breaks: a new or replacement node takes a long time to receive its data
     confidence: high
     source: *configuration
   - id: read_time
@@ -198,7 +198,7 @@ limits:
     kind: default
     key: read_request_timeout
     key_unit: ms
-    breaks: the coordinator gives up
+    breaks: the coordinator times out
     error: ReadTimeoutException
     confidence: high
     source: *configuration
@@ -223,32 +223,32 @@ guarantees:
     key: consistency
     default: "LOCAL_ONE"
     kept_by: ["QUORUM", "LOCAL_QUORUM", "EACH_QUORUM", "ALL", "SERIAL", "LOCAL_SERIAL"]
-    otherwise: "one replica answers, and the next read can ask another one"
+    otherwise: each read is served by one replica, and the next read can go to a different one
     source: {title: "Cassandra documentation: Dynamo (tunable consistency)", url: "https://cassandra.apache.org/doc/latest/cassandra/architecture/dynamo.html", year: 2024}
   - gives: LinearizableWrite
     to: writes
     key: serial_consistency
     default: "none"
     kept_by: ["SERIAL", "LOCAL_SERIAL"]
-    otherwise: "of two writes at the same time one is lost, without an error"
+    otherwise: one of two concurrent writes is silently lost
     source: {title: "Cassandra documentation: Guarantees", url: "https://cassandra.apache.org/doc/latest/cassandra/architecture/guarantees.html", year: 2024}
   - gives: SerializableTransaction
     to: writes
-    otherwise: "a batch over several partitions is not isolated: readers can see half of it"
+    otherwise: multi-partition batches are not isolated, so readers can see a partial batch
     source: {title: "Cassandra documentation: Guarantees", url: "https://cassandra.apache.org/doc/latest/cassandra/architecture/guarantees.html", year: 2024}
   - gives: MonotonicReads
     to: reads
     key: consistency
     default: "LOCAL_ONE"
     kept_by: ["QUORUM", "LOCAL_QUORUM", "EACH_QUORUM", "ALL", "SERIAL", "LOCAL_SERIAL"]
-    otherwise: "a second read can return an older state than the first"
+    otherwise: a second read can return older data than the first
     source: {title: "Cassandra documentation: Dynamo (tunable consistency)", url: "https://cassandra.apache.org/doc/latest/cassandra/architecture/dynamo.html", year: 2024}
   - gives: DurableWrite
     to: writes
     key: commitlog_sync
     default: "periodic"
     kept_by: ["batch", "group"]
-    otherwise: "one node acknowledges a write up to 10s before it is on disk"
+    otherwise: a single node acknowledges a write up to 10s before it is on disk
     source: {title: "Cassandra: cassandra.yaml", url: "https://github.com/apache/cassandra/blob/trunk/conf/cassandra.yaml", year: 2026}
   - gives: LinearizableWrite
     to: writes
@@ -257,7 +257,7 @@ guarantees:
     default: "SERIAL"
     kept_by: ["SERIAL"]
     exception: true
-    otherwise: "a condition is checked in one region only"
+    otherwise: conditional writes are checked in only one region
     source: {title: "Cassandra documentation: Guarantees", url: "https://cassandra.apache.org/doc/latest/cassandra/architecture/guarantees.html", year: 2024}
   - gives: ExactlyOnceEffect
     to: writes
@@ -266,7 +266,7 @@ guarantees:
     default: "SERIAL"
     kept_by: ["SERIAL"]
     exception: true
-    otherwise: "a condition is checked in one region only"
+    otherwise: conditional writes are checked in only one region
     source: {title: "Cassandra documentation: Guarantees", url: "https://cassandra.apache.org/doc/latest/cassandra/architecture/guarantees.html", year: 2024}
 
 

@@ -13,7 +13,7 @@ limits:
     scope: production instance
     kind: quota
     measure: request_rate
-    breaks: the Backend API refuses requests for a while
+    breaks: the Backend API temporarily rejects requests
     error: "429 Too Many Requests"
     note: 1,000 in 10 seconds; a development instance has a tenth of that. `currentUser()` makes such a request
     confidence: high

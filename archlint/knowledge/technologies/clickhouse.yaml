@@ -24,7 +24,7 @@ limits:
     key: parts_to_throw_insert
     condition: {versions: ">=23.6"}
     not_compared: no field states how fast parts are merged
-    breaks: inserts fail until merges have caught up
+    breaks: inserts fail until merges catch up
     error: Too many parts (N). Merges are processing significantly slower than inserts
     note: only while parts are smaller than 1 GiB on average
     confidence: high
@@ -37,7 +37,7 @@ limits:
     key: parts_to_throw_insert
     condition: {versions: "<23.6"}
     not_compared: no field states how fast parts are merged
-    breaks: inserts fail until merges have caught up
+    breaks: inserts fail until merges catch up
     error: Too many parts (N). Merges are processing significantly slower than inserts
     confidence: high
     source: *parts
@@ -49,7 +49,7 @@ limits:
     key: parts_to_delay_insert
     condition: {versions: ">=23.6"}
     not_compared: no field states how fast parts are merged
-    breaks: inserts are slowed down on purpose
+    breaks: inserts are throttled
     confidence: medium
     source: *merge_tree
   - id: parts_per_table
@@ -58,7 +58,7 @@ limits:
     scope: table
     kind: default
     key: max_parts_in_total
-    breaks: inserts fail, and the server takes long to start
+    breaks: inserts fail and the server is slow to start
     error: Too many parts (N)
     confidence: high
     source: *total
@@ -67,7 +67,7 @@ limits:
     unit: writes/s
     scope: table
     kind: recommended
-    breaks: each insert makes a part; merges fall behind until inserts fail
+    breaks: each insert creates a data part, so merges fall behind until inserts fail
     note: inserts that wait, whatever their size; more with async_insert, a buffer, or a queue that batches them
     confidence: high
     source: *bulk
@@ -77,7 +77,7 @@ limits:
     scope: insert
     kind: recommended
     direction: min
-    breaks: small inserts make many small parts, and merging them takes the disk and the processor
+    breaks: small inserts create many small data parts, and merging them uses up disk I/O and CPU
     note: "10,000 to 100,000 are ideal"
     confidence: high
     source: *bulk
@@ -96,7 +96,7 @@ limits:
     unit: partitions
     scope: table
     kind: recommended
-    breaks: start, inserts and selects slow down
+    breaks: startup, inserts and selects slow down
     note: under 1,000 to 10,000; partitions are for moving and dropping data, not for speed
     confidence: high
     source: *partitions
@@ -107,7 +107,7 @@ limits:
     kind: default
     key: max_connections
     measure: connections
-    breaks: further connections are refused
+    breaks: additional connections are refused
     note: the configuration that comes with the server; 1,024 where nothing is configured
     confidence: medium
     source: *config
@@ -118,7 +118,7 @@ limits:
     kind: default
     key: max_concurrent_queries
     condition: {versions: "<22"}
-    breaks: further queries are refused
+    breaks: additional queries are rejected
     error: "Too many simultaneous queries. Maximum: 100"
     note: the configuration that came with older servers
     confidence: medium
@@ -129,7 +129,7 @@ limits:
     scope: table
     kind: default
     key: replicated_deduplication_window
-    breaks: an insert that is repeated after so many others is stored twice
+    breaks: an insert retried after that many other inserts is stored twice
     note: replicated tables; blocks whose hashes are kept
     confidence: high
     source: *merge_tree
@@ -139,7 +139,7 @@ limits:
     scope: table
     kind: default
     key: replicated_deduplication_window_seconds
-    breaks: an insert that is repeated later is stored twice
+    breaks: an insert retried after the deduplication window is stored twice
     note: replicated tables
     confidence: high
     source: *merge_tree
@@ -164,7 +164,7 @@ guarantees:
     key: insert_quorum
     default: "0"
     kept_by: ["auto", ">=2"]
-    otherwise: "one replica acknowledges an insert, before it is on disk"
+    otherwise: a single replica acknowledges an insert before it is on disk
     source: {title: "ClickHouse documentation: insert_quorum", url: "https://clickhouse.com/docs/reference/settings/session-settings/insert-quorum", year: 2026}
   - gives: ReadYourWrites
     to: reads
@@ -172,7 +172,7 @@ guarantees:
     key: insert_quorum
     default: "0"
     kept_by: ["auto", ">=2"]
-    otherwise: "a replica answers before it has the insert"
+    otherwise: a replica serves reads before it has received the insert
     source: {title: "ClickHouse documentation: insert_quorum", url: "https://clickhouse.com/docs/reference/settings/session-settings/insert-quorum", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads
@@ -180,7 +180,7 @@ guarantees:
     key: insert_quorum
     default: "0"
     kept_by: ["auto", ">=2"]
-    otherwise: "a replica answers before it has the insert"
+    otherwise: a replica serves reads before it has received the insert
     source: {title: "ClickHouse documentation: insert_quorum", url: "https://clickhouse.com/docs/reference/settings/session-settings/insert-quorum", year: 2026}
   - gives: ReadYourWrites
     to: reads
@@ -188,7 +188,7 @@ guarantees:
     key: insert_quorum_parallel
     default: "1"
     kept_by: ["0"]
-    otherwise: "a replica answers before it has the insert"
+    otherwise: a replica serves reads before it has received the insert
     source: {title: "ClickHouse documentation: insert_quorum", url: "https://clickhouse.com/docs/reference/settings/session-settings/insert-quorum", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads
@@ -196,7 +196,7 @@ guarantees:
     key: insert_quorum_parallel
     default: "1"
     kept_by: ["0"]
-    otherwise: "a replica answers before it has the insert"
+    otherwise: a replica serves reads before it has received the insert
     source: {title: "ClickHouse documentation: insert_quorum", url: "https://clickhouse.com/docs/reference/settings/session-settings/insert-quorum", year: 2026}
   - gives: ReadYourWrites
     to: reads
@@ -204,7 +204,7 @@ guarantees:
     key: select_sequential_consistency
     default: "0"
     kept_by: ["1"]
-    otherwise: "a replica answers before it has the insert"
+    otherwise: a replica serves reads before it has received the insert
     source: {title: "ClickHouse documentation: insert_quorum", url: "https://clickhouse.com/docs/reference/settings/session-settings/insert-quorum", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads
@@ -212,7 +212,7 @@ guarantees:
     key: select_sequential_consistency
     default: "0"
     kept_by: ["1"]
-    otherwise: "a replica answers before it has the insert"
+    otherwise: a replica serves reads before it has received the insert
     source: {title: "ClickHouse documentation: insert_quorum", url: "https://clickhouse.com/docs/reference/settings/session-settings/insert-quorum", year: 2026}
 
 settings:

@@ -22,7 +22,7 @@ limits:
     key: timeoutSeconds
     key_unit: s
     measure: execution_time
-    breaks: the function is stopped
+    breaks: the function is terminated
     confidence: medium
     source: *quotas
   - id: duration
@@ -33,7 +33,7 @@ limits:
     key: timeoutSeconds
     key_unit: s
     measure: execution_time
-    breaks: the function is stopped
+    breaks: the function is terminated
     note: for HTTP functions, as others quote the source; those of events have less
     confidence: low
     source: *quotas
@@ -43,7 +43,7 @@ limits:
     scope: request
     kind: hard
     measure: request_size
-    breaks: the request is refused
+    breaks: the request is rejected
     confidence: high
     source: *quotas
   - id: response_size
@@ -62,7 +62,7 @@ limits:
     scope: instance
     kind: hard
     measure: memory_use
-    breaks: the function cannot get that memory
+    breaks: the function can't be allocated that much memory
     confidence: high
     source: *quotas
 

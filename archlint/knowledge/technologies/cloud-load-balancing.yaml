@@ -21,7 +21,7 @@ limits:
     key: timeoutSec
     key_unit: s
     measure: upstream_wait
-    breaks: the client gets an error, while the target keeps working
+    breaks: the client gets an error while the target is still processing the request
     confidence: medium
     source: *services
 

@@ -29,7 +29,7 @@ limits:
     key_unit: s
     measure: execution_time
     condition: {tier: services}
-    breaks: the caller gets an error while the container keeps working
+    breaks: the caller gets an error while the container is still processing the request
     error: "504 Gateway Timeout: upstream request timeout"
     confidence: high
     source: *timeout
@@ -40,7 +40,7 @@ limits:
     kind: hard
     measure: execution_time
     condition: {tier: services}
-    breaks: the caller gets an error while the container keeps working
+    breaks: the caller gets an error while the container is still processing the request
     note: use a job or a queue
     error: "504 Gateway Timeout: upstream request timeout"
     confidence: high
@@ -54,7 +54,7 @@ limits:
     key_unit: s
     measure: execution_time
     condition: {tier: jobs}
-    breaks: the task is killed, and tried again from its beginning
+    breaks: the task is killed and retried from the start
     confidence: low
     source: *task_timeout
   - id: timeout_max
@@ -76,7 +76,7 @@ limits:
     key: containerConcurrency
     zero: default
     measure: instance_concurrency
-    breaks: further instances are started, each with its own pools and connections
+    breaks: more instances are started, each with its own pools and connections
     note: what the console sets; the command line and Terraform set 80 for each vCPU
     confidence: high
     source: *concurrency
@@ -86,7 +86,7 @@ limits:
     scope: instance
     kind: hard
     measure: instance_concurrency
-    breaks: more cannot be configured
+    breaks: a higher value can't be configured
     confidence: high
     source: *concurrency
   - id: memory
@@ -95,7 +95,9 @@ limits:
     scope: instance
     kind: hard
     measure: instance_memory
-    breaks: more cannot be configured; an instance beyond its limit is killed with all its requests
+    breaks: >-
+      more memory can't be configured, and an instance that exceeds its limit is killed along with its in-flight
+      requests
     error: "Memory limit exceeded"
     note: files that are written count; 32 GiB need 8 vCPUs
     confidence: high
@@ -106,7 +108,7 @@ limits:
     scope: instance
     kind: hard
     measure: instance_cpu
-    breaks: more cannot be configured
+    breaks: a higher value can't be configured
     confidence: high
     source: *memory
   - id: instances
@@ -115,7 +117,7 @@ limits:
     scope: revision
     kind: default
     key: maxScale
-    breaks: requests wait up to the start of an instance and are then refused
+    breaks: requests queue for up to the instance startup time and are then rejected
     error: "429: The request was aborted because there was no available instance."
     note: >-
       what a manifest states as replicas.max, so nothing is compared with it; raised up to the quota of the region,
@@ -130,7 +132,7 @@ limits:
     key: use-http2
     lifted_by: "true"
     measure: request_size
-    breaks: the request is refused
+    breaks: the request is rejected
     error: "413 Request Entity Too Large"
     note: >-
       HTTP/1; none with HTTP/2 from end to end; upload to an object store instead
@@ -155,7 +157,7 @@ limits:
     scope: instance
     kind: hard
     measure: instance_request_rate
-    breaks: requests wait or are refused although processors are idle
+    breaks: requests are queued or rejected even though the CPU is idle
     error: "429 Too Many Requests"
     note: HTTP/1
     confidence: medium
@@ -166,7 +168,7 @@ limits:
     scope: client connection
     kind: hard
     measure: streams_per_connection
-    breaks: further calls wait on the client's side
+    breaks: additional calls queue in the client
     note: >-
       HTTP/2; open more connections
     confidence: medium
@@ -177,7 +179,7 @@ limits:
     scope: project and region
     kind: quota
     measure: account_components
-    breaks: no service can be created; a service for each tenant ends here
+    breaks: no more services can be created, which limits service-per-tenant designs
     error: "RESOURCE_EXHAUSTED"
     note: could not be raised before 2025
     confidence: high
@@ -187,7 +189,7 @@ limits:
     unit: executions
     scope: project and region
     kind: quota
-    breaks: further executions fail to start
+    breaks: additional executions fail to start
     error: "RESOURCE_EXHAUSTED"
     confidence: high
     source: *quotas
@@ -197,7 +199,7 @@ limits:
     scope: execution
     kind: hard
     key: taskCount
-    breaks: the execution is refused
+    breaks: the execution is rejected
     confidence: high
     source: *quotas
   - id: task_retries
@@ -206,7 +208,7 @@ limits:
     scope: task of a job
     kind: hard
     key: maxRetries
-    breaks: more cannot be configured; then the execution fails
+    breaks: more retries can't be configured, and the execution fails after the last one
     confidence: high
     source: *quotas
   - id: revisions
@@ -214,7 +216,7 @@ limits:
     unit: versions
     scope: service
     kind: hard
-    breaks: the oldest that serve nothing are deleted, and with them what a rollback would go to
+    breaks: the oldest revisions that serve no traffic are deleted, so you can't roll back to them
     confidence: high
     source: *quotas
   - id: sla
@@ -222,7 +224,7 @@ limits:
     unit: "%"
     scope: region and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
 

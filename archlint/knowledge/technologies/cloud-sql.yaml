@@ -29,7 +29,7 @@ limits:
     scope: instance
     kind: hard
     measure: database_size
-    breaks: the disk is full and the instance takes no more writes
+    breaks: the disk fills up and the instance stops accepting writes
     note: machines with dedicated cores; it never shrinks, and backups of it take long
     confidence: high
     source: *quotas
@@ -41,7 +41,7 @@ limits:
     key: max_connections
     measure: connections
     condition: {mode: postgresql}
-    breaks: new connections are refused, and pools that retry turn that into a storm
+    breaks: new connections are refused, and pools that retry cause a connection storm
     error: "FATAL: remaining connection slots are reserved for non-replication superuser connections"
     by_memory:
       - {from_gib: 0, value: 25}
@@ -64,7 +64,7 @@ limits:
     key: max_connections
     measure: connections
     condition: {mode: mysql}
-    breaks: new connections are refused, and pools that retry turn that into a storm
+    breaks: new connections are refused, and pools that retry cause a connection storm
     error: "ERROR 1040 (HY000): Too many connections"
     by_memory:
       - {from_gib: 0, value: 250}
@@ -78,7 +78,7 @@ limits:
     unit: connections
     scope: instance of Cloud Run or App Engine
     kind: hard
-    breaks: further connections of the instance are refused
+    breaks: additional connections from the instance are refused
     note: through the built-in connector; instances times pools add up at the database
     confidence: low
     source: *quotas
@@ -88,7 +88,7 @@ limits:
     scope: instance
     kind: hard
     condition: {tier: enterprise}
-    breaks: there is no larger machine; shard, or move reads to replicas
+    breaks: there is no larger machine, so you have to shard or move reads to replicas
     confidence: high
     source: *concepts
   - id: processors
@@ -97,7 +97,7 @@ limits:
     scope: instance
     kind: hard
     condition: {tier: enterprise-plus}
-    breaks: there is no larger machine; shard, or move reads to replicas
+    breaks: there is no larger machine, so you have to shard or move reads to replicas
     confidence: high
     source: *concepts
   - id: memory
@@ -125,7 +125,7 @@ limits:
     kind: hard
     measure: replicas_per_shard
     condition: {mode: postgresql}
-    breaks: no replica can be created
+    breaks: no more replicas can be created
     note: replicas and nodes of read pools together
     confidence: high
     source: *concepts
@@ -136,7 +136,7 @@ limits:
     kind: hard
     measure: replicas_per_shard
     condition: {mode: mysql}
-    breaks: no replica can be created
+    breaks: no more replicas can be created
     note: replicas and nodes of read pools together
     confidence: high
     source: *concepts
@@ -147,7 +147,7 @@ limits:
     kind: hard
     measure: replicas_per_shard
     condition: {mode: sqlserver}
-    breaks: no replica can be created
+    breaks: no more replicas can be created
     confidence: high
     source: *sqlserver_replicas
   - id: log_retention
@@ -158,7 +158,7 @@ limits:
     key: transactionLogRetentionDays
     key_unit: d
     condition: {tier: enterprise}
-    breaks: no moment before it can be restored
+    breaks: you can't restore to an earlier point in time
     note: the log for recovery to a point in time
     confidence: high
     source: *concepts
@@ -170,7 +170,7 @@ limits:
     key: transactionLogRetentionDays
     key_unit: d
     condition: {tier: enterprise-plus}
-    breaks: no moment before it can be restored
+    breaks: you can't restore to an earlier point in time
     note: the log for recovery to a point in time
     confidence: high
     source: *concepts
@@ -181,7 +181,7 @@ limits:
     kind: recommended
     direction: min
     measure: failover_time
-    breaks: "a plan that counts on less is wrong: connections fail for about this time"
+    breaks: connections fail for about this long, so you can't rely on a faster failover
     note: about a minute to the standby in another zone
     confidence: low
     source: *availability
@@ -209,7 +209,7 @@ limits:
     scope: instance and month
     kind: sla
     condition: {tier: enterprise}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: with a standby in another zone; maintenance does not count
     confidence: high
     source: *concepts
@@ -219,7 +219,7 @@ limits:
     scope: instance and month
     kind: sla
     condition: {tier: enterprise-plus}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: with a standby in another zone; maintenance counts
     confidence: high
     source: *concepts

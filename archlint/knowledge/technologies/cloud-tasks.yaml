@@ -4,7 +4,8 @@ kinds: [broker]
 machines: none
 dead_letters:
   to: elsewhere
-  advice: Cloud Tasks has no dead letter queue. Let the handler save a task at its last try, and add an alert on what it saves
+  advice: >-
+    Cloud Tasks has no dead-letter queue. Save the task from the handler on its last attempt, and alert on saved tasks
 aliases: [google-cloud-tasks]
 resources: [google_cloud_tasks_queue]
 
@@ -27,7 +28,7 @@ limits:
     per_key: 1
     zero: unlimited
     measure: delivery_rate
-    breaks: tasks wait, and the backlog grows
+    breaks: tasks are delayed and the backlog grows
     note: retries count too
     confidence: high
     source: *rates
@@ -37,7 +38,7 @@ limits:
     scope: queue
     kind: hard
     measure: delivery_rate
-    breaks: tasks wait, and the backlog grows
+    breaks: tasks are delayed and the backlog grows
     confidence: high
     source: *rates
   - id: concurrent_dispatches
@@ -50,12 +51,12 @@ limits:
     per_key: 1
     zero: unlimited
     measure: messages_in_flight
-    breaks: tasks wait, and the backlog grows
+    breaks: tasks are delayed and the backlog grows
     confidence: medium
     source: *rates
 
 guarantees:
   - gives: AtMostOnceDelivery
     to: messages
-    otherwise: "it repeats a delivery that got no answer"
+    otherwise: a delivery that gets no response is retried
     source: *redelivery

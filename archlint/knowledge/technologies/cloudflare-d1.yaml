@@ -46,7 +46,7 @@ limits:
     scope: row
     kind: hard
     measure: item_size
-    breaks: the write is refused
+    breaks: the write is rejected
     confidence: high
     source: *limits
   - id: queries_per_invocation

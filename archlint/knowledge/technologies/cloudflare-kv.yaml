@@ -18,7 +18,7 @@ limits:
     scope: key
     kind: hard
     measure: hottest_key_write_rate
-    breaks: further writes of that key are refused
+    breaks: excess writes to that key are rejected
     error: "429 Too Many Requests"
     confidence: high
     source: *limits
@@ -28,7 +28,7 @@ limits:
     scope: value
     kind: hard
     measure: item_size
-    breaks: the write is refused
+    breaks: the write is rejected
     confidence: high
     source: *limits
   - id: reads_per_day
@@ -37,7 +37,7 @@ limits:
     scope: account and day
     kind: hard
     measure: reads_per_day
-    breaks: further reads are refused
+    breaks: further reads are rejected
     confidence: high
     source: *limits
   - id: writes_per_day
@@ -46,7 +46,7 @@ limits:
     scope: account and day
     kind: hard
     measure: writes_per_day
-    breaks: further writes are refused
+    breaks: further writes are rejected
     confidence: high
     source: *limits
   - id: storage
@@ -55,7 +55,7 @@ limits:
     scope: account
     kind: hard
     measure: data_size
-    breaks: further writes are refused
+    breaks: further writes are rejected
     confidence: high
     source: *limits
 

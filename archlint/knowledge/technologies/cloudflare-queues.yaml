@@ -24,7 +24,7 @@ limits:
     scope: message
     kind: hard
     measure: message_size
-    breaks: the message is refused
+    breaks: the message is rejected
     confidence: high
     source: *limits
   - id: message_rate
@@ -33,7 +33,7 @@ limits:
     scope: queue
     kind: quota
     measure: topic_message_rate
-    breaks: sending fails
+    breaks: sending messages fails
     error: Too Many Requests
     confidence: high
     source: *limits
@@ -43,7 +43,7 @@ limits:
     scope: call of sendBatch
     kind: hard
     measure: publish_batch_size
-    breaks: the batch is refused
+    breaks: the batch is rejected
     confidence: high
     source: *limits
   - id: send_batch_size
@@ -52,7 +52,7 @@ limits:
     scope: call of sendBatch
     kind: hard
     measure: publish_batch_bytes
-    breaks: the batch is refused
+    breaks: the batch is rejected
     confidence: high
     source: *limits
   - id: consumer_batch
@@ -61,7 +61,7 @@ limits:
     scope: batch
     kind: hard
     measure: batch_size
-    breaks: no larger batch can be configured
+    breaks: a larger batch can't be configured
     confidence: high
     source: *limits
   - id: consumer_duration
@@ -70,7 +70,7 @@ limits:
     scope: invocation of a consumer
     kind: hard
     measure: message_processing_time
-    breaks: the consumer is stopped, and its messages come again
+    breaks: the consumer is terminated and its messages are redelivered
     confidence: high
     source: *limits
   - id: retention

@@ -18,7 +18,7 @@ limits:
     scope: object
     kind: hard
     measure: hottest_key_write_rate
-    breaks: further writes to that key are refused
+    breaks: excess writes to that key are rejected
     error: 429 Too Many Requests
     confidence: high
     source: *limits
@@ -28,7 +28,7 @@ limits:
     scope: object
     kind: hard
     measure: item_size
-    breaks: the upload is refused
+    breaks: the upload is rejected
     note: less 5 GiB
     confidence: high
     source: *limits
@@ -39,7 +39,7 @@ limits:
     kind: default
     key: multipart
     measure: request_size
-    breaks: the upload is refused
+    breaks: the upload is rejected
     lifted_by: "true"
     note: less 5 MiB
     confidence: high

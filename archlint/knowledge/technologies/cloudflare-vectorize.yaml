@@ -17,7 +17,7 @@ limits:
     scope: index
     kind: quota
     measure: records_per_shard
-    breaks: no further vector can be added
+    breaks: no more vectors can be added
     note: state `shards` for vectors that are spread over several indexes
     confidence: high
     source: *limits
@@ -27,6 +27,6 @@ limits:
     scope: request
     kind: hard
     measure: request_size
-    breaks: the upload is refused
+    breaks: the upload is rejected
     confidence: high
     source: *limits

@@ -53,7 +53,7 @@ limits:
     scope: request
     kind: quota
     measure: request_size
-    breaks: the upload is refused
+    breaks: the upload is rejected
     error: 413 Request entity too large
     note: the plan of the zone decides; on the enterprise plan, the most that a zone can set itself
     confidence: high
@@ -64,7 +64,7 @@ limits:
     scope: run of a cron trigger or queue consumer
     kind: hard
     measure: background_time
-    breaks: the run is stopped
+    breaks: the run is terminated
     confidence: high
     source: *limits
   - id: startup_time

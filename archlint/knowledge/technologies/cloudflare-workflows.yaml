@@ -15,7 +15,7 @@ limits:
     scope: event
     kind: hard
     measure: request_size
-    breaks: the instance is not created
+    breaks: the workflow instance is not created
     confidence: high
     source: *limits
   - id: start_rate
@@ -24,7 +24,7 @@ limits:
     scope: workflow
     kind: quota
     measure: service_request_rate
-    breaks: further instances are not created
+    breaks: excess workflow instances are not created
     error: 429 Too Many Requests
     note: an account on the paid plan has 300 for all its workflows
     confidence: high
@@ -35,7 +35,7 @@ limits:
     scope: account
     kind: quota
     measure: concurrent_executions
-    breaks: further instances wait
+    breaks: additional workflow instances are queued
     note: an instance that sleeps or waits for an event takes none
     confidence: medium
     source: *limits
@@ -45,7 +45,7 @@ limits:
     scope: account and day
     kind: hard
     measure: requests_per_day
-    breaks: further instances fail until the next day
+    breaks: new workflow instances fail until the next day
     note: shared with the requests of all workers
     confidence: high
     source: *limits
@@ -55,7 +55,7 @@ limits:
     scope: instance
     kind: hard
     measure: transaction_steps
-    breaks: the instance fails
+    breaks: the workflow instance fails
     note: the paid plan has 10,000 unless more are configured
     confidence: high
     source: *limits

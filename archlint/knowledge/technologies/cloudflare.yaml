@@ -17,7 +17,7 @@ limits:
     key: proxy_read_timeout
     key_unit: s
     measure: upstream_wait
-    breaks: the client gets 524, and the origin keeps working on the request
+    breaks: the client gets a 524 while the origin is still processing the request
     error: "Error 524: a timeout occurred"
     confidence: high
     source: *timeout
@@ -27,7 +27,7 @@ limits:
     scope: request
     kind: hard
     measure: upstream_wait
-    breaks: the client gets 524, and the origin keeps working on the request
+    breaks: the client gets a 524 while the origin is still processing the request
     error: "Error 524: a timeout occurred"
     confidence: high
     source: *timeout
@@ -37,7 +37,7 @@ limits:
     scope: request
     kind: hard
     measure: request_size
-    breaks: the upload is refused
+    breaks: the upload is rejected
     error: 413 Request entity too large
     note: on the enterprise plan, the most that a zone can set itself
     confidence: high

@@ -21,7 +21,7 @@ limits:
     scope: distribution
     kind: quota
     measure: request_rate
-    breaks: a flash crowd is refused at the edge
+    breaks: traffic spikes are rejected at the edge
     confidence: high
     source: *quotas
   - id: data_rate
@@ -41,7 +41,7 @@ limits:
     key: OriginReadTimeout
     key_unit: s
     measure: upstream_wait
-    breaks: viewers get an error while the origin keeps working
+    breaks: viewers get an error while the origin is still processing the request
     error: 504 Gateway Timeout
     note: 1 to 120 s, more on request
     confidence: high
@@ -63,7 +63,7 @@ limits:
     scope: request
     kind: hard
     measure: request_size
-    breaks: the upload is refused
+    breaks: the upload is rejected
     error: 413 Request Entity Too Large
     confidence: high
     source: *quotas
@@ -72,7 +72,7 @@ limits:
     unit: bytes
     scope: request
     kind: hard
-    breaks: requests with large cookies or tokens are refused
+    breaks: requests with large cookies or tokens are rejected
     note: headers and query together
     confidence: high
     source: *quotas
@@ -81,7 +81,7 @@ limits:
     unit: bytes
     scope: request
     kind: hard
-    breaks: the request is refused
+    breaks: the request is rejected
     error: 414 URI Too Long
     confidence: high
     source: *quotas
@@ -91,7 +91,7 @@ limits:
     scope: distribution
     kind: quota
     measure: target_groups
-    breaks: no origin can be added
+    breaks: no more origins can be added
     error: TooManyOrigins
     confidence: high
     source: *quotas
@@ -100,7 +100,7 @@ limits:
     unit: rules
     scope: distribution
     kind: quota
-    breaks: no path can get rules of its own
+    breaks: no more path-specific rules can be added
     error: TooManyCacheBehaviors
     confidence: high
     source: *quotas
@@ -109,7 +109,7 @@ limits:
     unit: entries
     scope: distribution
     kind: quota
-    breaks: no customer domain can be added
+    breaks: no more customer domains can be added
     error: TooManyDistributionCNAMEs
     confidence: high
     source: *quotas
@@ -119,7 +119,7 @@ limits:
     scope: account
     kind: quota
     measure: account_components
-    breaks: no distribution can be created
+    breaks: no more distributions can be created
     error: TooManyDistributions
     confidence: high
     source: *quotas
@@ -128,7 +128,7 @@ limits:
     unit: files
     scope: distribution
     kind: hard
-    breaks: further stale objects stay until earlier invalidations are done
+    breaks: other stale objects stay cached until earlier invalidations finish
     error: TooManyInvalidationsInProgress
     confidence: high
     source: *quotas
@@ -166,7 +166,7 @@ limits:
     unit: min
     scope: connection
     kind: hard
-    breaks: a connection without traffic is closed
+    breaks: idle connections are closed
     confidence: high
     source: *quotas
   - id: sla
@@ -174,7 +174,7 @@ limits:
     unit: "%"
     scope: month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: egress_price
@@ -182,7 +182,7 @@ limits:
     unit: USD/GB
     scope: North America
     kind: price
-    breaks: the bill grows with what viewers download
+    breaks: the bill grows with viewer downloads
     note: the first 10 TB of a month; fetches from the provider's own stores are free
     confidence: medium
     source: *egress

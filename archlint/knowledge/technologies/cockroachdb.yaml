@@ -29,7 +29,7 @@ limits:
     kind: default
     key: sql.conn.max_read_buffer_message_size
     measure: request_size
-    breaks: the statement is refused
+    breaks: the statement is rejected
     error: message size N bigger than maximum allowed message size 16 MiB
     note: one message of the wire protocol; batches of rows count as one
     confidence: medium
@@ -43,7 +43,7 @@ limits:
     zero: unlimited
     measure: item_size
     condition: {versions: ">=26.2"}
-    breaks: the write is refused
+    breaks: the write is rejected
     error: row larger than max row size
     note: logged from 16 MiB
     confidence: high
@@ -57,7 +57,7 @@ limits:
     zero: unlimited
     measure: item_size
     condition: {versions: "<26.2"}
-    breaks: the write is refused
+    breaks: the write is rejected
     error: row larger than max row size
     confidence: high
     source: *release
@@ -76,7 +76,7 @@ limits:
     unit: GiB
     scope: vCPU
     kind: recommended
-    breaks: compactions and recovery wait for the processor
+    breaks: compaction and recovery become CPU-bound
     confidence: high
     source: *production
   - id: memory_per_vcpu
@@ -104,7 +104,7 @@ limits:
     unit: vCPUs
     scope: node
     kind: recommended
-    breaks: larger nodes gain little
+    breaks: larger nodes bring little benefit
     note: more nodes do
     confidence: high
     source: *production
@@ -113,7 +113,7 @@ limits:
     unit: connections
     scope: vCPU
     kind: recommended
-    breaks: statements wait for a processor, and latency rises for all
+    breaks: statements compete for CPU, so latency rises for all of them
     note: connections that run a statement, over all pools, by the processors of the cluster
     confidence: high
     source: *pooling
@@ -124,7 +124,7 @@ limits:
     kind: recommended
     direction: min
     measure: replication_factor
-    breaks: with fewer copies the loss of one node stops ranges
+    breaks: with fewer replicas, losing one node makes ranges unavailable
     note: the default (num_replicas); five for system ranges
     confidence: high
     source: *zones
@@ -135,7 +135,7 @@ limits:
     kind: default
     key: range_max_bytes
     not_compared: a range that reaches it splits, and nothing fails
-    breaks: the range is split; a row that is larger cannot be
+    breaks: the range is split, but a single larger row can't be split
     confidence: high
     source: *zones
   - id: indexed_value_size
@@ -143,7 +143,7 @@ limits:
     unit: MiB
     scope: indexed column
     kind: recommended
-    breaks: writes are amplified, and nodes can run out of memory
+    breaks: write amplification increases and nodes can run out of memory
     confidence: high
     source: *indexes
   - id: schema_objects
@@ -152,7 +152,7 @@ limits:
     scope: cluster
     kind: default
     key: sql.schema.approx_max_object_count
-    breaks: no table, index or other object of the schema can be created
+    breaks: no more tables, indexes or other schema objects can be created
     note: an approximate count; 0 switches it off
     confidence: high
     source: *schema
@@ -161,7 +161,7 @@ limits:
     unit: tables
     scope: cluster
     kind: tested
-    breaks: memory of each node is the limit
+    breaks: memory on each node becomes the bottleneck
     confidence: high
     source: *schema
   - id: clock_offset
@@ -170,7 +170,7 @@ limits:
     scope: node
     kind: default
     key: max-offset
-    breaks: nodes whose clock is further from those of half the others stop themselves
+    breaks: a node shuts down if its clock differs from half of the other nodes by more than the limit
     error: "clock synchronization error: this node is more than 500ms away from at least half of the known nodes"
     confidence: high
     source: *start
@@ -180,7 +180,7 @@ limits:
     scope: zone
     kind: default
     key: gc.ttlseconds
-    breaks: reads in the past and incremental backups that begin earlier fail
+    breaks: historical reads and incremental backups that reach further back fail
     confidence: high
     source: *zones
   - id: open_files
@@ -223,19 +223,19 @@ guarantees:
     key: default_transaction_isolation
     default: "serializable"
     kept_by: ["serializable"]
-    otherwise: "two transactions can act on what the other has just changed, and both commit"
+    otherwise: two concurrent transactions can miss each other's changes and both commit
     source: {title: "CockroachDB 26.2 documentation: Read committed transactions", url: "https://www.cockroachlabs.com/docs/v26.2/read-committed", year: 2026}
   - gives: ReadYourWrites
     to: reads
     key: default_transaction_use_follower_reads
     default: "off"
     kept_by: ["off"]
-    otherwise: read-only transactions return a state that is seconds old
+    otherwise: read-only transactions return data that is seconds old
     source: {title: "CockroachDB 26.2 documentation: Follower reads", url: "https://www.cockroachlabs.com/docs/v26.2/follower-reads", year: 2026}
   - gives: LinearizableWrite
     to: writes
     given: true
-    otherwise: "the leaseholder of each range answers, while clocks stay within their largest offset"
+    otherwise: each range's leaseholder serves reads, as long as clock skew stays within the maximum offset
     source: {title: "CockroachDB 26.2 documentation: Transaction layer", url: "https://www.cockroachlabs.com/docs/v26.2/architecture/transaction-layer", year: 2026}
 
 settings:

@@ -14,7 +14,7 @@ limits:
     scope: category of operations, account and region
     kind: quota
     measure: request_rate
-    breaks: sign-ins and token requests are refused
+    breaks: sign-ins and token requests are rejected
     error: TooManyRequestsException
     note: of UserAuthentication, UserRead and UserToken each; a check of a signed token makes no request
     confidence: high
@@ -24,7 +24,7 @@ limits:
     unit: requests/s
     scope: category for sign-ups
     kind: quota
-    breaks: sign-ups are refused
+    breaks: sign-ups are rejected
     not_compared: no field says which operation a call uses
     confidence: high
     source: *quotas
@@ -33,7 +33,7 @@ limits:
     unit: requests/s
     scope: category for updates or federation
     kind: quota
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     not_compared: no field says which operation a call uses
     confidence: high
     source: *quotas

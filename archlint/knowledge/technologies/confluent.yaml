@@ -14,7 +14,7 @@ limits:
     key: max.message.bytes
     also: [message.max.bytes]
     measure: message_size
-    breaks: the leader refuses the batch
+    breaks: the partition leader rejects the batch
     error: RecordTooLargeException
     confidence: medium
     source: {title: "Confluent Cloud: Configuration reference for topics", url: "https://docs.confluent.io/cloud/current/topics/manage.html", year: 2026}

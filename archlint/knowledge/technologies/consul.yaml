@@ -28,7 +28,7 @@ limits:
     key: limits.kv_max_value_size
     also: [kv_max_value_size]
     measure: item_size
-    breaks: the value is refused; where the limit is raised, large entries block the leader and cause elections
+    breaks: the value is rejected. If you raise the limit, large entries block the leader and trigger elections
     confidence: high
     source: *kv
   - id: transaction_operations
@@ -36,7 +36,7 @@ limits:
     unit: operations
     scope: transaction
     kind: hard
-    breaks: the transaction is refused
+    breaks: the transaction is rejected
     confidence: high
     source: *kv
   - id: servers
@@ -45,7 +45,7 @@ limits:
     scope: datacenter
     kind: recommended
     measure: voters
-    breaks: each further server makes every write slower
+    breaks: each additional server slows down every write
     confidence: high
     source: *bootstrap
   - id: servers_minimum
@@ -55,7 +55,7 @@ limits:
     kind: recommended
     direction: min
     measure: voters
-    breaks: the loss of one server stops all writes, and may lose them
+    breaks: losing one server blocks all writes and may lose data
     confidence: high
     source: *bootstrap
   - id: client_agents
@@ -83,7 +83,7 @@ limits:
     scope: datacenter
     kind: recommended
     measure: database_size
-    breaks: snapshots and restores take long, and so does the start of a server
+    breaks: snapshots, restores and server startup are slow
     note: the source writes hundreds of MB
     confidence: medium
     source: *why
@@ -95,7 +95,7 @@ guarantees:
     default: "false"
     kept_by: ["true"]
     given: true
-    otherwise: "a server that is no longer the leader answers with an old value"
+    otherwise: a former leader serves stale reads
     source: {title: "Consul documentation: Consistency modes", url: "https://developer.hashicorp.com/consul/api-docs/features/consistency", year: 2025}
   - gives: ReadYourWrites
     to: reads
@@ -103,21 +103,21 @@ guarantees:
     default: "false"
     kept_by: ["false"]
     exception: true
-    otherwise: "any server answers, also one that is behind"
+    otherwise: any server can serve reads, even a lagging one
     source: {title: "Consul documentation: Consistency modes", url: "https://developer.hashicorp.com/consul/api-docs/features/consistency", year: 2025}
   - gives: LinearizableWrite
     to: writes
     key: consistency_mode
     default: "default"
     kept_by: ["consistent"]
-    otherwise: "a server that is not the leader, or no longer, answers with an old value"
+    otherwise: a follower or former leader serves stale reads
     source: {title: "Consul documentation: Consistency modes", url: "https://developer.hashicorp.com/consul/api-docs/features/consistency", year: 2025}
   - gives: ReadYourWrites
     to: reads
     key: consistency_mode
     default: "default"
     kept_by: ["consistent", "default"]
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "Consul documentation: Consistency modes", url: "https://developer.hashicorp.com/consul/api-docs/features/consistency", year: 2025}
 
 settings:

@@ -16,7 +16,7 @@ limits:
     scope: HTTP request
     kind: quota
     measure: request_time
-    breaks: the ingress ends the request
-    advice: Answer at once, and do the work behind a queue
+    breaks: the ingress terminates the request
+    advice: Respond immediately, and move the processing to a queue
     confidence: medium
     source: *ingress

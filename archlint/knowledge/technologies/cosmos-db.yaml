@@ -26,7 +26,7 @@ limits:
     kind: hard
     measure: item_size
     condition: {mode: nosql}
-    breaks: the write is refused
+    breaks: the write is rejected
     error: "413 Request entity too large"
     note: >-
       length of the JSON text in UTF-8; keep what is larger in an object store
@@ -39,7 +39,7 @@ limits:
     kind: hard
     measure: item_size
     condition: {mode: mongodb}
-    breaks: the write is refused
+    breaks: the write is rejected
     note: keep what is larger in an object store
     error: "413 Request entity too large"
     confidence: high
@@ -51,7 +51,7 @@ limits:
     kind: hard
     measure: item_size
     condition: {mode: cassandra}
-    breaks: the write is refused
+    breaks: the write is rejected
     note: keep what is larger in an object store
     error: "413 Request entity too large"
     confidence: high
@@ -63,7 +63,7 @@ limits:
     kind: hard
     measure: item_size
     condition: {mode: gremlin}
-    breaks: the write is refused
+    breaks: the write is rejected
     note: keep what is larger in an object store
     error: "413 Request entity too large"
     confidence: high
@@ -75,7 +75,7 @@ limits:
     kind: hard
     measure: item_size
     condition: {mode: table}
-    breaks: the write is refused
+    breaks: the write is rejected
     note: keep what is larger in an object store
     error: "413 Request entity too large"
     confidence: high
@@ -86,7 +86,7 @@ limits:
     scope: logical partition
     kind: hard
     measure: partition_size
-    breaks: writes under the key are refused, and only a new container with another key helps
+    breaks: writes to that partition key are rejected, and the only fix is a new container with a different key
     error: "403 Forbidden (substatus 1014): Partition key reached maximum size of 20 GB"
     confidence: high
     source: *quotas
@@ -96,7 +96,7 @@ limits:
     scope: partition
     kind: hard
     measure: hottest_key_request_units
-    breaks: the hot key is throttled while the container has free request units
+    breaks: the hot key is throttled even though the container has spare request units
     error: "429 TooManyRequests (substatus 3200)"
     note: >-
       a read of 1 KB by its key is one unit, of 32 KB 2.19, of 128 KB ten, twice that with strong or bounded
@@ -114,7 +114,7 @@ limits:
     per_key: 1
     zero: unlimited
     measure: request_units
-    breaks: further requests are refused with status 429
+    breaks: excess requests are rejected with HTTP 429
     note: the maximum of autoscale, else what is provisioned; `requestUnits` is the sum over the containers of an account
     confidence: high
     source: *units
@@ -124,7 +124,7 @@ limits:
     scope: container or database
     kind: quota
     measure: read_rate
-    breaks: more is not provisioned
+    breaks: no more throughput can be provisioned
     note: 1,000,000 request units a second, one for each read of 1 KB by its key; raised on request
     confidence: high
     source: *quotas
@@ -134,7 +134,7 @@ limits:
     scope: container or database
     kind: recommended
     measure: write_rate
-    breaks: even the smallest writes are throttled unless the quota was raised
+    breaks: even the smallest writes are throttled unless the quota has been raised
     error: "429 TooManyRequests (substatus 3200)"
     note: 1,000,000 request units a second at about 5 for each write of 1 KB
     confidence: low
@@ -146,7 +146,7 @@ limits:
     kind: hard
     direction: min
     condition: {tier: provisioned}
-    breaks: "it cannot be scaled below: a container for each kind of entity has a price from the start"
+    breaks: throughput can't be scaled any lower, so one container per entity type has a fixed minimum cost
     note: manual throughput; autoscale goes down to a tenth of its maximum
     confidence: high
     source: *quotas
@@ -155,7 +155,7 @@ limits:
     unit: MB
     scope: request
     kind: hard
-    breaks: the request is refused
+    breaks: the request is rejected
     error: "413 Request entity too large"
     note: a batch or a call of a stored procedure as a whole
     confidence: high
@@ -165,7 +165,7 @@ limits:
     unit: MB
     scope: page of results
     kind: hard
-    breaks: the page ends; code that does not follow the continuation loses rows without an error
+    breaks: the result is paginated, so code that ignores the continuation token silently misses rows
     confidence: high
     source: *quotas
   - id: operation_time
@@ -173,7 +173,7 @@ limits:
     unit: s
     scope: page of a query, stored procedure
     kind: hard
-    breaks: a query continues with the next page, a stored procedure is rolled back
+    breaks: a query continues on the next page, but a stored procedure is rolled back
     confidence: high
     source: *quotas
   - id: batch_operations
@@ -181,7 +181,7 @@ limits:
     unit: operations
     scope: transactional batch
     kind: hard
-    breaks: the batch is refused; it holds items of one partition key only
+    breaks: the batch is rejected. A batch is also limited to one partition key
     error: "400 Bad Request"
     confidence: high
     source: *quotas
@@ -190,7 +190,7 @@ limits:
     unit: databases
     scope: account
     kind: quota
-    breaks: no database or container can be created; one for each tenant ends here
+    breaks: no more databases or containers can be created, which limits designs with one per tenant
     note: databases, and containers as well
     confidence: high
     source: *quotas
@@ -199,7 +199,7 @@ limits:
     unit: containers
     scope: database with shared throughput
     kind: hard
-    breaks: further containers need throughput of their own
+    breaks: additional containers need dedicated throughput
     confidence: high
     source: *quotas
   - id: partition_key_length
@@ -208,7 +208,7 @@ limits:
     scope: partition key
     kind: hard
     not_compared: no field states the length of a key
-    breaks: the write is refused
+    breaks: the write is rejected
     error: "400 Bad Request"
     note: 101 bytes without large partition keys
     confidence: high
@@ -218,7 +218,7 @@ limits:
     unit: units/s
     scope: account
     kind: hard
-    breaks: clients that create their own connection at each start are throttled, all at once after a deploy
+    breaks: clients that create a new connection at startup are all throttled at once after a deploy
     error: "429 TooManyRequests"
     note: cannot be raised; keep one client for the life of the process
     confidence: high
@@ -239,7 +239,7 @@ limits:
     unit: "%"
     scope: account and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: one region; where there are several, writes with one write region
     confidence: high
     source: *availability
@@ -249,7 +249,7 @@ limits:
     scope: account and month
     kind: sla
     condition: {tier: zone-redundant}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: one region with availability zones
     confidence: high
     source: *availability
@@ -259,7 +259,7 @@ limits:
     scope: account and month
     kind: sla
     condition: {tier: multi-region}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: reads; writes have 99.99 with one write region
     confidence: high
     source: *availability
@@ -269,7 +269,7 @@ limits:
     scope: account and month
     kind: sla
     condition: {tier: multi-write}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: reads and writes, several write regions
     confidence: high
     source: *availability
@@ -278,7 +278,7 @@ limits:
     unit: USD/GB
     scope: month and region
     kind: price
-    breaks: the bill grows with the data and its index, in each region
+    breaks: the bill grows with data and index size in every region
     note: in addition to the request units, which are billed whether used or not
     confidence: low
     source: *pricing
@@ -289,15 +289,17 @@ guarantees:
     key: defaultConsistencyLevel
     default: "Session"
     kept_by: ["Session", "BoundedStaleness", "Strong"]
-    remedy: &session "Pass the session token of each user from instance to instance: set `defaultConsistencyLevel` to `Session` and `sessionToken` to `true` in `settings`."
-    otherwise: a read right after a write can return the old value
+    remedy: &session >-
+      Pass each user's session token between instances. Set `defaultConsistencyLevel` to `Session` and `sessionToken` to
+      `true` in `settings`.
+    otherwise: a read right after a write can return stale data
     source: {title: "Azure Cosmos DB documentation: Consistency levels", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/consistency-levels", year: 2024}
   - gives: LinearizableWrite
     to: writes
     key: defaultConsistencyLevel
     default: "Session"
     kept_by: ["Strong"]
-    otherwise: others can read an old value after the write was acknowledged
+    otherwise: other clients can read stale data after a write is acknowledged
     source: {title: "Azure Cosmos DB documentation: Consistency levels", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/consistency-levels", year: 2024}
   - gives: CausalOrder
     to: reads
@@ -305,7 +307,7 @@ guarantees:
     default: "Session"
     kept_by: ["Session", "BoundedStaleness", "Strong"]
     remedy: *session
-    otherwise: an answer can appear before its question
+    otherwise: a reader can see a write before an earlier one that it depends on
     source: {title: "Azure Cosmos DB documentation: Consistency levels", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/consistency-levels", year: 2024}
   - gives: MonotonicReads
     to: reads
@@ -313,7 +315,7 @@ guarantees:
     default: "Session"
     kept_by: ["Session", "BoundedStaleness", "Strong"]
     remedy: *session
-    otherwise: "a second read can return an older state than the first"
+    otherwise: a second read can return older data than the first
     source: {title: "Azure Cosmos DB documentation: Consistency levels", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/consistency-levels", year: 2024}
   - gives: LinearizableWrite
     to: writes
@@ -321,7 +323,7 @@ guarantees:
     default: "false"
     kept_by: ["false"]
     exception: true
-    otherwise: "two regions accept writes of one item, and one of them is dropped later"
+    otherwise: two regions accept writes to the same item, and one write is later discarded
     source: {title: "Azure Cosmos DB documentation: Conflict types and resolution policies", url: "https://docs.azure.cn/en-us/cosmos-db/conflict-resolution-policies", year: 2026}
   - gives: ExactlyOnceEffect
     to: writes
@@ -329,7 +331,7 @@ guarantees:
     default: "false"
     kept_by: ["false"]
     exception: true
-    otherwise: "two regions accept writes of one item, and one of them is dropped later"
+    otherwise: two regions accept writes to the same item, and one write is later discarded
     source: {title: "Azure Cosmos DB documentation: Conflict types and resolution policies", url: "https://docs.azure.cn/en-us/cosmos-db/conflict-resolution-policies", year: 2026}
   - gives: ReadYourWrites
     to: reads
@@ -339,7 +341,7 @@ guarantees:
     kept_by: ["Session", "Strong"]
     remedy: *session
     exception: true
-    otherwise: "a region that takes no writes is behind"
+    otherwise: read-only regions lag behind
     source: {title: "Azure Cosmos DB documentation: Consistency levels", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/consistency-levels", year: 2024}
   - gives: ReadYourWrites
     to: replica-reads
@@ -347,7 +349,7 @@ guarantees:
     default: "Session"
     kept_by: ["Session", "Strong"]
     remedy: *session
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "Azure Cosmos DB documentation: Consistency levels", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/consistency-levels", year: 2024}
   - gives: MonotonicReads
     to: replica-reads
@@ -355,7 +357,7 @@ guarantees:
     default: "Session"
     kept_by: ["Session", "Strong"]
     remedy: *session
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "Azure Cosmos DB documentation: Consistency levels", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/consistency-levels", year: 2024}
   - gives: LinearizableWrite
     to: replica-reads
@@ -363,12 +365,12 @@ guarantees:
     default: "Session"
     kept_by: ["Strong"]
     given: true
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "Azure Cosmos DB documentation: Consistency levels", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/consistency-levels", year: 2024}
   - gives: DurableWrite
     to: writes
     given: true
-    otherwise: "a majority of the copies in the region has each write"
+    otherwise: each write reaches a majority of replicas in the region
     source: {title: "Azure Cosmos DB documentation: Consistency levels", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/consistency-levels", year: 2024}
   - gives: DurableWrite
     to: failovers
@@ -376,7 +378,7 @@ guarantees:
     key: defaultConsistencyLevel
     default: "Session"
     kept_by: ["Strong"]
-    otherwise: "a failover to another region loses the last writes"
+    otherwise: a failover to another region loses the latest writes
     source: {title: "Azure Cosmos DB documentation: Consistency levels", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/consistency-levels", year: 2024}
   # The level Session holds within one client of the SDK. Several instances have to share its token.
   - gives: ReadYourWrites
@@ -385,7 +387,7 @@ guarantees:
     default: "Session"
     kept_by: ["Strong", "BoundedStaleness"]
     given: true
-    otherwise: "a read can ask a copy that is behind"
+    otherwise: a read can go to a lagging replica
     source: {title: "Azure Cosmos DB documentation: Consistency levels", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/consistency-levels", year: 2024}
   - gives: ReadYourWrites
     to: reads
@@ -394,7 +396,7 @@ guarantees:
     kept_by: ["*"]
     alone: true
     remedy: *session
-    otherwise: "an instance without the token of the session can read a copy that is behind"
+    otherwise: an instance without the session token can read from a lagging replica
     source: {title: "Azure Cosmos DB .NET reference: RequestOptions.SessionToken", url: "https://learn.microsoft.com/en-us/dotnet/api/microsoft.azure.documents.client.requestoptions.sessiontoken", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads
@@ -402,7 +404,7 @@ guarantees:
     default: "Session"
     kept_by: ["Strong", "BoundedStaleness"]
     given: true
-    otherwise: "a read can ask a copy that is behind"
+    otherwise: a read can go to a lagging replica
     source: {title: "Azure Cosmos DB documentation: Consistency levels", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/consistency-levels", year: 2024}
   - gives: ReadYourWrites
     to: replica-reads
@@ -411,7 +413,7 @@ guarantees:
     kept_by: ["*"]
     alone: true
     remedy: *session
-    otherwise: "an instance without the token of the session can read a copy that is behind"
+    otherwise: an instance without the session token can read from a lagging replica
     source: {title: "Azure Cosmos DB .NET reference: RequestOptions.SessionToken", url: "https://learn.microsoft.com/en-us/dotnet/api/microsoft.azure.documents.client.requestoptions.sessiontoken", year: 2026}
   - gives: MonotonicReads
     to: reads
@@ -419,7 +421,7 @@ guarantees:
     default: "Session"
     kept_by: ["Strong", "BoundedStaleness"]
     given: true
-    otherwise: "a read can ask a copy that is behind"
+    otherwise: a read can go to a lagging replica
     source: {title: "Azure Cosmos DB documentation: Consistency levels", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/consistency-levels", year: 2024}
   - gives: MonotonicReads
     to: reads
@@ -428,7 +430,7 @@ guarantees:
     kept_by: ["*"]
     alone: true
     remedy: *session
-    otherwise: "an instance without the token of the session can read a copy that is behind"
+    otherwise: an instance without the session token can read from a lagging replica
     source: {title: "Azure Cosmos DB .NET reference: RequestOptions.SessionToken", url: "https://learn.microsoft.com/en-us/dotnet/api/microsoft.azure.documents.client.requestoptions.sessiontoken", year: 2026}
   - gives: MonotonicReads
     to: replica-reads
@@ -436,7 +438,7 @@ guarantees:
     default: "Session"
     kept_by: ["Strong", "BoundedStaleness"]
     given: true
-    otherwise: "a read can ask a copy that is behind"
+    otherwise: a read can go to a lagging replica
     source: {title: "Azure Cosmos DB documentation: Consistency levels", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/consistency-levels", year: 2024}
   - gives: MonotonicReads
     to: replica-reads
@@ -445,7 +447,7 @@ guarantees:
     kept_by: ["*"]
     alone: true
     remedy: *session
-    otherwise: "an instance without the token of the session can read a copy that is behind"
+    otherwise: an instance without the session token can read from a lagging replica
     source: {title: "Azure Cosmos DB .NET reference: RequestOptions.SessionToken", url: "https://learn.microsoft.com/en-us/dotnet/api/microsoft.azure.documents.client.requestoptions.sessiontoken", year: 2026}
   - gives: CausalOrder
     to: reads
@@ -453,7 +455,7 @@ guarantees:
     default: "Session"
     kept_by: ["Strong", "BoundedStaleness"]
     given: true
-    otherwise: "a read can ask a copy that is behind"
+    otherwise: a read can go to a lagging replica
     source: {title: "Azure Cosmos DB documentation: Consistency levels", url: "https://learn.microsoft.com/en-us/azure/cosmos-db/consistency-levels", year: 2024}
   - gives: CausalOrder
     to: reads
@@ -462,7 +464,7 @@ guarantees:
     kept_by: ["*"]
     alone: true
     remedy: *session
-    otherwise: "an instance without the token of the session can read a copy that is behind"
+    otherwise: an instance without the session token can read from a lagging replica
     source: {title: "Azure Cosmos DB .NET reference: RequestOptions.SessionToken", url: "https://learn.microsoft.com/en-us/dotnet/api/microsoft.azure.documents.client.requestoptions.sessiontoken", year: 2026}
 
 settings:

@@ -12,14 +12,14 @@ guarantees:
     default: "none"
     kept_by: ["majority"]
     given: true
-    otherwise: "a write is acknowledged when one node has it in memory"
+    otherwise: a write is acknowledged as soon as one node has it in memory
     source: {title: "Couchbase Server documentation: Durability", url: "https://docs.couchbase.com/server/current/learn/data/durability.html", year: 2025}
   - gives: DurableWrite
     to: writes
     key: durability
     default: "none"
     kept_by: ["persistToMajority", "majorityAndPersistToActive"]
-    otherwise: "a write is acknowledged when one node has it in memory"
+    otherwise: a write is acknowledged as soon as one node has it in memory
     source: {title: "Couchbase Server documentation: Durability", url: "https://docs.couchbase.com/server/current/learn/data/durability.html", year: 2025}
   - gives: ReadYourWrites
     to: reads
@@ -28,16 +28,16 @@ guarantees:
     default: "not_bounded"
     kept_by: ["request_plus", "at_plus", "statement_plus"]
     exception: true
-    otherwise: "a query uses an index that is behind"
+    otherwise: queries use a stale index
     source: {title: "Couchbase Server documentation: Consistency", url: "https://docs.couchbase.com/server/current/learn/data/consistency.html", year: 2026}
   - gives: ReadYourWrites
     to: reads
     given: true
-    otherwise: "a read by key asks the active copy"
+    otherwise: reads by key go to the active replica
     source: {title: "Couchbase Server documentation: Consistency", url: "https://docs.couchbase.com/server/current/learn/data/consistency.html", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "Couchbase Server documentation: Consistency", url: "https://docs.couchbase.com/server/current/learn/data/consistency.html", year: 2026}
 
 settings:

@@ -8,7 +8,7 @@ images: [couchdb]
 guarantees:
   - gives: LinearizableWrite
     to: writes
-    otherwise: "two nodes can accept different changes of one document"
+    otherwise: two nodes can accept conflicting changes to the same document
     source: {title: "CouchDB documentation: Eventual consistency", url: "https://docs.couchdb.org/en/stable/intro/consistency.html", year: 2024}
 
 behaviours:

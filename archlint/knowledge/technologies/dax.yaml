@@ -17,5 +17,5 @@ guarantees:
     key: ConsistentRead
     default: "false"
     kept_by: ["true"]
-    otherwise: "its nodes and its cache of queries are behind the table"
+    otherwise: the cache nodes and query cache lag behind the table
     source: *consistency

@@ -17,7 +17,7 @@ limits:
     kind: hard
     not_compared: no field says which connector runs, and some connectors use several tasks
     key: tasks.max
-    breaks: one reader of the log does all the work; more workers only stand by
+    breaks: a single task reads the log, and extra workers are only standbys
     note: a larger value is ignored
     confidence: high
     source: *postgresql
@@ -27,7 +27,7 @@ limits:
     scope: batch
     kind: default
     key: max.batch.size
-    breaks: throughput ends here, or memory does where it is raised
+    breaks: throughput is capped, and raising the limit can exhaust memory instead
     confidence: high
     source: *postgresql
   - id: queue_size
@@ -36,7 +36,7 @@ limits:
     scope: connector
     kind: default
     key: max.queue.size
-    breaks: the reader of the log waits; with large rows the heap ends first
+    breaks: the log reader blocks, and with large rows the heap runs out first
     note: must be more than the batch size; bytes are not bounded by default
     confidence: high
     source: *postgresql
@@ -47,7 +47,7 @@ limits:
     kind: default
     key: poll.interval.ms
     key_unit: ms
-    breaks: each change waits up to this long
+    breaks: each change is delayed by up to this long
     confidence: high
     source: *postgresql
   - id: heartbeat_interval
@@ -57,7 +57,7 @@ limits:
     kind: default
     key: heartbeat.interval.ms
     key_unit: ms
-    breaks: while the captured tables are quiet the slot does not advance, and the log fills the disk
+    breaks: the replication slot doesn't advance while the captured tables are idle, so the log fills the disk
     note: 0 sends none
     confidence: high
     source: *postgresql
@@ -78,7 +78,7 @@ limits:
     key: task.shutdown.graceful.timeout.ms
     key_unit: ms
     measure: drain_time
-    breaks: tasks are stopped, and what they sent since the last commit of offsets is sent again
+    breaks: tasks are stopped, and everything since the last offset commit is sent again
     note: where it runs in Kafka Connect; for all tasks together
     confidence: medium
     source: *connect

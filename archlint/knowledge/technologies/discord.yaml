@@ -14,7 +14,7 @@ limits:
     scope: bot
     kind: quota
     measure: request_rate
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 Too Many Requests"
     note: as others quote the source
     confidence: low

@@ -18,7 +18,7 @@ limits:
     scope: record
     kind: recommended
     measure: dns_ttl
-    breaks: a wrong record stays with resolvers for so long that nothing but waiting helps
+    breaks: resolvers cache a wrong record for a long time, and you can only wait for it to expire
     note: the cap that resolvers are advised to put on any TTL
     confidence: high
     source: *rfc8767
@@ -28,7 +28,7 @@ limits:
     scope: record
     kind: hard
     measure: dns_ttl
-    breaks: a larger value counts as zero, and nothing is cached
+    breaks: a larger value is treated as zero, so nothing is cached
     confidence: high
     source: *rfc2181
   - id: message_size
@@ -36,7 +36,7 @@ limits:
     unit: bytes
     scope: UDP message without EDNS
     kind: hard
-    breaks: the answer is truncated, and the client asks again over TCP
+    breaks: the response is truncated and the client retries over TCP
     confidence: high
     source: *rfc1035
   - id: edns_message_size
@@ -45,7 +45,7 @@ limits:
     scope: UDP message
     kind: recommended
     key: edns-udp-size
-    breaks: larger answers come in fragments, and fragments are lost
+    breaks: larger responses are fragmented, and fragments get lost
     confidence: high
     source: *flagday
   - id: label_length
@@ -53,7 +53,7 @@ limits:
     unit: bytes
     scope: label
     kind: hard
-    breaks: the name is not valid
+    breaks: the name is invalid
     confidence: high
     source: *rfc1035
   - id: name_length
@@ -61,7 +61,7 @@ limits:
     unit: bytes
     scope: name
     kind: hard
-    breaks: the name is not valid
+    breaks: the name is invalid
     note: 253 characters that can be seen
     confidence: high
     source: *rfc1035
@@ -71,7 +71,7 @@ limits:
     scope: host
     kind: hard
     key: nameserver
-    breaks: further servers are ignored
+    breaks: additional nameservers are ignored
     note: glibc
     confidence: high
     source: *resolv
@@ -82,7 +82,7 @@ limits:
     kind: default
     key: timeout
     key_unit: s
-    breaks: each request stalls this long for a resolver that does not answer
+    breaks: each request stalls this long when a resolver doesn't respond
     note: glibc; at most 30 s
     confidence: high
     source: *resolv

@@ -10,18 +10,18 @@ guarantees:
   - gives: DurableWrite
     to: writes
     given: true
-    otherwise: "six copies in three zones share one volume"
+    otherwise: one volume is replicated six ways across three zones
     source: {title: "Amazon DocumentDB developer guide: How it works", url: "https://docs.aws.amazon.com/documentdb/latest/developerguide/how-it-works.html", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads
-    otherwise: "a replica can return the value of before, usually for less than 100 ms"
+    otherwise: a replica can return stale data, usually for less than 100 ms
     source: {title: "Amazon DocumentDB developer guide: How it works", url: "https://docs.aws.amazon.com/documentdb/latest/developerguide/how-it-works.html", year: 2026}
   - gives: ReadYourWrites
     to: reads
     key: readPreference
     default: "primary"
     kept_by: ["primary"]
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "Amazon DocumentDB developer guide: How it works", url: "https://docs.aws.amazon.com/documentdb/latest/developerguide/how-it-works.html", year: 2026}
 
 limits:
@@ -31,7 +31,7 @@ limits:
     scope: document
     kind: hard
     measure: item_size
-    breaks: the write is refused
+    breaks: the write is rejected
     confidence: medium
     source: {title: "Amazon DocumentDB developer guide: Quotas and limits", url: "https://docs.aws.amazon.com/documentdb/latest/developerguide/limits.html", year: 2026}
 

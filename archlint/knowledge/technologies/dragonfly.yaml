@@ -20,7 +20,7 @@ limits:
     kind: default
     key: maxclients
     measure: connections
-    breaks: new clients are refused
+    breaks: new client connections are refused
     error: ERR max number of clients reached
     confidence: high
     source: *flags
@@ -30,7 +30,7 @@ limits:
     scope: value
     kind: recommended
     measure: item_size
-    breaks: longer values are not supported, and `SETRANGE` refuses them
+    breaks: longer values are not supported, and `SETRANGE` rejects them
     confidence: medium
     source: *limitations
   - id: value_length
@@ -40,7 +40,7 @@ limits:
     kind: default
     key: max_bulk_len
     measure: item_size
-    breaks: the command is refused and the connection closed
+    breaks: the command is rejected and the connection is closed
     error: "ERR Protocol error: invalid bulk length"
     confidence: high
     source: *flags
@@ -50,7 +50,7 @@ limits:
     scope: command
     kind: default
     key: max_multi_bulk_len
-    breaks: a command with more arguments is refused
+    breaks: a command with more arguments is rejected
     error: "ERR Protocol error: invalid multibulk length"
     confidence: high
     source: *limitations
@@ -59,7 +59,7 @@ limits:
     unit: keys
     scope: thread
     kind: hard
-    breaks: no further key can be stored
+    breaks: no more keys can be stored
     confidence: high
     source: *limitations
   - id: elements_per_collection
@@ -68,7 +68,7 @@ limits:
     scope: key
     kind: hard
     not_compared: no field states the elements of one key
-    breaks: no element can be added
+    breaks: no more elements can be added
     note: lists, sets and hashes
     confidence: high
     source: *limitations

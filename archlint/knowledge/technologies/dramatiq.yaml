@@ -19,7 +19,7 @@ limits:
     measure: execution_time
     key: time_limit
     key_unit: ms
-    breaks: the actor is interrupted, and starts again from its beginning
+    breaks: the actor is interrupted and retried from the start
     error: TimeLimitExceeded
     confidence: high
     source: *time
@@ -31,7 +31,7 @@ limits:
     measure: message_processing_time
     key: time_limit
     key_unit: ms
-    breaks: the actor is interrupted, and starts again from its beginning
+    breaks: the actor is interrupted and retried from the start
     error: TimeLimitExceeded
     confidence: high
     source: *time

@@ -18,7 +18,7 @@ limits:
     scope: object
     kind: recommended
     measure: hottest_key_rate
-    breaks: requests for that object wait, and then fail
+    breaks: requests to that object queue up and then fail
     error: Durable Object is overloaded
     note: an object has one thread, so slow requests lower it; under `datastores`, `partition_key` says what an object is for
     confidence: high
@@ -40,7 +40,7 @@ limits:
     kind: hard
     measure: item_size
     condition: {mode: sqlite}
-    breaks: the write is refused
+    breaks: the write is rejected
     confidence: high
     source: *limits
   - id: value_size
@@ -50,7 +50,7 @@ limits:
     kind: hard
     measure: item_size
     condition: {mode: key-value}
-    breaks: the write is refused
+    breaks: the write is rejected
     confidence: high
     source: *limits
   - id: storage
@@ -59,7 +59,7 @@ limits:
     scope: account
     kind: hard
     measure: total_size
-    breaks: further writes are refused
+    breaks: further writes are rejected
     confidence: high
     source: *limits
   - id: requests_per_day
@@ -78,7 +78,7 @@ limits:
     scope: account
     kind: quota
     measure: total_size
-    breaks: further writes are refused
+    breaks: further writes are rejected
     condition: {mode: key-value}
     confidence: high
     source: *limits

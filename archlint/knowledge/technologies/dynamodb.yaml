@@ -42,7 +42,7 @@ limits:
     scope: item
     kind: hard
     measure: item_size
-    breaks: the write is refused
+    breaks: the write is rejected
     error: "ValidationException: Item size has exceeded the maximum allowed size"
     note: >-
       names and values of all attributes count; the source writes KB for 1,024 bytes. Keep what is larger in an object
@@ -55,7 +55,7 @@ limits:
     scope: partition
     kind: hard
     measure: hottest_key_write_units
-    breaks: writes to the hot key are throttled while the table has free capacity
+    breaks: writes to the hot key are throttled even though the table has spare capacity
     error: ProvisionedThroughputExceededException
     note: >-
       write units, each a write of up to 1 KB, in both capacity modes; larger items and transactions take several.
@@ -68,7 +68,7 @@ limits:
     scope: partition
     kind: hard
     measure: hottest_key_read_units
-    breaks: reads of the hot key are throttled while the table has free capacity
+    breaks: reads of the hot key are throttled even though the table has spare capacity
     error: ProvisionedThroughputExceededException
     note: "read units: one strongly consistent read of up to 4 KB, or two eventually consistent ones"
     confidence: high
@@ -79,7 +79,7 @@ limits:
     scope: partition
     kind: hard
     measure: hottest_key_read_rate
-    breaks: even the cheapest reads of the hot key are throttled
+    breaks: even eventually consistent reads of the hot key are throttled
     error: ProvisionedThroughputExceededException
     note: >-
       3,000 read units of two eventually consistent reads of up to 4 KB; half as many where reads are strongly
@@ -92,7 +92,7 @@ limits:
     scope: table
     kind: quota
     measure: write_rate
-    breaks: more is not provisioned, and on-demand traffic above it is throttled
+    breaks: no more capacity can be provisioned, and excess on-demand traffic is throttled
     error: LimitExceededException
     note: write units of up to 1 KB, both capacity modes; counts for each index too
     confidence: high
@@ -102,7 +102,7 @@ limits:
     unit: units/s
     scope: table
     kind: quota
-    breaks: more is not provisioned, and on-demand traffic above it is throttled
+    breaks: no more capacity can be provisioned, and excess on-demand traffic is throttled
     error: LimitExceededException
     note: "read units: 40,000 strongly consistent reads of up to 4 KB, or 80,000 eventually consistent ones"
     confidence: high
@@ -113,7 +113,7 @@ limits:
     scope: table
     kind: quota
     measure: read_rate
-    breaks: even the cheapest reads are throttled
+    breaks: even eventually consistent reads are throttled
     error: LimitExceededException
     note: what table_read_capacity allows when all reads are eventually consistent and of up to 4 KB
     confidence: high
@@ -129,7 +129,7 @@ limits:
     per_key: 1
     zero: unlimited
     measure: write_units
-    breaks: further writes are throttled
+    breaks: excess writes are throttled
     note: the maximum of an on-demand table or of autoscaling, else what is provisioned
     confidence: high
     source: *quotas
@@ -144,7 +144,7 @@ limits:
     per_key: 1
     zero: unlimited
     measure: read_units
-    breaks: further reads are throttled
+    breaks: excess reads are throttled
     note: the maximum of an on-demand table or of autoscaling, else what is provisioned
     confidence: high
     source: *quotas
@@ -158,7 +158,7 @@ limits:
     per_key: 1
     zero: unlimited
     measure: index_write_units
-    breaks: the index throttles the writes of the whole table
+    breaks: the index throttles writes to the whole table
     note: of the index that has the fewest
     confidence: high
     source: *quotas
@@ -168,7 +168,7 @@ limits:
     scope: account and region
     kind: quota
     condition: {mode: provisioned}
-    breaks: tables cannot be created or scaled, and automatic scaling stalls
+    breaks: tables can't be created or scaled, and autoscaling stalls
     error: LimitExceededException
     confidence: high
     source: *quotas
@@ -187,7 +187,7 @@ limits:
     unit: indexes
     scope: table
     kind: hard
-    breaks: the table cannot be created; none can be added to it later
+    breaks: the table can't be created, and local indexes can't be added later
     error: ValidationException
     confidence: high
     source: *constraints
@@ -197,7 +197,7 @@ limits:
     scope: partition key value
     kind: hard
     measure: item_collection_size
-    breaks: writes that let the collection grow are refused
+    breaks: writes that grow the item collection are rejected
     error: ItemCollectionSizeLimitExceededException
     note: only tables with a local secondary index
     confidence: high
@@ -208,7 +208,7 @@ limits:
     scope: account and region
     kind: quota
     measure: account_components
-    breaks: no table can be created; designs with a table for each tenant end here
+    breaks: no more tables can be created, which limits table-per-tenant designs
     error: LimitExceededException
     note: can be raised to 10,000
     confidence: high
@@ -218,7 +218,7 @@ limits:
     unit: items
     scope: transaction
     kind: hard
-    breaks: the transaction is refused; split, it is no longer atomic
+    breaks: the transaction is rejected, and splitting it loses atomicity
     error: ValidationException
     confidence: high
     source: *constraints
@@ -227,7 +227,7 @@ limits:
     unit: MiB
     scope: transaction
     kind: hard
-    breaks: the transaction is refused
+    breaks: the transaction is rejected
     error: ValidationException
     confidence: high
     source: *constraints
@@ -237,7 +237,7 @@ limits:
     scope: request
     kind: hard
     measure: request_size
-    breaks: the batch is refused
+    breaks: the batch is rejected
     error: ValidationException
     confidence: high
     source: *batch_write
@@ -246,7 +246,7 @@ limits:
     unit: items
     scope: batch
     kind: hard
-    breaks: the batch is refused; throttled items of an accepted one are returned and must be sent again
+    breaks: the batch is rejected. Even in an accepted batch, throttled items are returned and must be retried
     error: "ValidationException: Too many items requested for the BatchWriteItem call"
     confidence: high
     source: *batch_write
@@ -255,7 +255,7 @@ limits:
     unit: items
     scope: batch
     kind: hard
-    breaks: the batch is refused; beyond 16 MB some keys are returned unprocessed
+    breaks: the batch is rejected. If a result exceeds 16 MB, some keys are returned unprocessed
     error: "ValidationException: Too many items requested for the BatchGetItem call"
     confidence: high
     source: *batch_get
@@ -265,7 +265,7 @@ limits:
     scope: request
     kind: hard
     measure: response_size
-    breaks: the result is cut, and the other keys are returned unprocessed
+    breaks: the result is truncated and the remaining keys are returned unprocessed
     note: of BatchGetItem, the largest read; a query returns 1 MB a page
     confidence: high
     source: *batch_get
@@ -274,7 +274,7 @@ limits:
     unit: MiB
     scope: query
     kind: hard
-    breaks: the result is cut, before filters apply; code that does not follow the pages loses rows without an error
+    breaks: the result is truncated before filters apply, so code that doesn't paginate silently misses rows
     confidence: high
     source: *query
   - id: new_table_write_rate
@@ -283,7 +283,7 @@ limits:
     scope: table
     kind: default
     condition: {mode: on-demand}
-    breaks: a launch above it is throttled while the table splits
+    breaks: higher traffic at launch is throttled while the table splits its partitions
     error: ThrottlingException
     note: >-
       a new on-demand table; 12,000 read units; warm it up beforehand
@@ -295,7 +295,7 @@ limits:
     scope: table
     kind: default
     condition: {mode: on-demand}
-    breaks: traffic that more than doubles its earlier peak within this time can be throttled
+    breaks: traffic that more than doubles its previous peak within this window can be throttled
     confidence: high
     source: *on_demand
   - id: burst_capacity
@@ -303,7 +303,7 @@ limits:
     unit: s
     scope: table
     kind: default
-    breaks: bursts that outlast the unused capacity of this time are throttled
+    breaks: bursts are throttled once they exhaust the unused capacity from this window
     note: "no promise: the service uses it as well"
     confidence: high
     source: *burst
@@ -313,7 +313,7 @@ limits:
     scope: stream
     kind: hard
     measure: topic_retention
-    breaks: a reader that stands still for longer loses changes
+    breaks: a reader that stalls for longer misses changes
     error: TrimmedDataAccessException
     confidence: high
     source: *streams
@@ -323,7 +323,7 @@ limits:
     scope: stream shard
     kind: recommended
     measure: consumer_groups
-    breaks: further readers are throttled
+    breaks: additional readers are throttled
     note: one for global tables
     confidence: high
     source: *constraints
@@ -332,7 +332,7 @@ limits:
     unit: d
     scope: item
     kind: recommended
-    breaks: expired items are still read and billed until they are gone
+    breaks: expired items are still returned and billed until they are deleted
     note: >-
       the source promises a few days, earlier editions 48 hours; filter on the attribute
     confidence: medium
@@ -342,7 +342,7 @@ limits:
     unit: "%"
     scope: region and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *resilience
   - id: sla_global_tables
@@ -351,7 +351,7 @@ limits:
     scope: global table and month
     kind: sla
     condition: {tier: global}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *global_tables
   - id: storage_price
@@ -359,7 +359,7 @@ limits:
     unit: USD/GB
     scope: month, US East
     kind: price
-    breaks: the bill grows with the data, indexes and replicas included
+    breaks: the bill grows with data size, including indexes and replicas
     note: standard table class, after the first 25 GB
     confidence: medium
     source: *pricing
@@ -370,21 +370,21 @@ guarantees:
     key: ConsistentRead
     default: "false"
     kept_by: ["true"]
-    otherwise: a read right after a write can return the old value
+    otherwise: a read right after a write can return stale data
     source: {title: "Amazon DynamoDB developer guide: Read consistency", url: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/HowItWorks.ReadConsistency.html", year: 2023}
   - gives: LinearizableWrite
     to: writes
     key: ConsistentRead
     default: "false"
     kept_by: ["true"]
-    otherwise: a read right after a write can return the old value
+    otherwise: a read right after a write can return stale data
     source: {title: "Amazon DynamoDB developer guide: Read consistency", url: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/HowItWorks.ReadConsistency.html", year: 2023}
   - gives: MonotonicReads
     to: reads
     key: ConsistentRead
     default: "false"
     kept_by: ["true"]
-    otherwise: "a second read can return an older state than the first"
+    otherwise: a second read can return older data than the first
     source: {title: "Amazon DynamoDB developer guide: Read consistency", url: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/HowItWorks.ReadConsistency.html", year: 2023}
   - gives: LinearizableWrite
     to: writes
@@ -392,7 +392,7 @@ guarantees:
     default: "one region"
     kept_by: ["STRONG", "one region"]
     exception: true
-    otherwise: "of two writes in different regions one is lost, without an error"
+    otherwise: one of two conflicting writes in different regions is silently lost
     source: {title: "Amazon DynamoDB developer guide: How global tables work", url: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/V2globaltables_HowItWorks.html", year: 2025}
   - gives: LinearizableWrite
     to: writes
@@ -401,7 +401,7 @@ guarantees:
     default: "EVENTUAL"
     kept_by: ["STRONG"]
     exception: true
-    otherwise: "of two writes in different regions one is lost, without an error"
+    otherwise: one of two conflicting writes in different regions is silently lost
     source: {title: "Amazon DynamoDB developer guide: How global tables work", url: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/V2globaltables_HowItWorks.html", year: 2025}
   - gives: ExactlyOnceEffect
     to: writes
@@ -410,7 +410,7 @@ guarantees:
     default: "EVENTUAL"
     kept_by: ["STRONG"]
     exception: true
-    otherwise: "each region checks a condition against its own copy, and both tries pass"
+    otherwise: each region checks a conditional write against its own replica, so both attempts succeed
     source: {title: "Amazon DynamoDB developer guide: How global tables work", url: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/V2globaltables_HowItWorks.html", year: 2025}
   - gives: ReadYourWrites
     to: reads
@@ -419,7 +419,7 @@ guarantees:
     default: "EVENTUAL"
     kept_by: ["STRONG"]
     exception: true
-    otherwise: "a consistent read sees only the writes of its own region"
+    otherwise: a consistent read only sees writes from its own region
     source: {title: "Amazon DynamoDB developer guide: How global tables work", url: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/V2globaltables_HowItWorks.html", year: 2025}
   - gives: SerializableTransaction
     to: writes
@@ -432,19 +432,21 @@ guarantees:
     key: api
     default: "unknown"
     kept_by: ["TransactWriteItems", "TransactGetItems"]
-    otherwise: "only transactions are isolated: a query, scan or batch can see half of one"
+    otherwise: only transactions are isolated, so a query, scan or batch can see a partial transaction
     source: {title: "Amazon DynamoDB developer guide: Transactions", url: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/transaction-apis.html", year: 2023}
   - gives: ReadYourWrites
     to: reads
     when: ["IndexName=*"]
-    otherwise: "a global secondary index is behind its table"
-    remedy: "Read the table itself with `ConsistentRead: true`. Do not state `IndexName` for a local index."
+    otherwise: a global secondary index lags behind its table
+    remedy: >-
+      Read from the base table with `ConsistentRead: true`. If the index is a local one, don't declare `IndexName`.
     source: {title: "Amazon DynamoDB developer guide: Read consistency", url: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/HowItWorks.ReadConsistency.html", year: 2023}
   - gives: MonotonicReads
     to: reads
     when: ["IndexName=*"]
-    otherwise: "a global secondary index is behind its table"
-    remedy: "Read the table itself with `ConsistentRead: true`. Do not state `IndexName` for a local index."
+    otherwise: a global secondary index lags behind its table
+    remedy: >-
+      Read from the base table with `ConsistentRead: true`. If the index is a local one, don't declare `IndexName`.
     source: {title: "Amazon DynamoDB developer guide: Read consistency", url: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/HowItWorks.ReadConsistency.html", year: 2023}
   - gives: DurableWrite
     to: writes

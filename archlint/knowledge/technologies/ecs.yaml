@@ -20,7 +20,7 @@ limits:
     scope: cluster
     kind: quota
     measure: workloads_per_cluster
-    breaks: no service can be created
+    breaks: no more services can be created
     error: ClientException
     confidence: high
     source: *quotas
@@ -40,7 +40,7 @@ limits:
     scope: cluster
     kind: quota
     measure: nodes_per_cluster
-    breaks: no machine can join and tasks stay pending
+    breaks: no more instances can join the cluster, so tasks stay pending
     note: tasks that run on EC2
     confidence: high
     source: *scale
@@ -50,7 +50,7 @@ limits:
     scope: account and region
     kind: quota
     measure: account_components
-    breaks: no cluster can be created
+    breaks: no more clusters can be created
     error: LimitExceededException
     confidence: high
     source: *quotas
@@ -59,7 +59,7 @@ limits:
     unit: containers
     scope: task
     kind: hard
-    breaks: the task definition is refused; sidecars add up
+    breaks: the task definition is rejected (sidecars count towards the limit)
     error: ClientException
     confidence: high
     source: *quotas
@@ -69,7 +69,7 @@ limits:
     scope: service
     kind: quota
     condition: {tier: fargate}
-    breaks: "scaling out is slower than the load: tasks stay in PROVISIONING"
+    breaks: scale-out can't keep up with the load, and tasks stay in PROVISIONING
     note: 125 in newer regions
     confidence: high
     source: *quotas
@@ -80,7 +80,7 @@ limits:
     kind: hard
     measure: instance_memory
     condition: {tier: fargate}
-    breaks: no larger task can be defined
+    breaks: a larger task can't be defined
     note: the source writes GB; with 16 processors
     confidence: medium
     source: *fargate
@@ -91,7 +91,7 @@ limits:
     kind: hard
     measure: instance_cpu
     condition: {tier: fargate}
-    breaks: no larger task can be defined
+    breaks: a larger task can't be defined
     confidence: medium
     source: *fargate
   - id: security_groups
@@ -99,7 +99,7 @@ limits:
     unit: entries
     scope: task
     kind: hard
-    breaks: the service is refused
+    breaks: the service definition is rejected
     error: InvalidParameterException
     confidence: high
     source: *quotas
@@ -108,7 +108,7 @@ limits:
     unit: entries
     scope: task
     kind: hard
-    breaks: the service is refused
+    breaks: the service definition is rejected
     error: InvalidParameterException
     confidence: high
     source: *quotas
@@ -120,7 +120,7 @@ limits:
     key: stopTimeout
     key_unit: s
     measure: drain_time
-    breaks: a container that has not finished by then is killed with its requests
+    breaks: a container that hasn't exited by then is killed along with its in-flight requests
     note: up to 120 s on Fargate
     confidence: medium
     source: *agent
@@ -129,7 +129,7 @@ limits:
     unit: "%"
     scope: region, tasks in two or more zones, and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *sla
   - id: cross_zone_price
@@ -137,7 +137,7 @@ limits:
     unit: USD/GB
     scope: each direction, between zones
     kind: price
-    breaks: calls between tasks in different zones pay for each byte
+    breaks: calls between tasks in different zones are billed per byte
     confidence: medium
     source: *transfer
 

@@ -23,7 +23,7 @@ limits:
     kind: quota
     measure: write_throughput
     condition: {mode: elastic}
-    breaks: clients wait for their writes
+    breaks: client writes are delayed
     note: 1 to 5 GiB/s by region
     confidence: high
     source: *performance
@@ -33,7 +33,7 @@ limits:
     scope: file system
     kind: quota
     condition: {mode: elastic}
-    breaks: clients wait for their writes
+    breaks: client writes are delayed
     confidence: high
     source: *performance
   - id: elastic_read_throughput
@@ -42,7 +42,7 @@ limits:
     scope: file system
     kind: quota
     condition: {mode: elastic}
-    breaks: clients wait for their reads
+    breaks: client reads are delayed
     note: 20 to 60 GiB/s by region
     confidence: high
     source: *performance
@@ -113,7 +113,7 @@ limits:
     unit: MiB/s
     scope: client
     kind: hard
-    breaks: one machine cannot go faster
+    breaks: a single client machine can't get more throughput
     note: efs-utils 2.x; 500 MiB/s otherwise
     confidence: high
     source: *performance
@@ -123,7 +123,7 @@ limits:
     scope: GiB stored
     kind: hard
     condition: {mode: bursting}
-    breaks: once the burst credits are used up, a small file system is slow for all
+    breaks: once its burst credits run out, a small file system is slow for every client
     confidence: high
     source: *performance
   - id: write_latency
@@ -131,7 +131,7 @@ limits:
     unit: ms
     scope: operation
     kind: recommended
-    breaks: many small synchronous writes, as of a database or a build, are slow
+    breaks: workloads with many small synchronous writes, such as databases and builds, are slow
     note: 1.6 ms in one zone; reads about 1 ms
     confidence: high
     source: *performance
@@ -141,7 +141,7 @@ limits:
     scope: region and month
     kind: sla
     condition: {tier: regional}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: sla_one_zone
@@ -150,7 +150,7 @@ limits:
     scope: one zone and month
     kind: sla
     condition: {tier: one-zone}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: cross_zone_price
@@ -158,6 +158,6 @@ limits:
     unit: USD/GB
     scope: each direction, between zones
     kind: price
-    breaks: clients that mount through another zone pay for each byte
+    breaks: clients that mount from another zone are billed per byte
     confidence: medium
     source: *transfer

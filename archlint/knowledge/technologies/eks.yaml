@@ -25,7 +25,7 @@ limits:
     scope: cluster
     kind: recommended
     measure: nodes_per_cluster
-    breaks: watches, endpoints and the scheduler slow down beyond what Kubernetes is designed for
+    breaks: the cluster is larger than Kubernetes is designed for, so watches, endpoints and the scheduler slow down
     confidence: high
     source: *large
   - id: nodes_tested
@@ -33,7 +33,7 @@ limits:
     unit: nodes
     scope: cluster
     kind: tested
-    breaks: nothing larger was shown
+    breaks: no larger cluster has been demonstrated
     note: the provider's own ultra scale clusters, by arrangement
     confidence: medium
     source: *ultra
@@ -43,7 +43,7 @@ limits:
     scope: cluster
     kind: recommended
     measure: pods_per_cluster
-    breaks: watches, endpoints and the scheduler slow down beyond what Kubernetes is designed for
+    breaks: the cluster is larger than Kubernetes is designed for, so watches, endpoints and the scheduler slow down
     confidence: high
     source: *large
   - id: pods_per_node
@@ -51,7 +51,7 @@ limits:
     unit: pods
     scope: node
     kind: recommended
-    breaks: the kubelet falls behind; nodes flap between ready and not ready
+    breaks: the kubelet falls behind, and nodes flap between Ready and NotReady
     note: Kubernetes' own figure, and the one of managed node groups on instances of up to 30 processors
     confidence: high
     source: *large
@@ -70,7 +70,7 @@ limits:
     unit: groups
     scope: cluster
     kind: quota
-    breaks: no node group can be created
+    breaks: no more node groups can be created
     error: ResourceLimitExceededException
     confidence: high
     source: *quotas
@@ -89,7 +89,7 @@ limits:
     scope: account and region
     kind: quota
     measure: account_components
-    breaks: no cluster can be created
+    breaks: no more clusters can be created
     error: ResourceLimitExceededException
     confidence: high
     source: *quotas
@@ -98,7 +98,7 @@ limits:
     unit: entries
     scope: cluster
     kind: quota
-    breaks: no profile can be created
+    breaks: no more profiles can be created
     error: ResourceLimitExceededException
     confidence: high
     source: *quotas
@@ -107,7 +107,7 @@ limits:
     unit: entries
     scope: cluster
     kind: quota
-    breaks: no role or user can be let in
+    breaks: no more roles or users can be granted access
     error: ResourceLimitExceededException
     confidence: high
     source: *quotas
@@ -116,7 +116,7 @@ limits:
     unit: entries
     scope: cluster
     kind: hard
-    breaks: no address range can be let in
+    breaks: no more address ranges can be allowed
     error: InvalidParameterException
     confidence: high
     source: *quotas
@@ -125,7 +125,7 @@ limits:
     unit: "%"
     scope: API endpoint of a cluster and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: the control plane only; nodes and pods are not covered
     confidence: high
     source: *sla
@@ -135,7 +135,7 @@ limits:
     scope: API endpoint of a cluster and month
     kind: sla
     condition: {tier: provisioned}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *sla_tiers
   - id: cluster_price
@@ -143,7 +143,7 @@ limits:
     unit: USD/month
     scope: cluster, US East
     kind: price
-    breaks: each small cluster costs as much as a large one
+    breaks: a small cluster costs as much as a large one
     note: 0.10 USD an hour, 0.60 (438 USD a month) once the Kubernetes version is out of standard support
     confidence: medium
     source: *pricing
@@ -152,6 +152,6 @@ limits:
     unit: USD/GB
     scope: each direction, between zones
     kind: price
-    breaks: calls between pods in different zones pay for each byte
+    breaks: calls between pods in different zones are billed per byte
     confidence: medium
     source: *transfer

@@ -43,7 +43,7 @@ limits:
     kind: quota
     measure: members
     condition: {mode: cluster}
-    breaks: no node or shard can be added
+    breaks: no more nodes or shards can be added
     error: NodeQuotaForClusterExceeded
     note: up to 500 on request with Valkey 7.2 and Redis OSS 5.0.6 to 7.1
     confidence: high
@@ -55,7 +55,7 @@ limits:
     kind: quota
     measure: members
     condition: {mode: memcached}
-    breaks: no node can be added
+    breaks: no more nodes can be added
     error: NodeQuotaForClusterExceeded
     confidence: high
     source: *clusters
@@ -66,7 +66,7 @@ limits:
     kind: hard
     measure: members
     condition: {mode: replication}
-    breaks: no node can be added
+    breaks: no more nodes can be added
     error: NodeQuotaForClusterExceeded
     note: "one shard: a primary and five replicas"
     confidence: high
@@ -78,7 +78,7 @@ limits:
     kind: hard
     measure: shards
     condition: {mode: cluster}
-    breaks: no shard can be added
+    breaks: no more shards can be added
     note: with the quota of nodes raised to 500 and no replicas
     confidence: high
     source: *shards
@@ -90,7 +90,7 @@ limits:
     key: ReplicasPerNodeGroup
     measure: replicas_per_shard
     condition: {mode: cluster}
-    breaks: no replica can be added
+    breaks: no more replicas can be added
     note: more reads need more shards
     error: InvalidParameterValue
     confidence: high
@@ -112,7 +112,7 @@ limits:
     kind: hard
     condition: {mode: serverless}
     not_compared: no field states the data under one hash tag
-    breaks: writes under the hash tag fail
+    breaks: writes to keys with that hash tag fail
     error: OOM command not allowed
     confidence: high
     source: *configuration
@@ -122,7 +122,7 @@ limits:
     scope: key
     kind: recommended
     measure: hottest_key_rate
-    breaks: one thread serves the key, however many shards there are, and all clients of its shard wait
+    breaks: a single thread serves the hot key regardless of the shard count, so every client of that shard has to wait
     note: one server in the benchmark of Redis, without pipelining; a stated `capacity` replaces it
     confidence: medium
     source: {title: "Redis documentation: Redis benchmark", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/optimization/benchmarks/", year: 2026}
@@ -144,7 +144,7 @@ limits:
     kind: hard
     measure: hottest_key_rate
     condition: {mode: serverless}
-    breaks: the hot key is throttled, however its reads are spread over replicas
+    breaks: the hot key is throttled even if its reads are spread across replicas
     note: processing units, with reads from replicas; 30,000 without
     confidence: high
     source: *configuration
@@ -165,7 +165,7 @@ limits:
     scope: cache
     kind: default
     condition: {mode: serverless}
-    breaks: traffic that more than doubles within it is throttled until capacity is there
+    breaks: traffic that more than doubles within this window is throttled until capacity catches up
     note: >-
       two to three minutes with Valkey 8, ten to twelve with older engines; set a minimum before a launch
     confidence: high
@@ -176,7 +176,7 @@ limits:
     scope: command
     kind: hard
     condition: {mode: serverless}
-    breaks: long multi-key commands are refused
+    breaks: long multi-key commands are rejected
     confidence: high
     source: *configuration
   - id: output_buffer_pubsub
@@ -185,7 +185,7 @@ limits:
     scope: subscriber
     kind: default
     key: client-output-buffer-limit
-    breaks: a subscriber that reads too slowly is disconnected and misses messages
+    breaks: slow subscribers are disconnected and miss messages
     note: or 8 MiB for a minute
     confidence: high
     source: *configuration
@@ -195,7 +195,7 @@ limits:
     scope: cluster in several zones and month
     kind: sla
     condition: {tier: multi-az}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: serverless_price
@@ -204,7 +204,7 @@ limits:
     scope: 100,000 units/s kept ready
     kind: price
     condition: {mode: serverless}
-    breaks: a minimum that nobody lowers after the launch is billed
+    breaks: a minimum set for a launch is billed until someone lowers it
     note: 1.224 USD an hour in the documentation's example
     confidence: high
     source: *scaling
@@ -213,7 +213,7 @@ limits:
     unit: USD/GB
     scope: each direction, between zones
     kind: price
-    breaks: reads from another zone pay for each byte
+    breaks: reads from another zone are billed per byte
     confidence: medium
     source: *transfer
 

@@ -31,7 +31,7 @@ limits:
     kind: default
     key: cluster.max_shards_per_node
     measure: shards_per_node
-    breaks: no index can be created, and none rolls over
+    breaks: index creation and rollover fail
     error: this action would add [N] shards, but this cluster currently has [N]/[N] maximum normal shards open
     note: the cluster's limit is this times its data nodes; copies count, frozen nodes do not
     confidence: high
@@ -42,7 +42,7 @@ limits:
     scope: frozen node
     kind: default
     key: cluster.max_shards_per_node.frozen
-    breaks: no frozen index can be mounted
+    breaks: no more frozen indexes can be mounted
     confidence: high
     source: *shards
   - id: shard_size
@@ -50,7 +50,7 @@ limits:
     unit: GB
     scope: shard
     kind: recommended
-    breaks: searches slow down, and recovery after a failure takes long
+    breaks: searches slow down, and recovering from a failure takes a long time
     note: "10 to 50 GB; no hard limit"
     confidence: high
     source: *shards
@@ -61,7 +61,7 @@ limits:
     kind: recommended
     direction: min
     not_compared: small shards do harm only by their number, which LIM140 compares
-    breaks: many small shards cost memory, processor time and a larger cluster state
+    breaks: many small shards waste memory and CPU time, and inflate the cluster state
     confidence: high
     source: *shards
   - id: documents_per_shard
@@ -69,7 +69,7 @@ limits:
     unit: documents
     scope: shard
     kind: recommended
-    breaks: searches slow down, and recovery after a failure takes long
+    breaks: searches slow down, and recovering from a failure takes a long time
     confidence: high
     source: *shards
   - id: documents_per_shard_maximum
@@ -77,7 +77,7 @@ limits:
     unit: documents
     scope: shard
     kind: hard
-    breaks: nothing more can be indexed into the shard
+    breaks: no more documents can be indexed into the shard
     error: Number of documents in the index can't exceed [2147483519]
     note: deleted and nested documents count
     confidence: high
@@ -87,7 +87,7 @@ limits:
     unit: indexes
     scope: GB of the master's heap
     kind: recommended
-    breaks: masters run out of memory, and changes of the cluster state time out
+    breaks: master nodes run out of memory and cluster state updates time out
     confidence: high
     source: *shards
   - id: shards_per_heap
@@ -96,7 +96,7 @@ limits:
     scope: GB of heap
     kind: recommended
     condition: {versions: "<8.3"}
-    breaks: heap is spent on shards and nodes pause
+    breaks: shard overhead uses up the heap and causes GC pauses
     note: older rule; from 8.3 on indices and fields are counted
     confidence: high
     source: *shards_7
@@ -107,7 +107,7 @@ limits:
     kind: default
     key: http.max_content_length
     measure: request_size
-    breaks: the bulk request is refused
+    breaks: the bulk request is rejected
     error: "413 Request Entity Too Large"
     note: before compression; more than this can make the cluster unstable
     confidence: high
@@ -118,7 +118,7 @@ limits:
     scope: search
     kind: default
     key: index.max_result_window
-    breaks: the search is refused
+    breaks: the search is rejected
     note: deep pages take search_after
     error: "Result window is too large, from + size must be less than or equal to: [10000]"
     confidence: high
@@ -129,7 +129,7 @@ limits:
     scope: search
     kind: default
     key: index.max_inner_result_window
-    breaks: the search is refused
+    breaks: the search is rejected
     confidence: high
     source: *modules
   - id: fields_per_index
@@ -138,7 +138,7 @@ limits:
     scope: index
     kind: default
     key: index.mapping.total_fields.limit
-    breaks: documents with a new field are refused
+    breaks: documents with a new field are rejected
     error: Limit of total fields [1000] has been exceeded
     note: objects and aliases count; guards the cluster state
     confidence: high
@@ -149,7 +149,7 @@ limits:
     scope: index
     kind: default
     key: index.mapping.depth.limit
-    breaks: the mapping is refused
+    breaks: the mapping is rejected
     confidence: high
     source: *mapping
   - id: nested_fields
@@ -158,7 +158,7 @@ limits:
     scope: index
     kind: default
     key: index.mapping.nested_fields.limit
-    breaks: the mapping is refused
+    breaks: the mapping is rejected
     note: "50 in older releases"
     confidence: high
     source: *mapping
@@ -168,7 +168,7 @@ limits:
     scope: document
     kind: default
     key: index.mapping.nested_objects.limit
-    breaks: the document is refused
+    breaks: the document is rejected
     confidence: high
     source: *mapping
   - id: url_length
@@ -177,7 +177,7 @@ limits:
     scope: HTTP request
     kind: default
     key: http.max_initial_line_length
-    breaks: the request is refused
+    breaks: the request is rejected
     confidence: high
     source: *http
 
@@ -210,29 +210,29 @@ guarantees:
     key: refresh
     default: "false"
     kept_by: ["wait_for", "true"]
-    otherwise: "a search finds a document only after the next refresh, one second later by default"
+    otherwise: a document is only searchable after the next refresh, one second later by default
     source: {title: "Elasticsearch reference: refresh parameter", url: "https://www.elastic.co/guide/en/elasticsearch/reference/current/docs-refresh.html", year: 2018}
   - gives: DurableWrite
     to: writes
     key: index.translog.durability
     default: "request"
     kept_by: ["request"]
-    otherwise: "a crash loses the last writes, which were acknowledged"
+    otherwise: a crash loses recently acknowledged writes
     source: {title: "Elasticsearch reference: Translog", url: "https://www.elastic.co/guide/en/elasticsearch/reference/current/index-modules-translog.html", year: 2018}
   - gives: SerializableTransaction
     to: writes
-    otherwise: "each document changes on its own: readers can see one changed and the other not"
+    otherwise: documents are updated independently, so readers can see a partial update
     source: {title: "Elasticsearch, the definitive guide: Solving concurrency issues", url: "https://www.elastic.co/guide/en/elasticsearch/guide/current/concurrency-solutions.html", year: 2015}
   - gives: LinearizableWrite
     to: writes
-    otherwise: "a read can see a write on one copy before another copy has it"
+    otherwise: a write can be visible on one replica before it reaches another
     source: {title: "Elasticsearch reference: Reading and writing documents", url: "https://www.elastic.co/guide/en/elasticsearch/reference/current/docs-replication.html", year: 2018}
   - gives: ReadYourWrites
     to: replica-reads
     key: refresh
     default: "false"
     kept_by: ["wait_for", "true"]
-    otherwise: "a search finds a document only after the next refresh"
+    otherwise: a document is only searchable after the next refresh
     source: {title: "Elasticsearch reference: refresh parameter", url: "https://www.elastic.co/guide/en/elasticsearch/reference/current/docs-refresh.html", year: 2018}
 
 signals:

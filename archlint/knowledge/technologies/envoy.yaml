@@ -26,7 +26,7 @@ limits:
     zero: unlimited
     key_unit: s
     measure: upstream_wait
-    breaks: the request ends, while the target keeps working
+    breaks: the request times out while the target keeps processing it
     error: 504 upstream request timeout
     note: over the whole answer; 0 switches it off, as streams need
     confidence: high
@@ -38,7 +38,7 @@ limits:
     kind: default
     key: http2_protocol_options.max_concurrent_streams
     measure: streams_per_connection
-    breaks: further requests wait or open another connection
+    breaks: additional requests wait or open another connection
     note: in releases before, no bound but 2147483647
     confidence: high
     source: *protocol
@@ -57,7 +57,7 @@ limits:
     scope: upstream cluster and proxy
     kind: default
     key: circuit_breakers.thresholds.max_pending_requests
-    breaks: requests are refused at once
+    breaks: requests are rejected immediately
     error: 503, upstream_rq_pending_overflow
     confidence: high
     source: *breaker
@@ -67,7 +67,7 @@ limits:
     scope: upstream cluster and proxy
     kind: default
     key: circuit_breakers.thresholds.max_requests
-    breaks: requests are refused at once
+    breaks: requests are rejected immediately
     error: 503, flag UO
     confidence: high
     source: *breaker
@@ -77,7 +77,7 @@ limits:
     scope: upstream cluster and proxy
     kind: default
     key: circuit_breakers.thresholds.max_retries
-    breaks: further retries are given up
+    breaks: additional retries are skipped
     note: retries in flight at once, not of one request
     confidence: high
     source: *breaker
@@ -87,7 +87,7 @@ limits:
     scope: stream
     kind: default
     key: stream_idle_timeout
-    breaks: streams on which nothing moves are reset
+    breaks: idle streams are reset
     confidence: high
     source: *manager
   - id: connection_idle_timeout
@@ -96,7 +96,7 @@ limits:
     scope: connection
     kind: default
     key: common_http_protocol_options.idle_timeout
-    breaks: idle connections are closed; a target that closes sooner makes resets
+    breaks: idle connections are closed, and a target that closes them sooner causes connection resets
     confidence: high
     source: *protocol
   - id: connect_timeout
@@ -105,7 +105,7 @@ limits:
     scope: upstream cluster
     kind: default
     key: connect_timeout
-    breaks: a target that does not accept in time counts as failed
+    breaks: a target that doesn't accept the connection in time is treated as failed
     error: 503, flag UF
     confidence: high
     source: *cluster
@@ -115,7 +115,7 @@ limits:
     scope: connection
     kind: default
     key: per_connection_buffer_limit_bytes
-    breaks: filters that hold the whole body refuse a larger one
+    breaks: filters that buffer the whole body reject larger bodies
     error: 413 Payload Too Large
     confidence: high
     source: *cluster
@@ -126,7 +126,7 @@ limits:
     kind: default
     key: max_request_headers_kb
     key_unit: KiB
-    breaks: requests with large cookies or tokens are refused
+    breaks: requests with large cookies or tokens are rejected
     error: 431 Request Header Fields Too Large
     confidence: high
     source: *manager
@@ -136,7 +136,7 @@ limits:
     scope: upstream cluster
     kind: default
     key: outlier_detection.max_ejection_percent
-    breaks: further bad hosts stay in rotation
+    breaks: any other unhealthy hosts stay in rotation
     confidence: high
     source: *outlier
 

@@ -28,7 +28,7 @@ limits:
     scope: cluster
     kind: recommended
     measure: voters
-    breaks: every write waits for a larger majority, so write latency rises and write throughput falls with each member
+    breaks: every write waits for a larger quorum, so each extra member raises write latency and lowers throughput
     note: the project names no hard limit; five members survive the loss of two, which is enough in most cases
     confidence: high
     source: *faq
@@ -50,7 +50,7 @@ limits:
     unit: members
     scope: cluster
     kind: recommended
-    breaks: an even count adds a member that can fail without adding a failure that can be survived
+    breaks: an even count adds a member that can fail without improving fault tolerance
     note: survives the loss of two; three members survive the loss of one
     confidence: high
     source: *faq
@@ -61,7 +61,7 @@ limits:
     kind: recommended
     direction: min
     measure: voters
-    breaks: with fewer than three members the loss of one loses the majority, and writes stop
+    breaks: with fewer than three members, losing one breaks quorum and blocks writes
     note: a majority of two is two
     confidence: high
     source: *faq
@@ -72,7 +72,7 @@ limits:
     kind: default
     key: max-learners
     condition: {versions: ">=3.4"}
-    breaks: a second learner is refused until the first is promoted or removed
+    breaks: a second learner is rejected until the first is promoted or removed
     error: "etcdserver: too many learner members in cluster"
     confidence: high
     source: *configuration
@@ -84,7 +84,7 @@ limits:
     key: quota-backend-bytes
     zero: default
     measure: database_size
-    breaks: the NOSPACE alarm puts the whole cluster into a mode that takes only reads and deletes
+    breaks: the NOSPACE alarm fires, and the whole cluster accepts only reads and deletes
     error: "etcdserver: mvcc: database space exceeded"
     note: >-
       recovery takes compaction, defragmentation of each member and disarming the alarm; history that is not
@@ -97,7 +97,7 @@ limits:
     scope: member
     kind: recommended
     measure: database_size
-    breaks: snapshots, defragmentation and the recovery of a member become slow; memory must hold the quota
+    breaks: snapshots, defragmentation and member recovery slow down, and the whole quota must fit in memory
     note: etcd warns at start when the quota is set above it
     confidence: high
     source: *limits
@@ -119,7 +119,7 @@ limits:
     kind: default
     key: max-request-bytes
     measure: request_size
-    breaks: the request is refused; larger settings raise the latency of everybody's requests
+    breaks: the request is rejected. Raising the limit increases latency for all requests
     error: "etcdserver: request is too large"
     confidence: high
     source: *limits
@@ -129,7 +129,7 @@ limits:
     scope: transaction
     kind: default
     key: max-txn-ops
-    breaks: the transaction is refused
+    breaks: the transaction is rejected
     error: "etcdserver: too many operations in txn request"
     confidence: high
     source: *configuration
@@ -139,7 +139,7 @@ limits:
     scope: cluster
     kind: tested
     measure: write_rate
-    breaks: proposals queue at the leader and latency rises; about 20 ms on average at this rate
+    breaks: proposals queue at the leader and latency rises (it averages about 20 ms at the limit)
     note: >-
       etcd 3.2, three members of 8 vCPU and 16 GB on SSD, 256-byte values, 1,000 clients over 100 connections,
       all members addressed; 44,341/s with the leader only, 583/s from a single client
@@ -162,7 +162,7 @@ limits:
     scope: cluster
     kind: tested
     measure: read_rate
-    breaks: reads confirm the leader with a majority and compete with writes
+    breaks: reads need a quorum to confirm the leader, so they compete with writes
     note: same machines as write_rate; 185,758/s for serializable reads, which may be stale
     confidence: medium
     source: *performance
@@ -172,7 +172,7 @@ limits:
     scope: cluster
     kind: recommended
     measure: clients
-    breaks: memory grows with connections, watch streams and watchers
+    breaks: memory usage grows with connections, watch streams and watchers
     note: an order of magnitude that the design aims at, with 100,000 watch streams and 10 million watchers
     confidence: medium
     source: *watch
@@ -185,7 +185,7 @@ limits:
     key_unit: ms
     per_key: 0.1
     measure: member_round_trip
-    breaks: followers miss heartbeats and call elections that nobody needs; writes pause at each
+    breaks: followers miss heartbeats and trigger unnecessary elections, each of which pauses writes
     note: >-
       the election timeout, 1000 ms unless it is set, must be at least ten round trips between members; the
       heartbeat interval (100 ms) should be about one
@@ -207,7 +207,7 @@ limits:
     unit: ms
     scope: member
     kind: recommended
-    breaks: heartbeats come late, leaders change, requests fail
+    breaks: heartbeats arrive late, causing leader changes and failed requests
     error: "failed to send out heartbeat on time"
     note: metric etcd_disk_wal_fsync_duration_seconds
     confidence: high
@@ -237,7 +237,7 @@ limits:
     unit: requests/s
     scope: cluster
     kind: recommended
-    breaks: members sized for less fall behind
+    breaks: members sized for a lower rate fall behind
     note: the hardware guide's largest class (16 vCPU, 64 GB) begins above this rate or above 1,500 clients or 1 GB
     confidence: high
     source: *hardware
@@ -258,14 +258,14 @@ guarantees:
     key: serializable
     default: "false"
     kept_by: ["false"]
-    otherwise: "a member answers from its own state, which can be old"
+    otherwise: a member serves reads from its local state, which can be stale
     source: {title: "etcd 3.6 documentation: API guarantees", url: "https://etcd.io/docs/v3.6/learning/api_guarantees/", year: 2026}
   - gives: ReadYourWrites
     to: reads
     key: serializable
     default: "false"
     kept_by: ["false"]
-    otherwise: "a member answers from its own state, which can be old"
+    otherwise: a member serves reads from its local state, which can be stale
     source: {title: "etcd 3.6 documentation: API guarantees", url: "https://etcd.io/docs/v3.6/learning/api_guarantees/", year: 2026}
   - gives: SerializableTransaction
     to: writes
@@ -284,7 +284,7 @@ guarantees:
     key: serializable
     default: "false"
     kept_by: ["false"]
-    otherwise: "a member answers from its own state, which can be old"
+    otherwise: a member serves reads from its local state, which can be stale
     source: {title: "etcd 3.6 documentation: API guarantees", url: "https://etcd.io/docs/v3.6/learning/api_guarantees/", year: 2026}
 
 signals:

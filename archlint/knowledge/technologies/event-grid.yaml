@@ -4,7 +4,7 @@ kinds: [broker]
 machines: none
 dead_letters:
   to: elsewhere
-  advice: Give the subscription a storage container for its dead letters, and add an alert on what arrives there
+  advice: Add a dead-letter storage container to the subscription, and alert on events that arrive there
 aliases: [azure-event-grid]
 resources: [azurerm_eventgrid_topic, azurerm_eventgrid_system_topic, azurerm_eventgrid_domain]
 
@@ -19,7 +19,7 @@ limits:
     scope: event
     kind: hard
     measure: message_size
-    breaks: the event is refused
+    breaks: the event is rejected
     note: the source writes MB
     confidence: high
     source: *limits
@@ -29,7 +29,7 @@ limits:
     scope: custom topic
     kind: quota
     measure: topic_message_rate
-    breaks: further events are refused
+    breaks: excess events are rejected
     note: each 64 KB of an event count as one
     confidence: high
     source: *limits
@@ -39,7 +39,7 @@ limits:
     scope: custom topic
     kind: quota
     measure: topic_write_throughput
-    breaks: further events are refused
+    breaks: excess events are rejected
     confidence: high
     source: *limits
   - id: subscriptions
@@ -48,7 +48,7 @@ limits:
     scope: topic
     kind: hard
     measure: consumer_groups
-    breaks: no subscription can be added
+    breaks: no more subscriptions can be added
     confidence: high
     source: *limits
 
@@ -59,9 +59,9 @@ behaviours:
 guarantees:
   - gives: PerKeyOrder
     to: messages
-    otherwise: "messages can overtake each other"
+    otherwise: messages can arrive out of order
     source: *redelivery
   - gives: AtMostOnceDelivery
     to: messages
-    otherwise: "it repeats a delivery that got no answer"
+    otherwise: a delivery that gets no response is retried
     source: *redelivery

@@ -27,7 +27,7 @@ limits:
     kind: hard
     measure: message_size
     condition: {tier: basic}
-    breaks: the event, or the batch as a whole, is refused
+    breaks: the event or its whole batch is rejected
     error: "MessageSizeExceededException"
     confidence: high
     source: *quotas
@@ -38,7 +38,7 @@ limits:
     kind: hard
     measure: message_size
     condition: {tier: standard}
-    breaks: the event, or the batch as a whole, is refused
+    breaks: the event or its whole batch is rejected
     error: "MessageSizeExceededException"
     confidence: high
     source: *quotas
@@ -49,7 +49,7 @@ limits:
     kind: hard
     measure: message_size
     condition: {tier: premium}
-    breaks: the event, or the batch as a whole, is refused
+    breaks: the event or its whole batch is rejected
     error: "MessageSizeExceededException"
     confidence: high
     source: *quotas
@@ -60,7 +60,7 @@ limits:
     kind: quota
     measure: message_size
     condition: {tier: dedicated}
-    breaks: the event, or the batch as a whole, is refused
+    breaks: the event or its whole batch is rejected
     error: "MessageSizeExceededException"
     note: self-serve scalable clusters can be set to take up to 20 MB; state it under `limits`
     confidence: medium
@@ -117,7 +117,7 @@ limits:
     kind: hard
     measure: consumer_groups
     condition: {tier: basic}
-    breaks: no consumer group can be created
+    breaks: no more consumer groups can be created
     confidence: high
     source: *quotas
   - id: consumer_groups
@@ -127,7 +127,7 @@ limits:
     kind: hard
     measure: consumer_groups
     condition: {tier: standard}
-    breaks: no consumer group can be created
+    breaks: no more consumer groups can be created
     confidence: high
     source: *quotas
   - id: consumer_groups
@@ -137,7 +137,7 @@ limits:
     kind: hard
     measure: consumer_groups
     condition: {tier: premium}
-    breaks: no consumer group can be created
+    breaks: no more consumer groups can be created
     confidence: high
     source: *quotas
   - id: consumer_groups
@@ -147,7 +147,7 @@ limits:
     kind: hard
     measure: consumer_groups
     condition: {tier: dedicated}
-    breaks: no consumer group can be created
+    breaks: no more consumer groups can be created
     confidence: high
     source: *quotas
   - id: retention
@@ -157,7 +157,7 @@ limits:
     kind: hard
     measure: topic_retention
     condition: {tier: basic}
-    breaks: a longer retention is refused; a consumer that stands still for longer loses events
+    breaks: a longer retention period is rejected, so a consumer that stalls for longer misses events
     confidence: high
     source: *quotas
   - id: retention
@@ -167,7 +167,7 @@ limits:
     kind: hard
     measure: topic_retention
     condition: {tier: standard}
-    breaks: a longer retention is refused; a consumer that stands still for longer loses events
+    breaks: a longer retention period is rejected, so a consumer that stalls for longer misses events
     confidence: high
     source: *quotas
   - id: retention
@@ -177,7 +177,7 @@ limits:
     kind: hard
     measure: topic_retention
     condition: {tier: premium}
-    breaks: a longer retention is refused; a consumer that stands still for longer loses events
+    breaks: a longer retention period is rejected, so a consumer that stalls for longer misses events
     confidence: high
     source: *quotas
   - id: retention
@@ -187,7 +187,7 @@ limits:
     kind: hard
     measure: topic_retention
     condition: {tier: dedicated}
-    breaks: a longer retention is refused; a consumer that stands still for longer loses events
+    breaks: a longer retention period is rejected, so a consumer that stalls for longer misses events
     confidence: high
     source: *quotas
   - id: ingress
@@ -243,7 +243,7 @@ limits:
     kind: hard
     measure: broker_message_rate
     condition: {tier: basic}
-    breaks: senders are throttled; many small events reach it before the bytes do
+    breaks: senders are throttled. Small events reach this limit before the byte limit
     error: "ServerBusyException"
     note: 40 throughput units of 1,000 events/s; a batch counts as its events
     confidence: high
@@ -255,7 +255,7 @@ limits:
     kind: hard
     measure: broker_message_rate
     condition: {tier: standard}
-    breaks: senders are throttled; many small events reach it before the bytes do
+    breaks: senders are throttled. Small events reach this limit before the byte limit
     error: "ServerBusyException"
     note: 40 throughput units of 1,000 events/s; a batch counts as its events
     confidence: high
@@ -285,7 +285,7 @@ limits:
     per_key: 1000
     measure: broker_message_rate
     condition: {tier: basic}
-    breaks: senders are throttled, however small the events are
+    breaks: senders are throttled regardless of event size
     error: "ServerBusyException"
     note: a namespace starts with one unit; with auto-inflate it grows to the maximum that is set
     confidence: medium
@@ -315,7 +315,7 @@ limits:
     per_key: 1000
     measure: broker_message_rate
     condition: {tier: standard}
-    breaks: senders are throttled, however small the events are
+    breaks: senders are throttled regardless of event size
     error: "ServerBusyException"
     note: a namespace starts with one unit; with auto-inflate it grows to the maximum that is set
     confidence: medium
@@ -378,7 +378,7 @@ limits:
     scope: partition and consumer group
     kind: hard
     measure: consumers_per_partition
-    breaks: further readers are refused
+    breaks: additional readers are rejected
     error: "QuotaExceeded"
     note: "one is advised: each gets all events"
     confidence: high
@@ -390,7 +390,7 @@ limits:
     kind: hard
     measure: clients
     condition: {tier: basic}
-    breaks: further clients cannot connect
+    breaks: new clients can't connect
     error: "QuotaExceededException"
     confidence: high
     source: *quotas
@@ -401,7 +401,7 @@ limits:
     kind: hard
     measure: clients
     condition: {tier: standard}
-    breaks: further clients cannot connect
+    breaks: new clients can't connect
     error: "QuotaExceededException"
     confidence: high
     source: *quotas
@@ -411,7 +411,7 @@ limits:
     scope: processing unit
     kind: hard
     condition: {tier: premium}
-    breaks: further clients cannot connect
+    breaks: new clients can't connect
     error: "QuotaExceededException"
     confidence: high
     source: *quotas
@@ -422,7 +422,7 @@ limits:
     kind: hard
     measure: topics_per_cluster
     condition: {tier: basic}
-    breaks: no event hub can be created; a topic for each kind of entity, as with Kafka, does not fit
+    breaks: no more event hubs can be created, which rules out a Kafka-style topic per entity type
     confidence: high
     source: *quotas
   - id: event_hubs
@@ -432,7 +432,7 @@ limits:
     kind: hard
     measure: topics_per_cluster
     condition: {tier: standard}
-    breaks: no event hub can be created; a topic for each kind of entity, as with Kafka, does not fit
+    breaks: no more event hubs can be created, which rules out a Kafka-style topic per entity type
     confidence: high
     source: *quotas
   - id: event_hubs
@@ -442,7 +442,7 @@ limits:
     kind: hard
     measure: topics_per_cluster
     condition: {tier: dedicated}
-    breaks: no event hub can be created
+    breaks: no more event hubs can be created
     confidence: high
     source: *quotas
   - id: processing_units
@@ -470,7 +470,7 @@ limits:
     scope: namespace
     kind: hard
     condition: {tier: standard}
-    breaks: no further schema is taken, and producers that register theirs at start fail
+    breaks: new schemas are rejected, so producers that register one at startup fail
     note: 100 MB premium, 1,024 MB dedicated
     confidence: high
     source: *quotas
@@ -480,7 +480,7 @@ limits:
     scope: region and month
     kind: sla
     condition: {tier: basic}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: sla
@@ -489,7 +489,7 @@ limits:
     scope: region and month
     kind: sla
     condition: {tier: standard}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: sla
@@ -498,7 +498,7 @@ limits:
     scope: region and month
     kind: sla
     condition: {tier: premium}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: sla
@@ -507,19 +507,19 @@ limits:
     scope: region and month
     kind: sla
     condition: {tier: dedicated}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
 
 guarantees:
   - gives: TotalOrder
     to: messages
-    otherwise: "each partition keeps an order of its own"
+    otherwise: ordering is only guaranteed within a partition
     source: {title: "Azure Event Hubs documentation: Availability and consistency", url: "https://learn.microsoft.com/en-us/azure/event-hubs/event-hubs-availability-and-consistency", year: 2024}
   - gives: PerKeyOrder
     to: messages
     given: true
-    otherwise: "events of one partition key stay in order"
+    otherwise: events with the same partition key stay in order
     source: {title: "Azure Event Hubs documentation: Availability and consistency", url: "https://learn.microsoft.com/en-us/azure/event-hubs/event-hubs-availability-and-consistency", year: 2024}
 
 settings:

@@ -24,7 +24,7 @@ limits:
     scope: event
     kind: hard
     measure: message_size
-    breaks: the event is refused
+    breaks: the event is rejected
     error: "ValidationException: Total size of the entries in the request is over the limit"
     note: raised from 256 KB in January 2026; targets such as Step Functions still take 256 KiB, SNS does by default
     confidence: high
@@ -35,7 +35,7 @@ limits:
     scope: account and region
     kind: quota
     measure: account_message_rate
-    breaks: publishing is throttled; the answer counts what failed, so code that does not look loses events
+    breaks: publishing is throttled, and code that doesn't check the failure count in the response loses events
     error: ThrottlingException
     note: >-
       Virginia, Oregon and Ireland; 2,400 in Ohio and Frankfurt, down to 400 in others. This and the other figures
@@ -75,7 +75,7 @@ limits:
     unit: entries
     scope: request
     kind: hard
-    breaks: the request is refused
+    breaks: the request is rejected
     error: ValidationException
     confidence: medium
     source: *quotas
@@ -84,7 +84,7 @@ limits:
     unit: rules
     scope: event bus
     kind: quota
-    breaks: no rule can be added
+    breaks: no more rules can be added
     error: LimitExceededException
     confidence: high
     source: *quotas
@@ -93,7 +93,7 @@ limits:
     unit: targets
     scope: rule
     kind: hard
-    breaks: no target can be added
+    breaks: no more targets can be added
     note: fan out through a topic or more rules
     error: LimitExceededException
     confidence: high
@@ -103,7 +103,7 @@ limits:
     unit: topics
     scope: account and region
     kind: quota
-    breaks: no bus can be created
+    breaks: no more event buses can be created
     error: LimitExceededException
     confidence: high
     source: *quotas
@@ -112,7 +112,7 @@ limits:
     unit: characters
     scope: rule
     kind: quota
-    breaks: the rule is refused
+    breaks: the rule is rejected
     error: InvalidEventPatternException
     confidence: high
     source: *quotas
@@ -121,7 +121,7 @@ limits:
     unit: events/s
     scope: API destination
     kind: quota
-    breaks: events wait before the destination and are retried until they are dropped
+    breaks: events queue up for the destination and are retried until they are dropped
     confidence: high
     source: *quotas
   - id: retry_duration
@@ -131,7 +131,7 @@ limits:
     kind: default
     key: MaximumEventAgeInSeconds
     key_unit: s
-    breaks: an event that was not delivered by then is dropped, unless the target has a dead-letter queue
+    breaks: undelivered events are dropped unless the target has a dead-letter queue
     confidence: medium
     source: *retry
   - id: retry_attempts
@@ -140,7 +140,7 @@ limits:
     scope: target
     kind: default
     key: MaximumRetryAttempts
-    breaks: an event that was not delivered by then is dropped, unless the target has a dead-letter queue
+    breaks: undelivered events are dropped unless the target has a dead-letter queue
     confidence: medium
     source: *retry
   - id: sla
@@ -148,16 +148,16 @@ limits:
     unit: "%"
     scope: region and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
 
 guarantees:
   - gives: PerKeyOrder
     to: messages
-    otherwise: "messages can overtake each other"
+    otherwise: messages can arrive out of order
     source: {title: "AWS re:Post: answer of AWS on the order of events in EventBridge", url: "https://repost.aws/questions/QUDxAa0fS4TNus4mLxZpUjEw/aws-event-bridge", year: 2022}
   - gives: AtMostOnceDelivery
     to: messages
-    otherwise: "it repeats a delivery that got no answer"
+    otherwise: a delivery that gets no response is retried
     source: *redelivery

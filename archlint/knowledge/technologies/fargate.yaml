@@ -16,7 +16,7 @@ limits:
     key: stopTimeout
     key_unit: s
     measure: shutdown_time
-    breaks: each deploy or restart kills the work in flight
+    breaks: every deploy or restart kills in-flight work
     confidence: high
     source: *container
   - id: stop_timeout_max
@@ -25,7 +25,7 @@ limits:
     scope: container
     kind: hard
     measure: shutdown_time
-    breaks: each deploy or restart kills the work in flight
+    breaks: every deploy or restart kills in-flight work
     confidence: high
     source: *container
   - id: configured_stop_timeout
@@ -34,7 +34,7 @@ limits:
     scope: container
     kind: hard
     measure: drain_time
-    breaks: no longer time can be configured
+    breaks: a longer timeout can't be configured
     confidence: high
     source: *container
 

@@ -16,7 +16,7 @@ limits:
     scope: project and minute
     kind: quota
     measure: requests_per_minute
-    breaks: further messages are refused
+    breaks: excess messages are rejected
     error: "429 RESOURCE_EXHAUSTED"
     confidence: high
     source: *quotas
@@ -26,6 +26,6 @@ limits:
     scope: message
     kind: hard
     measure: request_size
-    breaks: the message is refused
+    breaks: the message is rejected
     confidence: high
     source: *types

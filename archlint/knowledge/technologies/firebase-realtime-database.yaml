@@ -17,9 +17,9 @@ limits:
     scope: database
     kind: hard
     measure: connections
-    breaks: further clients cannot connect
+    breaks: new clients can't connect
     note: each device, browser tab and server is one
-    advice: "Spread the clients over several databases, each with its own entry under `datastores`"
+    advice: Shard the clients across several databases, each with its own entry under `datastores`
     confidence: high
     source: *limits
   - id: response_rate
@@ -38,7 +38,7 @@ limits:
     scope: database
     kind: recommended
     measure: write_rate_per_shard
-    breaks: further writes may be throttled
+    breaks: excess writes may be throttled
     note: short bursts may be higher; state `shards` for data that is spread over several databases
     confidence: high
     source: *sharding
@@ -48,7 +48,7 @@ limits:
     scope: database
     kind: recommended
     measure: write_throughput_per_shard
-    breaks: further writes may be throttled
+    breaks: excess writes may be throttled
     note: as others quote the source
     confidence: low
     source: *limits
@@ -58,7 +58,7 @@ limits:
     scope: write
     kind: recommended
     measure: request_size
-    breaks: only the REST API takes the write, and no SDK
+    breaks: the write works only through the REST API, not through an SDK
     note: as others quote the source
     confidence: low
     source: *limits
@@ -68,7 +68,7 @@ limits:
     scope: write
     kind: hard
     measure: request_size
-    breaks: the write is refused
+    breaks: the write is rejected
     note: as others quote the source
     confidence: low
     source: *limits
@@ -88,6 +88,6 @@ limits:
     scope: project
     kind: hard
     measure: total_size
-    breaks: more data needs the paid plan
+    breaks: storing more data requires the paid plan
     confidence: high
     source: *billing

@@ -5,7 +5,7 @@ machines: none
 resources: [aws_kinesis_firehose_delivery_stream]
 dead_letters:
   to: built-in
-  advice: Add an alert on what the stream writes to its error prefix in S3
+  advice: Add an alert for records written to the stream's error prefix in S3
 aliases: [amazon-data-firehose, aws-firehose, amazon-firehose, kinesis-firehose, kinesis-data-firehose, data-firehose]
 
 x-sources:
@@ -22,7 +22,7 @@ limits:
     scope: record
     kind: hard
     measure: message_size
-    breaks: the record is refused
+    breaks: the record is rejected
     confidence: high
     source: *quotas
   - id: put_throughput
@@ -31,7 +31,7 @@ limits:
     scope: stream with Direct PUT
     kind: quota
     measure: topic_write_throughput
-    breaks: further records are refused
+    breaks: excess records are rejected
     note: in the three largest regions; others have 1 MiB/s
     confidence: medium
     source: *quotas
@@ -41,7 +41,7 @@ limits:
     scope: stream with Direct PUT
     kind: quota
     measure: topic_call_rate
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     note: in the three largest regions; others have 1,000
     confidence: medium
     source: *quotas

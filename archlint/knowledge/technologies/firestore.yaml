@@ -25,7 +25,7 @@ limits:
     kind: hard
     measure: item_size
     condition: {tier: standard}
-    breaks: the write is refused
+    breaks: the write is rejected
     note: keep what is larger in an object store
     error: "INVALID_ARGUMENT"
     confidence: high
@@ -37,7 +37,7 @@ limits:
     kind: hard
     measure: item_size
     condition: {tier: enterprise}
-    breaks: the write is refused
+    breaks: the write is rejected
     error: "INVALID_ARGUMENT"
     note: >-
       of databases that speak MongoDB's protocol, 4 MiB at first; assumed to hold for the whole edition; keep what is
@@ -50,7 +50,7 @@ limits:
     scope: document
     kind: recommended
     measure: hottest_key_write_rate
-    breaks: transactions on the document contend, are tried again and fail
+    breaks: transactions contend for the document, so they retry and then fail
     error: "ABORTED: Too much contention on these documents. Please try again."
     note: sustained; bursts go higher. Split counters over several documents
     confidence: high
@@ -61,7 +61,7 @@ limits:
     scope: collection
     kind: recommended
     measure: sequential_write_rate
-    breaks: one range of the index takes all writes; latency climbs and writes are refused
+    breaks: all writes hit one index range, so latency rises and writes are rejected
     error: "RESOURCE_EXHAUSTED"
     note: a collection with an indexed field that only grows, such as a time; exempt the field from indexing
     confidence: high
@@ -71,7 +71,7 @@ limits:
     unit: operations/s
     scope: collection
     kind: recommended
-    breaks: a launch above it waits while the collection splits
+    breaks: higher traffic at launch is delayed while the collection splits
     error: "DEADLINE_EXCEEDED"
     note: a new collection; then half as much again every 5 minutes
     confidence: high
@@ -82,7 +82,7 @@ limits:
     scope: request
     kind: hard
     measure: request_size
-    breaks: the request is refused
+    breaks: the request is rejected
     error: "INVALID_ARGUMENT"
     note: all writes of a transaction or batch together
     confidence: high
@@ -93,7 +93,7 @@ limits:
     scope: transaction
     kind: hard
     measure: transaction_duration
-    breaks: the transaction expires and its work is lost
+    breaks: the transaction expires and its changes are lost
     error: "INVALID_ARGUMENT"
     confidence: high
     source: *quotas
@@ -102,7 +102,7 @@ limits:
     unit: s
     scope: transaction
     kind: hard
-    breaks: the transaction expires while it waits for something else
+    breaks: the transaction expires while idle
     error: "INVALID_ARGUMENT"
     confidence: high
     source: *quotas
@@ -111,7 +111,7 @@ limits:
     unit: operations
     scope: document and commit
     kind: hard
-    breaks: the commit is refused
+    breaks: the commit is rejected
     error: "INVALID_ARGUMENT"
     confidence: high
     source: *quotas
@@ -120,7 +120,7 @@ limits:
     unit: entries
     scope: document
     kind: hard
-    breaks: the write is refused; large arrays and maps meet it first
+    breaks: the write is rejected. Large arrays and maps reach this limit first
     error: "INVALID_ARGUMENT"
     confidence: high
     source: *quotas
@@ -129,7 +129,7 @@ limits:
     unit: KiB
     scope: index entry
     kind: hard
-    breaks: the write is refused
+    breaks: the write is rejected
     note: exempt large fields from indexing
     error: "INVALID_ARGUMENT"
     confidence: high
@@ -139,7 +139,7 @@ limits:
     unit: indexes
     scope: database
     kind: quota
-    breaks: no index can be created, and new queries that need one fail
+    breaks: no more indexes can be created, so new queries that need one fail
     error: "FAILED_PRECONDITION"
     note: 200 without a billing account
     confidence: high
@@ -149,7 +149,7 @@ limits:
     unit: levels
     scope: document
     kind: hard
-    breaks: the write is refused
+    breaks: the write is rejected
     error: "INVALID_ARGUMENT"
     confidence: high
     source: *quotas
@@ -159,7 +159,7 @@ limits:
     scope: project
     kind: quota
     measure: account_components
-    breaks: no database can be created; a database for each tenant ends here
+    breaks: no more databases can be created, which limits database-per-tenant designs
     error: "RESOURCE_EXHAUSTED"
     confidence: high
     source: *quotas
@@ -169,7 +169,7 @@ limits:
     scope: database and month
     kind: sla
     condition: {mode: regional}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *locations
   - id: sla
@@ -178,7 +178,7 @@ limits:
     scope: database and month
     kind: sla
     condition: {mode: multi-region}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *locations
 
@@ -191,7 +191,7 @@ guarantees:
   - gives: LinearizableWrite
     to: writes
     given: true
-    otherwise: "reads see the last commit"
+    otherwise: reads see the latest commit
     source: {title: "Firestore documentation: Transaction serializability and isolation", url: "https://firebase.google.com/docs/firestore/transaction-data-contention", year: 2026}
   - gives: DurableWrite
     to: writes

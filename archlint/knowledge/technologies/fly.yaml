@@ -17,7 +17,7 @@ limits:
     key: kill_timeout
     key_unit: s
     measure: shutdown_time
-    breaks: each deploy or restart kills the work in flight
+    breaks: every deploy or restart kills in-flight work
     confidence: high
     source: *configuration
   - id: kill_timeout_max
@@ -26,7 +26,7 @@ limits:
     scope: machine
     kind: hard
     measure: shutdown_time
-    breaks: each deploy or restart kills the work in flight
+    breaks: every deploy or restart kills in-flight work
     confidence: high
     source: *configuration
   - id: configured_kill_timeout
@@ -35,7 +35,7 @@ limits:
     scope: machine
     kind: hard
     measure: drain_time
-    breaks: no longer time can be configured
+    breaks: a longer timeout can't be configured
     confidence: high
     source: *configuration
   - id: volume_size
@@ -44,7 +44,7 @@ limits:
     scope: volume
     kind: hard
     measure: database_size
-    breaks: the volume cannot grow, and writes fail
+    breaks: the volume can't grow, so writes fail
     note: the source writes GB; a volume is on one host, and nothing copies it to another
     confidence: high
     source: *volumes

@@ -17,10 +17,10 @@ guarantees:
   - gives: DurableWrite
     to: writes
     given: true
-    otherwise: "a transaction is on several disks before it commits"
+    otherwise: a transaction is written to several disks before it commits
     source: {title: "FoundationDB documentation: Features", url: "https://apple.github.io/foundationdb/features.html", year: 2024}
   - gives: LinearizableWrite
     to: writes
     given: true
-    otherwise: "reads see the last commit"
+    otherwise: reads see the latest commit
     source: {title: "FoundationDB documentation: Features", url: "https://apple.github.io/foundationdb/features.html", year: 2024}

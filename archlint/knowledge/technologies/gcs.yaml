@@ -33,7 +33,7 @@ limits:
     scope: object name
     kind: hard
     measure: hottest_key_write_rate
-    breaks: writes are refused; counters, locks and state files meet it first
+    breaks: writes are rejected. Counters, locks and state files reach this limit first
     error: "429 rateLimitExceeded: The object exceeded the rate limit for object mutation operations"
     note: updates of its metadata and deletes count
     confidence: high
@@ -45,7 +45,8 @@ limits:
     kind: recommended
     measure: write_rate_per_shard
     breaks: >-
-      writes above it are slow or refused until the store has spread the range; names that begin with a date stay hot
+      excess writes are slow or rejected until the bucket redistributes the key range. Object names that start with a
+      date remain a hotspot
     error: "429 Too Many Requests"
     note: a new bucket begins with one range; grow by no more than double every 20 minutes
     confidence: high
@@ -56,7 +57,7 @@ limits:
     scope: range of object names
     kind: recommended
     measure: read_rate_per_shard
-    breaks: reads above it are slow or refused until the store has spread the range
+    breaks: excess reads are slow or rejected until the bucket redistributes the key range
     error: "429 Too Many Requests"
     note: lists and reads of metadata count; grow by no more than double every 20 minutes
     confidence: high
@@ -67,7 +68,7 @@ limits:
     scope: range of object names
     kind: recommended
     not_compared: no field states how fast the load of one prefix rises
-    breaks: traffic that more than doubles within this time is refused now and then
+    breaks: traffic that more than doubles within this window is intermittently rejected
     error: "503 Service Unavailable"
     confidence: high
     source: *rates
@@ -76,7 +77,7 @@ limits:
     unit: operations/s
     scope: project
     kind: hard
-    breaks: creating and deleting buckets is refused; a bucket for each tenant stalls here
+    breaks: requests to create or delete buckets are rejected, which stalls bucket-per-tenant designs
     error: "429 Too Many Requests"
     note: about one every two seconds
     confidence: high
@@ -86,7 +87,7 @@ limits:
     unit: operations/s
     scope: bucket
     kind: hard
-    breaks: changes of settings are refused
+    breaks: configuration changes are rejected
     error: "429 Too Many Requests"
     confidence: high
     source: *quotas
@@ -95,7 +96,7 @@ limits:
     unit: users
     scope: bucket
     kind: hard
-    breaks: access cannot be granted to more
+    breaks: no more principals can be granted access
     note: >-
       over all roles; use groups
     confidence: high
@@ -116,7 +117,7 @@ limits:
     scope: bucket and month
     kind: sla
     condition: {mode: regional}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: standard class
     confidence: medium
     source: *slalist
@@ -126,7 +127,7 @@ limits:
     scope: bucket and month
     kind: sla
     condition: {mode: multi-region}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: standard class, dual-region as well
     confidence: medium
     source: *slalist
@@ -135,7 +136,7 @@ limits:
     unit: USD/GB
     scope: month, us-central1
     kind: price
-    breaks: the bill grows with what is never deleted, old versions included
+    breaks: the bill grows with data that is never deleted, including old versions
     note: standard class in one region
     confidence: low
     source: *pricing
@@ -153,7 +154,7 @@ limits:
     unit: USD/GB
     scope: between regions of one continent
     kind: price
-    breaks: reading from another region pays for each byte
+    breaks: reads from another region are billed per byte
     note: 0.01 to 0.02 in North America and Europe; up to 0.08 between continents
     confidence: medium
     source: *transfer
@@ -173,7 +174,7 @@ guarantees:
   - gives: LinearizableWrite
     to: writes
     given: true
-    otherwise: "each read and list sees the last write of an object"
+    otherwise: every read and list request sees the latest write to an object
     source: {title: "Cloud Storage documentation: Consistency", url: "https://cloud.google.com/storage/docs/consistency", year: 2026}
   - gives: DurableWrite
     to: writes

@@ -14,7 +14,7 @@ limits:
     scope: project, model and minute
     kind: quota
     measure: requests_per_minute
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 RESOURCE_EXHAUSTED"
     note: Google AI Studio shows the figures of each project, as others quote the source
     confidence: low
@@ -25,7 +25,7 @@ limits:
     scope: project, model and minute
     kind: quota
     measure: input_tokens_per_minute
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 RESOURCE_EXHAUSTED"
     confidence: low
     source: *rates
@@ -35,7 +35,7 @@ limits:
     scope: project, model and day
     kind: quota
     measure: requests_per_day
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 RESOURCE_EXHAUSTED"
     confidence: low
     source: *rates

@@ -20,10 +20,10 @@ limits:
     scope: user or installation, and hour
     kind: quota
     measure: requests_per_hour
-    breaks: requests are refused for the rest of the hour
+    breaks: requests are rejected for the rest of the hour
     error: "403 or 429 API rate limit exceeded"
     note: an installation of an app starts at 5,000, and gets more with its users and repositories
-    advice: Use webhooks in place of polling, and cache the answers
+    advice: Use webhooks instead of polling, and cache responses
     confidence: high
     source: *rates
   - id: concurrent_requests
@@ -32,7 +32,7 @@ limits:
     scope: user or installation
     kind: hard
     measure: concurrent_executions
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: You have exceeded a secondary rate limit
     confidence: high
     source: *rates
@@ -41,7 +41,7 @@ limits:
     unit: requests/min
     scope: user who creates content
     kind: hard
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     note: and 500 an hour
     not_compared: no field says which operation a call uses
     confidence: high

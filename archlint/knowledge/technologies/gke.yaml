@@ -31,7 +31,7 @@ limits:
     scope: cluster
     kind: recommended
     measure: nodes_per_cluster
-    breaks: the quota goes no further without an arrangement for very large clusters
+    breaks: a higher quota requires a special arrangement for very large clusters
     note: beyond 5,000 by arrangement, in regional clusters with a private control plane only
     confidence: high
     source: *quotas
@@ -41,7 +41,7 @@ limits:
     scope: cluster
     kind: hard
     measure: nodes_per_cluster
-    breaks: no node can be added
+    breaks: no more nodes can be added
     note: >-
       from version 1.31, by arrangement; 130,000 ran in an experiment in 2025; use further clusters
     confidence: medium
@@ -61,7 +61,7 @@ limits:
     kind: default
     key: maxPodsPerNode
     measure: pods_per_node
-    breaks: pods stay pending although the node has room
+    breaks: pods stay pending even though the node has spare capacity
     error: "0/1 nodes are available: Too many pods"
     note: set when the node pool is created; each node takes twice as many addresses
     confidence: high
@@ -72,7 +72,7 @@ limits:
     scope: node
     kind: hard
     measure: pods_per_node
-    breaks: more cannot be configured
+    breaks: a higher value can't be configured
     confidence: high
     source: *quotas
   - id: pods
@@ -81,7 +81,7 @@ limits:
     scope: cluster
     kind: hard
     measure: pods_per_cluster
-    breaks: the control plane is no longer supported; scheduling and watches slow down before
+    breaks: the control plane is outside its supported limits, and scheduling and watches slow down even earlier
     confidence: high
     source: *quotas
   - id: containers
@@ -89,7 +89,7 @@ limits:
     unit: containers
     scope: cluster
     kind: hard
-    breaks: the control plane is no longer supported
+    breaks: the control plane is outside its supported limits
     confidence: high
     source: *quotas
   - id: clusters
@@ -98,7 +98,7 @@ limits:
     scope: region
     kind: quota
     measure: account_components
-    breaks: no cluster can be created
+    breaks: no more clusters can be created
     note: regional clusters; 100 zonal ones in each zone besides
     confidence: high
     source: *quotas
@@ -107,7 +107,7 @@ limits:
     unit: requests/min
     scope: project
     kind: quota
-    breaks: creating and changing clusters is refused
+    breaks: requests to create or change clusters are rejected
     error: "RESOURCE_EXHAUSTED"
     note: the cloud's interface, not that of Kubernetes
     confidence: high
@@ -118,7 +118,7 @@ limits:
     scope: control plane and month
     kind: sla
     condition: {tier: regional}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *pricing
   - id: sla
@@ -127,7 +127,7 @@ limits:
     scope: control plane and month
     kind: sla
     condition: {tier: zonal}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *pricing
   - id: sla
@@ -136,7 +136,7 @@ limits:
     scope: control plane and month
     kind: sla
     condition: {tier: autopilot}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *pricing
   - id: sla_pods
@@ -145,7 +145,7 @@ limits:
     scope: pods and month
     kind: sla
     condition: {tier: autopilot}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: pods in several zones
     confidence: high
     source: *pricing
@@ -154,7 +154,7 @@ limits:
     unit: USD/month
     scope: cluster
     kind: price
-    breaks: each small cluster costs as much as a large one
+    breaks: a small cluster costs as much as a large one
     note: 0.10 USD an hour; one zonal or Autopilot cluster of an account is free
     confidence: high
     source: *pricing
@@ -163,7 +163,7 @@ limits:
     unit: USD/GB
     scope: between zones
     kind: price
-    breaks: calls between pods in different zones pay for each byte
+    breaks: calls between pods in different zones are billed per byte
     confidence: medium
     source: *transfer
 

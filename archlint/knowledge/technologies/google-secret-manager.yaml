@@ -15,7 +15,7 @@ limits:
     scope: project and minute
     kind: quota
     measure: requests_per_minute
-    breaks: further reads of secrets are refused
+    breaks: excess secret reads are rejected
     note: requests that list secrets or read their metadata have 600
     confidence: high
     source: *quotas
@@ -25,7 +25,7 @@ limits:
     scope: project
     kind: quota
     measure: write_rate
-    breaks: further writes are refused
+    breaks: further writes are rejected
     confidence: high
     source: *quotas
   - id: secret_size
@@ -35,6 +35,6 @@ limits:
     kind: hard
     measure: item_size
     advice: Split the secret into several smaller ones
-    breaks: the write is refused
+    breaks: the write is rejected
     confidence: high
     source: *payload

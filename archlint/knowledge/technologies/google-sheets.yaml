@@ -14,7 +14,7 @@ limits:
     scope: project and minute
     kind: quota
     measure: requests_per_minute
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 Too Many Requests"
     note: of reads; writes have a quota of their own
     confidence: medium

@@ -16,7 +16,7 @@ limits:
     scope: project and region
     kind: quota
     measure: account_concurrent_executions
-    breaks: further executions wait in a backlog
+    breaks: additional executions wait in a backlog
     note: an execution that sleeps or waits for a callback counts too
     confidence: high
     source: *quotas
@@ -26,7 +26,7 @@ limits:
     scope: project and region
     kind: quota
     measure: account_request_rate
-    breaks: further executions do not start
+    breaks: excess executions don't start
     note: requests that create or cancel an execution
     confidence: medium
     source: *quotas

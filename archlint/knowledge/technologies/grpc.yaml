@@ -20,7 +20,7 @@ limits:
     key: MaxRecvMsgSize
     also: [grpc.max_receive_message_length]
     measure: request_size
-    breaks: the receiver refuses the message
+    breaks: the receiver rejects the message
     error: "RESOURCE_EXHAUSTED: received message larger than max"
     confidence: high
     source: *server
@@ -32,7 +32,7 @@ limits:
     key: MaxCallRecvMsgSize
     also: [grpc.max_receive_message_length]
     measure: response_size
-    breaks: the client refuses the answer, after the work is done
+    breaks: the client rejects the response after the server has already processed the request
     error: "RESOURCE_EXHAUSTED: received message larger than max"
     confidence: high
     source: *server
@@ -44,7 +44,7 @@ limits:
     key: MaxConcurrentStreams
     zero: unlimited
     measure: streams_per_connection
-    breaks: further calls wait in the client, and the latency is blamed on the server
+    breaks: additional calls queue in the client, which looks like server latency
     note: >-
       what most servers on HTTP/2 announce, ASP.NET Core and Swift among them, and what clients in Go assume until the
       server announces one; servers in Go, Java and C++ announce none unless they are configured to (state 0 then);
@@ -58,7 +58,7 @@ limits:
     kind: default
     key: WithMaxCallAttempts
     measure: call_attempts
-    breaks: attempts beyond it are not made, whatever the service configuration says
+    breaks: no more attempts are made, regardless of the service configuration
     confidence: high
     source: *options
   - id: keepalive_min_time
@@ -77,7 +77,7 @@ limits:
     scope: connection
     kind: default
     key: KeepaliveParams.Time
-    breaks: dead clients are noticed late; balancers between drop the idle connection first
+    breaks: dead clients are detected late, and load balancers on the path drop the idle connection first
     confidence: high
     source: *transport
   - id: streams_minimum
@@ -87,7 +87,7 @@ limits:
     kind: recommended
     direction: min
     key: SETTINGS_MAX_CONCURRENT_STREAMS
-    breaks: calls that could run at once wait for each other
+    breaks: calls that could run concurrently wait for each other
     note: no bound where the server sends none
     confidence: high
     source: *rfc9113

@@ -18,7 +18,7 @@ limits:
     kind: default
     key: tune.h2.max-concurrent-streams
     measure: streams_per_connection
-    breaks: further requests wait at the client
+    breaks: additional requests queue in the client
     confidence: high
     source: *manual
   - id: headers_size
@@ -27,7 +27,7 @@ limits:
     scope: request or response
     kind: default
     key: tune.bufsize
-    breaks: messages whose headers do not fit are refused
+    breaks: messages with larger headers are rejected
     error: 400 Bad Request; 502 Bad Gateway for a response
     note: less what is reserved for rewriting
     confidence: high
@@ -38,7 +38,7 @@ limits:
     scope: request or response
     kind: default
     key: tune.http.maxhdr
-    breaks: the message is refused
+    breaks: the message is rejected
     error: 400 Bad Request; 502 Bad Gateway for a response
     confidence: high
     source: *manual
@@ -48,7 +48,7 @@ limits:
     scope: HTTP/2 stream
     kind: default
     key: tune.h2.initial-window-size
-    breaks: uploads over long distances are slow, about 5 Mbit/s at 100 ms
+    breaks: long-distance uploads are slow (about 5 Mbit/s at 100 ms)
     confidence: high
     source: *manual
   - id: connection_memory
@@ -56,7 +56,7 @@ limits:
     unit: kB
     scope: connection
     kind: recommended
-    breaks: a connection limit beyond it ends the memory of the machine
+    breaks: a connection limit that is too high exhausts the machine's memory
     note: memory to reckon with for each connection, so 20,000 to 25,000 connections for each GB
     confidence: high
     source: *manual
@@ -65,7 +65,7 @@ limits:
     unit: connections
     scope: GB of memory
     kind: recommended
-    breaks: memory ends before the connection limit does
+    breaks: memory runs out before the connection limit is reached
     note: 20,000 to 25,000
     confidence: high
     source: *manual

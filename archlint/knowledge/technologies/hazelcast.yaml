@@ -11,7 +11,7 @@ guarantees:
     default: "0"
     kept_by: ["3", ">=3"]
     otherwise: "both sides of a network partition accept writes, and updates are lost"
-    remedy: "Use the structures of the CP subsystem, and set `cp-member-count` to `3` in `settings`."
+    remedy: Use the CP subsystem's data structures, and set `cp-member-count` to `3` in `settings`.
     source: {title: "Jepsen: Hazelcast 3.8.3", url: "https://jepsen.io/analyses/hazelcast-3-8-3", year: 2017}
 
 behaviours:

@@ -14,19 +14,19 @@ guarantees:
     key: consistency
     default: "STRONG"
     kept_by: ["STRONG"]
-    otherwise: "a secondary can answer, which is behind"
+    otherwise: reads can go to a lagging secondary
     source: {title: "Apache HBase documentation: Timeline-consistent reads", url: "https://hbase.apache.org/docs/architecture/timeline-consistent-reads", year: 2026}
   - gives: MonotonicReads
     to: reads
     key: consistency
     default: "STRONG"
     kept_by: ["STRONG"]
-    otherwise: "a secondary can answer, which is behind"
+    otherwise: reads can go to a lagging secondary
     source: {title: "Apache HBase documentation: Timeline-consistent reads", url: "https://hbase.apache.org/docs/architecture/timeline-consistent-reads", year: 2026}
   - gives: LinearizableWrite
     to: writes
     key: consistency
     default: "STRONG"
     kept_by: ["STRONG"]
-    otherwise: "a secondary can answer, which is behind"
+    otherwise: reads can go to a lagging secondary
     source: {title: "Apache HBase documentation: Timeline-consistent reads", url: "https://hbase.apache.org/docs/architecture/timeline-consistent-reads", year: 2026}

@@ -36,7 +36,7 @@ limits:
     scope: instance
     kind: hard
     measure: data_size
-    breaks: writes are refused, unless eviction is on
+    breaks: writes are rejected unless eviction is enabled
     note: the source writes MB and GB
     confidence: medium
     source: *plans

@@ -41,7 +41,7 @@ limits:
     scope: database
     kind: hard
     measure: database_size
-    breaks: the database is over its plan, and must move to a larger one
+    breaks: the database exceeds its plan and must move to a larger one
     note: as others quote the source, which writes GB
     confidence: low
     source: *addon

@@ -17,7 +17,7 @@ limits:
     measure: request_time
     key: stream
     lifted_by: "true"
-    breaks: the router answers 503, and the dyno keeps working on the request
+    breaks: the router returns a 503 while the dyno is still processing the request
     error: H12 Request timeout
     note: until the first byte; after it, each byte starts a window of 55 seconds
     confidence: high
@@ -28,7 +28,7 @@ limits:
     scope: web dyno
     kind: quota
     measure: startup_time
-    breaks: the dyno is killed and counts as crashed
+    breaks: the dyno is killed and marked as crashed
     error: R10 Boot timeout
     confidence: medium
     source: *errors
@@ -38,7 +38,7 @@ limits:
     scope: dyno
     kind: hard
     measure: shutdown_time
-    breaks: each deploy or restart kills the work in flight
+    breaks: every deploy or restart kills in-flight work
     error: R12 Exit timeout
     confidence: medium
     source: *dynos
@@ -48,7 +48,7 @@ limits:
     scope: dyno
     kind: hard
     measure: drain_time
-    breaks: the dyno is killed after that time in any case
+    breaks: the dyno is always killed after that time
     error: R12 Exit timeout
     confidence: medium
     source: *dynos

@@ -21,7 +21,7 @@ limits:
     key: max-http-request-size
     measure: request_size
     condition: {versions: ">=3.0"}
-    breaks: the write is refused
+    breaks: the write is rejected
     error: max request size (10485760 bytes) exceeded
     confidence: high
     source: *serve
@@ -31,7 +31,7 @@ limits:
     scope: server
     kind: hard
     condition: {versions: ">=3.0", tier: core}
-    breaks: no database can be created
+    breaks: no more databases can be created
     confidence: high
     source: *core
   - id: tables
@@ -40,7 +40,7 @@ limits:
     scope: server
     kind: hard
     condition: {versions: ">=3.0", tier: core}
-    breaks: writes to a new table are refused
+    breaks: writes to a new table are rejected
     note: over all databases
     confidence: high
     source: *core
@@ -50,7 +50,7 @@ limits:
     scope: database
     kind: default
     condition: {versions: ">=3.0", tier: clustered}
-    breaks: writes to a new table are refused
+    breaks: writes to a new table are rejected
     confidence: high
     source: *clustered
   - id: columns_per_table
@@ -59,7 +59,7 @@ limits:
     scope: table
     kind: hard
     condition: {versions: ">=3.0", tier: core}
-    breaks: writes with a new tag or field are refused
+    breaks: writes with a new tag or field are rejected
     confidence: high
     source: *serve
   - id: columns_per_table
@@ -68,7 +68,7 @@ limits:
     scope: table
     kind: default
     condition: {versions: ">=3.0", tier: clustered}
-    breaks: writes with a new tag or field are refused
+    breaks: writes with a new tag or field are rejected
     confidence: high
     source: *clustered
   - id: tag_columns
@@ -77,7 +77,7 @@ limits:
     scope: table
     kind: hard
     condition: {versions: ">=3.0"}
-    breaks: writes with a new tag are refused
+    breaks: writes with a new tag are rejected
     confidence: high
     source: *catalog
   - id: retention_minimum
@@ -87,7 +87,7 @@ limits:
     kind: recommended
     direction: min
     condition: {versions: ">=3.0"}
-    breaks: a shorter retention is not kept to
+    breaks: a shorter retention period is not enforced
     confidence: high
     source: *core
   - id: series_per_database
@@ -97,7 +97,7 @@ limits:
     kind: default
     key: max-series-per-database
     condition: {versions: "<2.0"}
-    breaks: writes of new series are refused
+    breaks: writes that create a new series are rejected
     error: max-series-per-database limit exceeded
     note: the index in memory; tags with many values get there
     confidence: low
@@ -109,7 +109,7 @@ limits:
     kind: default
     key: max-values-per-tag
     condition: {versions: "<2.0"}
-    breaks: writes of new values are refused
+    breaks: writes with a new tag value are rejected
     error: max-values-per-tag limit exceeded
     confidence: low
     source: *series

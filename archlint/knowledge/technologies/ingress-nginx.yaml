@@ -18,7 +18,7 @@ limits:
     key: client_max_body_size
     zero: unlimited
     measure: request_size
-    breaks: larger uploads are refused before they reach the service
+    breaks: larger uploads are rejected before they reach the service
     error: 413 Request Entity Too Large
     confidence: high
     source: *configmap
@@ -30,7 +30,7 @@ limits:
     key: proxy_read_timeout
     key_unit: s
     measure: upstream_wait
-    breaks: the client gets an error, while the target keeps working
+    breaks: the client gets an error while the target is still processing the request
     error: 504 Gateway Time-out
     confidence: high
     source: *configmap
@@ -41,7 +41,7 @@ limits:
     kind: default
     key: max-worker-connections
     measure: client_connections_per_node
-    breaks: further connections are dropped
+    breaks: additional connections are dropped
     error: worker_connections are not enough
     note: connections to the targets count too; there is one worker process for each processor
     confidence: high

@@ -5,7 +5,7 @@ machines: none
 no_setting_for: [retries.budget]
 dead_letters:
   to: history
-  advice: Throw a non-retriable error where no retry can help, and add a failure handler with an alert
+  advice: Throw a non-retriable error for permanent failures, and add a failure handler with an alert
 plans: {key: plan, names: [free, pro, business, enterprise], aliases: {hobby: free}}
 
 x-sources:
@@ -22,7 +22,7 @@ limits:
     scope: event
     kind: quota
     measure: request_size
-    breaks: the event is refused
+    breaks: the event is rejected
     confidence: high
     source: *limits
   - id: published_event_size
@@ -31,7 +31,7 @@ limits:
     scope: event
     kind: quota
     measure: message_size
-    breaks: the event is refused
+    breaks: the event is rejected
     confidence: high
     source: *limits
   - id: step_output_size
@@ -49,7 +49,7 @@ limits:
     scope: account
     kind: quota
     measure: concurrent_executions
-    breaks: further steps wait
+    breaks: additional steps are queued
     note: a run that sleeps takes none
     confidence: high
     source: *limits

@@ -4,7 +4,7 @@ kinds: [broker]
 machines: none
 dead_letters:
   to: elsewhere
-  advice: Give each rule an error action, and add an alert on what it receives
+  advice: Add an error action to each rule, and alert on the messages it receives
 aliases: [aws-iot-core, aws-iot]
 
 x-sources:
@@ -20,7 +20,7 @@ limits:
     scope: message
     kind: hard
     measure: message_size
-    breaks: the message is refused
+    breaks: the message is rejected
     note: the source writes KB
     confidence: high
     source: *quotas
@@ -30,7 +30,7 @@ limits:
     scope: account and region
     kind: quota
     measure: account_message_rate
-    breaks: further messages are throttled
+    breaks: excess messages are throttled
     note: some regions have less; an update of a shadow counts four times
     confidence: medium
     source: *quotas
@@ -39,7 +39,7 @@ limits:
     unit: messages/s
     scope: connection
     kind: hard
-    breaks: further messages of that connection are dropped
+    breaks: excess messages on that connection are dropped
     note: also those that a subscriber gets
     not_compared: no field says how many connections a publisher or consumer has
     confidence: high
@@ -50,7 +50,7 @@ limits:
     scope: account and region
     kind: quota
     measure: broker_fan_out_rate
-    breaks: further deliveries are throttled
+    breaks: excess deliveries are throttled
     note: a message counts once for each subscriber; some regions have less
     confidence: medium
     source: *quotas
@@ -60,7 +60,7 @@ limits:
     scope: account and region
     kind: quota
     measure: clients
-    breaks: further devices cannot connect
+    breaks: no more devices can connect
     note: some regions have less
     confidence: medium
     source: *quotas

@@ -21,7 +21,7 @@ limits:
     scope: mesh
     kind: tested
     measure: proxies
-    breaks: a change takes longer to reach every proxy
+    breaks: configuration changes take longer to reach every proxy
     note: release 1.7, one istiod with 1 vCPU and 1.5 GB
     confidence: high
     source: *performance
@@ -31,7 +31,7 @@ limits:
     scope: mesh
     kind: tested
     measure: target_groups
-    breaks: each proxy gets the configuration of every service, and its memory grows with them
+    breaks: each proxy receives the configuration for every service, so its memory usage grows with the service count
     note: release 1.7; a Sidecar resource narrows what a proxy gets
     confidence: high
     source: *performance
@@ -40,7 +40,7 @@ limits:
     unit: requests/s
     scope: mesh
     kind: tested
-    breaks: nothing larger was shown on the page
+    breaks: the source reports no results for a higher rate
     note: release 1.7; it passes through proxies, so it grows with their number
     confidence: high
     source: *performance
@@ -61,7 +61,7 @@ limits:
     kind: default
     key: meshConfig.connectTimeout
     key_unit: s
-    breaks: a dead endpoint is noticed late
+    breaks: dead endpoints are detected late
     confidence: high
     source: *mesh
   - id: control_streams
@@ -70,7 +70,7 @@ limits:
     scope: istiod
     kind: default
     key: ISTIO_GPRC_MAXSTREAMS
-    breaks: further proxies cannot connect
+    breaks: no more proxies can connect
     confidence: high
     source: *tuning
   - id: circuit_breaker
@@ -79,7 +79,7 @@ limits:
     scope: upstream cluster and proxy
     kind: default
     key: trafficPolicy.connectionPool
-    breaks: nothing bounds what a failing service is sent, until a DestinationRule does
+    breaks: traffic to a failing service is unlimited unless a DestinationRule caps it
     note: in place of Envoy's 1024
     confidence: high
     source: *policy

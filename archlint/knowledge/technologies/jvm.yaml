@@ -27,7 +27,7 @@ limits:
     kind: default
     key: connectionTimeout
     key_unit: ms
-    breaks: while the pool is empty each request hangs this long before it fails
+    breaks: while the pool is exhausted, each request hangs this long before failing
     error: Connection is not available, request timed out after 30000ms
     note: of HikariCP
     confidence: high
@@ -39,7 +39,7 @@ limits:
     kind: default
     key: maxLifetime
     key_unit: ms
-    breaks: where the database or a firewall closes connections sooner, broken ones are handed out
+    breaks: the pool hands out broken connections if the database or a firewall closes them sooner
     note: of HikariCP; some seconds less than any other limit on the way
     confidence: high
     source: *hikari
@@ -50,7 +50,7 @@ limits:
     kind: default
     key: idleTimeout
     key_unit: ms
-    breaks: a pool whose minimum is its maximum never shrinks
+    breaks: a pool whose minimum size equals its maximum never shrinks
     note: of HikariCP
     confidence: high
     source: *hikari
@@ -62,7 +62,7 @@ limits:
     key: server.tomcat.threads.max
     if_set: true
     measure: instance_concurrency
-    breaks: further requests wait for a thread
+    breaks: additional requests wait for a thread
     note: of Spring Boot on Tomcat without virtual threads; servers of another kind have other bounds
     confidence: low
     source: *boot
@@ -83,7 +83,7 @@ limits:
     scope: process
     kind: default
     key: "-XX:MaxRAMPercentage"
-    breaks: the heap ends while three quarters of the container's memory are free
+    breaks: the heap runs out while three quarters of the container's memory is unused
     error: "OutOfMemoryError: Java heap space"
     note: where -Xmx is not set; seen in the flags of release 17
     confidence: high
@@ -94,7 +94,7 @@ limits:
     scope: heap
     kind: recommended
     key: "-Xmx"
-    breaks: above it each pointer takes twice the space, and less fits in than before
+    breaks: pointers double in size, so the heap holds less than before
     confidence: high
     source: *man
   - id: pause_target
@@ -103,7 +103,7 @@ limits:
     scope: process
     kind: default
     key: "-XX:MaxGCPauseMillis"
-    breaks: pauses of the collector break tighter timeouts and heartbeats
+    breaks: GC pauses exceed shorter timeouts and cause missed heartbeats
     note: a goal of the collector, not a bound; seen in the flags of release 17
     confidence: high
     source: *man
@@ -113,7 +113,7 @@ limits:
     scope: process
     kind: default
     key: "-XX:ReservedCodeCacheSize"
-    breaks: nothing more is compiled, and the process grows slow
+    breaks: JIT compilation stops and the process slows down
     error: CodeCache is full. Compiler has been disabled.
     note: seen in the flags of release 17
     confidence: high

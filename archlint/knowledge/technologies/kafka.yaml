@@ -44,8 +44,8 @@ limits:
     measure: partitions_per_cluster
     condition: {mode: zookeeper}
     breaks: >-
-      shutting a broker down and moving the controller take minutes; a cluster well beyond it can be so busy that it
-      does not even finish deleting topics
+      broker shutdown and controller failover take minutes. Far above the limit, the cluster can be too busy even to
+      finish deleting topics
     note: a rule of the project since version 1.1, with 4,000 replicas a broker; nothing enforces it
     confidence: high
     source: *kip578
@@ -56,7 +56,7 @@ limits:
     kind: tested
     measure: partitions_per_cluster
     condition: {mode: kraft}
-    breaks: memory of the controllers, size of the metadata snapshot and time of failover beyond it are unknown
+    breaks: the effect on controller memory, metadata snapshot size and failover time is unknown
     note: >-
       a laboratory run of one vendor, ten times the figure for ZooKeeper, not a supported size; the project
       publishes no limit for KRaft
@@ -80,7 +80,7 @@ limits:
     kind: recommended
     measure: partition_replicas_per_broker
     condition: {mode: zookeeper}
-    breaks: after an unclean loss of the broker its leaders are elected one after another; a restart takes much longer
+    breaks: after a broker crash, new partition leaders are elected one at a time, and the restart takes much longer
     note: nothing enforces it
     confidence: high
     source: *kip578
@@ -91,7 +91,8 @@ limits:
     kind: recommended
     measure: partition_replicas_per_broker
     condition: {mode: kraft}
-    breaks: recovery and restart of the broker take longer; request latency grows with the partitions it leads
+    breaks: >-
+      the broker takes longer to recover and restart, and request latency grows with the number of partitions it leads
     note: >-
       the rule from ZooKeeper's time, carried over: managed services keep the same number a broker in both modes,
       the project publishes none for KRaft
@@ -118,7 +119,7 @@ limits:
     scope: broker
     kind: tested
     condition: {mode: kraft}
-    breaks: creating partitions fails with memory-map errors at default settings of the operating system
+    breaks: with default OS settings, creating partitions fails with memory-map errors
     note: Kafka 3.2.1, one broker, replication factor 1
     confidence: high
     source: *instaclustr
@@ -152,7 +153,7 @@ limits:
     key: message.max.bytes
     also: [max.message.bytes]
     measure: message_size
-    breaks: the leader refuses the batch
+    breaks: the partition leader rejects the batch
     error: RecordTooLargeException
     note: >-
       1 MiB and 12 bytes of overhead, for a batch after compression; max.message.bytes sets it for one topic, and the
@@ -166,7 +167,7 @@ limits:
     kind: default
     key: max.request.size
     measure: message_size
-    breaks: the producer refuses the record before it is sent
+    breaks: the producer rejects the record before sending it
     error: RecordTooLargeException
     note: measured before compression
     confidence: high
@@ -188,7 +189,7 @@ limits:
     scope: consumer group
     kind: recommended
     measure: consumers_per_partition
-    breaks: members beyond the number of partitions get nothing to read; the group is as wide as it can be
+    breaks: consumers beyond the partition count sit idle, so the group can't scale out further
     note: consumer groups, old and new protocol; share groups differ
     confidence: high
     source: *design
@@ -198,7 +199,7 @@ limits:
     scope: partition
     kind: recommended
     measure: partition_write_throughput
-    breaks: one partition fills one leader's disk and network and outruns the one consumer that may read it
+    breaks: the partition saturates its leader's disk and network, and its single consumer can't keep up
     note: a floor for planning, tens of MB/s were measured; depends on batches, compression, acks and replicas
     confidence: medium
     source: *rao
@@ -222,8 +223,8 @@ limits:
     key_unit: ms
     measure: batch_processing_time
     breaks: >-
-      the member is expelled while it works, its partitions move, the next member starts the same batch: duplicates and,
-      where no batch ever fits, a group that never advances
+      the consumer is removed from the group mid-batch, and another consumer processes the same messages again. If no
+      batch ever finishes in time, the group makes no progress
     error: CommitFailedException
     confidence: high
     source: *consumer
@@ -234,7 +235,7 @@ limits:
     kind: hard
     not_compared: it applies only to producers that enable idempotence explicitly
     key: max.in.flight.requests.per.connection
-    breaks: an idempotent producer does not start with more, since it could not keep the order
+    breaks: an idempotent producer won't start with a higher value, because it couldn't guarantee ordering
     error: ConfigException
     confidence: high
     source: *producer
@@ -244,7 +245,7 @@ limits:
     scope: transaction
     kind: default
     key: transaction.max.timeout.ms
-    breaks: a longer timeout is refused; readers of committed data wait behind an open transaction
+    breaks: a longer timeout is rejected. An open transaction also blocks read-committed consumers
     error: InvalidTxnTimeoutException
     confidence: high
     source: *transactions
@@ -254,7 +255,7 @@ limits:
     scope: consumer group
     kind: default
     key: offsets.retention.minutes
-    breaks: a group without members for longer loses its position and starts again where auto.offset.reset says
+    breaks: a group that stays empty for longer loses its offsets and falls back to auto.offset.reset
     confidence: high
     source: *groups
   - id: replica_fetch_size
@@ -264,7 +265,7 @@ limits:
     kind: default
     key: replica.fetch.max.bytes
     not_compared: a larger batch is still fetched, so nothing fails
-    breaks: replication of larger batches slows down; no absolute limit, the first batch is always returned
+    breaks: larger batches replicate more slowly. This is not a hard limit, because the first batch is always returned
     note: to be raised with message.max.bytes
     confidence: high
     source: *replication
@@ -275,7 +276,7 @@ limits:
     kind: recommended
     measure: voters
     condition: {mode: kraft}
-    breaks: each metadata change waits for a larger majority
+    breaks: each metadata change waits for a larger quorum
     note: three or five is what operators take; the same text advises against more than three in critical environments
     confidence: medium
     source: *operations
@@ -287,7 +288,7 @@ limits:
     direction: min
     measure: voters
     condition: {mode: kraft}
-    breaks: without a majority of controllers nothing about topics, leaders or members can change
+    breaks: without a controller quorum, topics, leaders and membership can't change
     confidence: high
     source: *operations
   - id: kraft_records_per_request
@@ -296,7 +297,7 @@ limits:
     scope: admin request
     kind: hard
     condition: {mode: kraft}
-    breaks: one request that would create or change more than about 10,000 partitions is refused
+    breaks: a request that would create or change more than about 10,000 partitions is rejected
     error: "PolicyViolationException: Unable to perform excessively large batch operation"
     confidence: high
     source: *quorum
@@ -307,7 +308,7 @@ limits:
     kind: recommended
     measure: voters
     condition: {mode: zookeeper}
-    breaks: each change waits for a larger majority
+    breaks: each change waits for a larger quorum
     note: five or seven are typical, three will do for a small cluster
     confidence: high
     source: *operations
@@ -374,13 +375,13 @@ guarantees:
     default: "false"
     kept_by: ["false"]
     exception: true
-    otherwise: "the producer spreads the messages of a key over all partitions"
+    otherwise: the producer spreads messages with the same key across all partitions
     source: {title: "Apache Kafka 3.9 API: RoundRobinPartitioner", url: "https://kafka.apache.org/39/javadoc/org/apache/kafka/clients/producer/RoundRobinPartitioner.html", year: 2024}
   - gives: PerKeyOrder
     to: messages
     when: ["partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner"]
-    otherwise: "the producer spreads the messages of a key over all partitions"
-    remedy: "Remove `partitioner.class`: the default chooses the partition by the key."
+    otherwise: the producer spreads messages with the same key across all partitions
+    remedy: Remove `partitioner.class`, because the default partitioner already partitions by key.
     source: {title: "Apache Kafka 3.9 API: RoundRobinPartitioner", url: "https://kafka.apache.org/39/javadoc/org/apache/kafka/clients/producer/RoundRobinPartitioner.html", year: 2024}
   - gives: ExactlyOnceEffect
     to: messages
@@ -388,7 +389,7 @@ guarantees:
     default: "at_least_once"
     kept_by: ["exactly_once_v2", "exactly_once", "exactly_once_beta"]
     given: true
-    otherwise: "Kafka Streams reads only what is committed"
+    otherwise: Kafka Streams only reads committed records
     source: {title: "Apache Kafka documentation: Consumer configuration", url: "https://kafka.apache.org/documentation/#consumerconfigs", year: 2024}
   - gives: PerKeyOrder
     to: messages
@@ -396,14 +397,14 @@ guarantees:
     default: "5"
     kept_by: ["1"]
     given: true
-    otherwise: "one request at a time cannot be overtaken"
+    otherwise: only one request is in flight at a time, so requests can't be reordered
     source: {title: "Apache Kafka documentation: Producer configuration", url: "https://kafka.apache.org/documentation/#producerconfigs", year: 2024}
   - gives: PerKeyOrder
     to: messages
     key: enable.idempotence
     default: "true"
     kept_by: ["true"]
-    otherwise: a batch that is sent again lands behind a later one
+    otherwise: a retried batch is written after a newer one
     source: {title: "Apache Kafka documentation: Producer configuration", url: "https://kafka.apache.org/documentation/#producerconfigs", year: 2024}
   - gives: PerKeyOrder
     to: messages
@@ -412,7 +413,8 @@ guarantees:
     default: "5"
     kept_by: ["1"]
     exception: true
-    otherwise: "a producer that does not wait for all copies is not idempotent, and a batch that is sent again lands behind a later one"
+    otherwise: >-
+      a producer that doesn't wait for all replicas isn't idempotent, so a retried batch is written after a newer one
     source: {title: "Apache Kafka documentation: Producer configuration", url: "https://kafka.apache.org/documentation/#producerconfigs", year: 2024}
   - gives: ExactlyOnceEffect
     to: messages
@@ -421,7 +423,7 @@ guarantees:
     default: "read_uncommitted"
     kept_by: ["read_committed"]
     exception: true
-    otherwise: "consumers also get the records of aborted transactions"
+    otherwise: consumers also receive records from aborted transactions
     source: {title: "Apache Kafka documentation: Consumer configuration", url: "https://kafka.apache.org/documentation/#consumerconfigs", year: 2024}
   - gives: AtLeastOnceDelivery
     to: publishes
@@ -429,7 +431,7 @@ guarantees:
     default: "false"
     kept_by: ["false"]
     exception: true
-    otherwise: "a copy that misses messages can become the leader"
+    otherwise: an out-of-sync replica can become the leader
     source: {title: "Apache Kafka documentation: Producer configuration", url: "https://kafka.apache.org/documentation/#producerconfigs", year: 2024}
 
 signals:

@@ -16,10 +16,10 @@ limits:
     scope: vault and region
     kind: hard
     measure: request_rate
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: 429 Too Many Requests
     note: 4,000 in 10 seconds; keys in an HSM and long RSA keys have less, and a subscription has five times as much
-    advice: "Cache the secrets in each instance, and state how often it reads them (`every` on the call)"
+    advice: Cache the secrets in each instance, and declare how often they are refreshed (`every` on the call)
     confidence: high
     source: *errors
   - id: write_rate
@@ -28,7 +28,7 @@ limits:
     scope: vault and region
     kind: hard
     measure: write_rate
-    breaks: further writes are refused
+    breaks: further writes are rejected
     error: 429 Too Many Requests
     note: 300 in 10 seconds, for new secrets and imported keys and certificates together
     confidence: high
@@ -40,7 +40,7 @@ limits:
     kind: hard
     measure: item_size
     advice: Split the secret into several smaller ones
-    breaks: the write is refused
+    breaks: the write is rejected
     note: the source writes KB
     confidence: high
     source: *secrets

@@ -19,7 +19,7 @@ limits:
     scope: partition
     kind: hard
     measure: hottest_key_write_units
-    breaks: writes to the hot key are throttled while the table has free capacity
+    breaks: writes to the hot key are throttled even though the table has spare capacity
     error: StoragePartitionThroughputCapacityExceeded
     confidence: high
     source: *errors
@@ -29,7 +29,7 @@ limits:
     scope: partition
     kind: hard
     measure: hottest_key_read_units
-    breaks: reads of the hot key are throttled while the table has free capacity
+    breaks: reads of the hot key are throttled even though the table has spare capacity
     error: StoragePartitionThroughputCapacityExceeded
     confidence: high
     source: *errors
@@ -39,7 +39,7 @@ limits:
     scope: table and region
     kind: quota
     measure: read_units
-    breaks: further reads are throttled
+    breaks: excess reads are throttled
     confidence: high
     source: *quotas
   - id: row_size
@@ -48,7 +48,7 @@ limits:
     scope: row
     kind: hard
     measure: item_size
-    breaks: the write is refused
+    breaks: the write is rejected
     note: without static columns; the source writes MB
     confidence: high
     source: *quotas
@@ -57,7 +57,7 @@ limits:
     unit: queries/s
     scope: connection
     kind: hard
-    breaks: further queries on that connection are throttled
+    breaks: excess queries on that connection are throttled
     not_compared: a driver opens its pool to each address of the service, and no field counts these
     confidence: high
     source: *quotas
@@ -67,6 +67,6 @@ limits:
     scope: table and region
     kind: quota
     measure: write_units
-    breaks: further writes are throttled
+    breaks: excess writes are throttled
     confidence: high
     source: *quotas

@@ -31,7 +31,7 @@ limits:
     scope: shard
     kind: hard
     measure: partition_write_throughput
-    breaks: records for the shard are throttled; producers buffer, retry and fall behind
+    breaks: writes to the shard are throttled, so producers buffer, retry and fall behind
     error: "ProvisionedThroughputExceededException: Rate exceeded for shard"
     note: also for a hot key of an on-demand stream; other pages write 1 MB/s
     confidence: high
@@ -42,7 +42,7 @@ limits:
     scope: shard
     kind: hard
     measure: partition_message_rate
-    breaks: records for the shard are throttled however small they are
+    breaks: writes to the shard are throttled regardless of record size
     note: aggregate them
     error: "ProvisionedThroughputExceededException: Rate exceeded for shard"
     confidence: high
@@ -63,7 +63,7 @@ limits:
     scope: shard
     kind: hard
     measure: partition_read_calls
-    breaks: consumers that share the shard poll less often, about 200 ms apart in all
+    breaks: consumers that share the shard poll less often, about once every 200 ms in total
     error: ReadProvisionedThroughputExceeded
     confidence: high
     source: *limits
@@ -73,7 +73,7 @@ limits:
     scope: record
     kind: hard
     measure: message_size
-    breaks: the record is refused
+    breaks: the record is rejected
     error: ValidationException
     note: raised from 1 MiB in 2025; a shard still takes in 1 MiB a second, so a burst of large records is throttled
     confidence: high
@@ -86,7 +86,7 @@ limits:
     key: MaxRecordSizeInKiB
     key_unit: KiB
     measure: message_size
-    breaks: the record is refused
+    breaks: the record is rejected
     error: ValidationException
     confidence: high
     source: *large
@@ -96,7 +96,7 @@ limits:
     scope: request
     kind: hard
     measure: publish_batch_size
-    breaks: the request is refused; an accepted one can fail in part, record by record
+    breaks: the request is rejected. Even in an accepted request, individual records can fail
     error: InvalidArgumentException
     confidence: high
     source: *limits
@@ -106,7 +106,7 @@ limits:
     scope: request
     kind: hard
     measure: publish_batch_bytes
-    breaks: the request is refused
+    breaks: the request is rejected
     error: InvalidArgumentException
     note: 5 MiB before 2025
     confidence: high
@@ -117,7 +117,7 @@ limits:
     scope: request
     kind: hard
     measure: batch_size
-    breaks: the request is refused
+    breaks: the request is rejected
     error: InvalidArgumentException
     confidence: high
     source: *limits
@@ -126,7 +126,7 @@ limits:
     unit: MB
     scope: request
     kind: hard
-    breaks: after a full page further reads of the shard fail for up to five seconds
+    breaks: after a maximum-size response, reads from the shard fail for up to five seconds
     error: ProvisionedThroughputExceededException
     confidence: high
     source: *limits
@@ -160,7 +160,7 @@ limits:
     kind: quota
     measure: account_topics
     condition: {mode: on-demand}
-    breaks: no on-demand stream can be created
+    breaks: no more on-demand streams can be created
     error: LimitExceededException
     confidence: high
     source: *limits
@@ -182,7 +182,7 @@ limits:
     scope: stream
     kind: default
     condition: {mode: on-demand}
-    breaks: a launch above it is throttled until the stream has grown
+    breaks: higher traffic at launch is throttled until the stream scales up
     error: ProvisionedThroughputExceededException
     note: or 4,000 records/s; later twice the peak of the last 30 days
     confidence: high
@@ -193,7 +193,7 @@ limits:
     scope: stream
     kind: quota
     measure: dedicated_readers
-    breaks: a further consumer cannot register and shares the read throughput
+    breaks: additional consumers can't register and have to share the read throughput
     error: LimitExceededException
     note: 50 in the on-demand advantage mode
     confidence: high
@@ -205,7 +205,7 @@ limits:
     kind: default
     key: RetentionPeriodHours
     key_unit: h
-    breaks: a consumer that stands still for longer loses records
+    breaks: a consumer that stalls for longer misses records
     confidence: high
     source: *limits
   - id: retention_max
@@ -214,7 +214,7 @@ limits:
     scope: stream
     kind: hard
     measure: topic_retention
-    breaks: a longer retention is refused
+    breaks: a longer retention period is rejected
     error: InvalidArgumentException
     confidence: high
     source: *limits
@@ -234,7 +234,7 @@ limits:
     scope: shard iterator
     kind: hard
     not_compared: no field states how long a consumer keeps an iterator
-    breaks: a consumer that works longer on one page must ask for a new iterator
+    breaks: a consumer that spends longer on one batch must request a new iterator
     error: ExpiredIteratorException
     confidence: high
     source: *limits
@@ -243,7 +243,7 @@ limits:
     unit: operations
     scope: stream and day
     kind: hard
-    breaks: the mode cannot be switched again on that day
+    breaks: the mode can't be switched again that day
     error: LimitExceededException
     confidence: high
     source: *limits
@@ -252,7 +252,7 @@ limits:
     unit: "%"
     scope: region and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: shard_price
@@ -261,7 +261,7 @@ limits:
     scope: shard, US East
     kind: price
     condition: {mode: provisioned}
-    breaks: the bill grows with shards that nobody merges
+    breaks: the bill grows with shards that are never merged
     note: 0.015 USD an hour, without the price of records
     confidence: medium
     source: *pricing
@@ -282,19 +282,19 @@ guarantees:
   - gives: PerKeyOrder
     to: messages
     when: ["api=PutRecords"]
-    otherwise: "a record of a batch that fails does not stop the later ones, and arrives behind them"
-    remedy: "Send the records of a key one by one with `PutRecord`, each with `SequenceNumberForOrdering`."
+    otherwise: a failed record doesn't block the rest of its batch, so it arrives out of order
+    remedy: Send records with the same key one at a time, using `PutRecord` with `SequenceNumberForOrdering`.
     source: {title: "Amazon Kinesis developer guide: Adding data to a stream", url: "https://docs.aws.amazon.com/streams/latest/dev/developing-producers-with-sdk.html", year: 2023}
   - gives: PerKeyOrder
     to: messages
     where: [batches]
-    otherwise: "a record of a batch that fails does not stop the later ones, and arrives behind them"
-    remedy: "Send the records of a key one by one with `PutRecord`, each with `SequenceNumberForOrdering`."
+    otherwise: a failed record doesn't block the rest of its batch, so it arrives out of order
+    remedy: Send records with the same key one at a time, using `PutRecord` with `SequenceNumberForOrdering`.
     source: {title: "Amazon Kinesis developer guide: Adding data to a stream", url: "https://docs.aws.amazon.com/streams/latest/dev/developing-producers-with-sdk.html", year: 2023}
   - gives: PerKeyOrder
     to: messages
     key: SequenceNumberForOrdering
     default: "unknown"
     kept_by: ["*"]
-    otherwise: "records that follow each other closely are only roughly in order"
+    otherwise: records sent close together are only approximately ordered
     source: {title: "Amazon Kinesis developer guide: Adding data to a stream", url: "https://docs.aws.amazon.com/streams/latest/dev/developing-producers-with-sdk.html", year: 2023}

@@ -14,7 +14,7 @@ limits:
     scope: account, region and kind of key
     kind: quota
     measure: request_rate
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: ThrottlingException
     note: it differs by region; symmetric keys in London have 10,000
     confidence: high

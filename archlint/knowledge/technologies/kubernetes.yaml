@@ -21,7 +21,7 @@ limits:
     scope: cluster
     kind: tested
     measure: nodes_per_cluster
-    breaks: watches, endpoints and the scheduler slow down beyond what Kubernetes is designed for
+    breaks: the cluster is larger than Kubernetes is designed for, so watches, endpoints and the scheduler slow down
     note: all figures of the source hold together, not each alone
     confidence: high
     source: *large
@@ -31,7 +31,7 @@ limits:
     scope: cluster
     kind: tested
     measure: pods_per_cluster
-    breaks: the control plane no longer meets its objectives
+    breaks: the control plane no longer meets its SLOs
     confidence: high
     source: *large
   - id: pods_per_node
@@ -43,7 +43,7 @@ limits:
     zero: default
     also: ["--max-pods"]
     measure: pods_per_node
-    breaks: further pods stay pending; where it is raised, the kubelet falls behind and nodes flap
+    breaks: additional pods stay pending. If you raise the limit, the kubelet falls behind and nodes flap
     error: "0/1 nodes are available: Too many pods"
     note: the kubelet's default, and the most that Kubernetes is designed for
     confidence: high
@@ -53,7 +53,7 @@ limits:
     unit: containers
     scope: cluster
     kind: tested
-    breaks: the control plane no longer meets its objectives
+    breaks: the control plane no longer meets its SLOs
     confidence: high
     source: *large
   - id: services
@@ -62,7 +62,7 @@ limits:
     scope: cluster
     kind: recommended
     measure: workloads_per_cluster
-    breaks: a change of endpoints takes long to reach every node
+    breaks: endpoint changes are slow to reach every node
     note: where each workload is one service
     confidence: high
     source: *thresholds
@@ -71,7 +71,7 @@ limits:
     unit: pods
     scope: namespace
     kind: recommended
-    breaks: lists and controllers slow down
+    breaks: list requests and controllers slow down
     confidence: high
     source: *thresholds
   - id: endpoints_per_service
@@ -79,7 +79,7 @@ limits:
     unit: endpoints
     scope: service
     kind: recommended
-    breaks: each change of one endpoint is sent to every node
+    breaks: every endpoint change is sent to every node
     note: written before endpoint slices were the only way
     confidence: high
     source: *thresholds
@@ -92,7 +92,7 @@ limits:
     also: [terminationGracePeriodSeconds]
     key_unit: s
     measure: drain_time
-    breaks: the process is killed and what it works on is lost
+    breaks: the process is killed and its in-flight work is lost
     note: the hook before the stop counts
     confidence: high
     source: *api
@@ -101,7 +101,7 @@ limits:
     unit: MiB
     scope: ConfigMap or Secret
     kind: hard
-    breaks: the object is refused
+    breaks: the object is rejected
     confidence: high
     source: *configmap
   - id: annotations_size
@@ -109,7 +109,7 @@ limits:
     unit: KiB
     scope: object
     kind: hard
-    breaks: the object is refused; client-side apply keeps the whole object here
+    breaks: the object is rejected. Client-side apply stores the whole object in an annotation
     error: "metadata.annotations: Too long: must have at most 262144 bytes"
     confidence: high
     source: *objectmeta
@@ -129,7 +129,7 @@ limits:
     scope: API server
     kind: default
     key: "--max-mutating-requests-inflight"
-    breaks: controllers and deployments are refused and must retry later
+    breaks: requests from controllers and deployments are rejected and must be retried later
     error: 429 Too Many Requests
     confidence: high
     source: *apiserver

@@ -26,7 +26,7 @@ limits:
     scope: account and region
     kind: quota
     measure: account_concurrent_executions
-    breaks: further invocations of every function of the account are throttled
+    breaks: additional invocations are throttled for every function in the account
     error: "TooManyRequestsException: Rate Exceeded"
     note: new accounts start lower; raised on request to tens of thousands
     confidence: high
@@ -48,7 +48,7 @@ limits:
     scope: invocation
     kind: hard
     measure: execution_time
-    breaks: the function is killed; a synchronous caller gets an error, an asynchronous event is tried twice more
+    breaks: the function is killed, so synchronous callers get an error and asynchronous events are retried twice
     error: Task timed out
     note: >-
       by the service model of botocore 1.45.8; the developer guide says 15 minutes. Managed instances that are invoked
@@ -72,7 +72,7 @@ limits:
     scope: invocation
     kind: recommended
     measure: execution_time
-    breaks: the developer guide allows an ordinary function no more
+    breaks: the developer guide doesn't allow a longer timeout for a standard function
     confidence: high
     source: {title: "AWS Lambda developer guide: Lambda quotas", url: "https://docs.aws.amazon.com/lambda/latest/dg/gettingstarted-limits.html", year: 2026}
   - id: timeout
@@ -105,7 +105,7 @@ limits:
     key: Timeout
     key_unit: s
     measure: execution_time
-    breaks: the function is killed; a synchronous caller gets an error, an asynchronous event is tried twice more
+    breaks: the function is killed, so synchronous callers get an error and asynchronous events are retried twice
     error: Task timed out after 3.00 seconds
     note: what holds where a function configures nothing
     confidence: medium
@@ -116,7 +116,7 @@ limits:
     scope: synchronous invocation
     kind: hard
     measure: request_size
-    breaks: the invocation is refused
+    breaks: the invocation is rejected
     error: RequestEntityTooLargeException
     note: the source writes 6 MB for 6,291,456 bytes
     confidence: high
@@ -129,7 +129,7 @@ limits:
     key: InvokeMode
     lifted_by: RESPONSE_STREAM
     measure: response_size
-    breaks: the function has done its work and the caller gets an error
+    breaks: the caller gets an error even though the function has already run
     error: Function.ResponseSizeTooLarge
     note: of buffered responses; those that are streamed have up to 200 MB
     confidence: high
@@ -140,7 +140,7 @@ limits:
     scope: synchronous invocation
     kind: hard
     measure: response_size
-    breaks: the stream ends in the middle
+    breaks: the stream is truncated
     note: beyond 6 MB at a limited bandwidth
     confidence: high
     source: *quotas
@@ -150,7 +150,7 @@ limits:
     scope: asynchronous invocation
     kind: hard
     measure: async_request_size
-    breaks: the event is refused
+    breaks: the event is rejected
     error: RequestEntityTooLargeException
     note: raised from 256 KB in 2025
     confidence: high
@@ -163,7 +163,7 @@ limits:
     key: MemorySize
     key_unit: MiB
     measure: instance_memory
-    breaks: more cannot be configured
+    breaks: a higher value can't be configured
     error: ValidationException
     note: "1,769 MB come with one processor. For Lambda Managed Instances, set `settings: {tier: managed-instances}`"
     confidence: high
@@ -177,7 +177,7 @@ limits:
     key_unit: MiB
     measure: instance_memory
     condition: {tier: managed-instances}
-    breaks: more cannot be configured
+    breaks: a higher value can't be configured
     error: ValidationException
     note: the maximum of `MemorySize` in the service model of botocore 1.45.11
     confidence: medium
@@ -188,7 +188,7 @@ limits:
     scope: execution environment
     kind: default
     measure: instance_concurrency
-    breaks: each further request in flight takes an environment of its own, with its own pools and connections
+    breaks: each concurrent request needs a separate execution environment, with its own pools and connections
     note: managed instances serve several
     confidence: medium
     source: *environment
@@ -197,7 +197,7 @@ limits:
     unit: requests/s
     scope: execution environment
     kind: hard
-    breaks: very short functions are throttled below their concurrency
+    breaks: very short functions are throttled before they reach their concurrency limit
     error: TooManyRequestsException
     note: "a function of less than 100 ms: requests a second are at most ten times the concurrency"
     confidence: high
@@ -207,7 +207,7 @@ limits:
     unit: executions
     scope: function and 10 s
     kind: hard
-    breaks: a steeper rise is throttled and queues behind event sources grow
+    breaks: a faster ramp-up is throttled, and event source queues back up
     error: TooManyRequestsException
     note: since 2023; before it a burst of 500 to 3,000, then 500 a minute
     confidence: high
@@ -230,7 +230,7 @@ limits:
     kind: hard
     key: EphemeralStorage
     key_unit: MiB
-    breaks: more cannot be configured
+    breaks: a higher value can't be configured
     error: ValidationException
     confidence: high
     source: *quotas
@@ -239,7 +239,7 @@ limits:
     unit: file descriptors
     scope: execution environment
     kind: hard
-    breaks: connections and files that are never closed end in failures of all calls
+    breaks: leaked connections and files eventually make every call fail
     error: "EMFILE: too many open files"
     confidence: high
     source: *quotas
@@ -248,7 +248,7 @@ limits:
     unit: processes
     scope: execution environment
     kind: hard
-    breaks: no thread or process can be started
+    breaks: no more threads or processes can be started
     error: Resource temporarily unavailable
     confidence: high
     source: *quotas
@@ -309,7 +309,7 @@ limits:
     unit: "%"
     scope: region and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: reserved_concurrency
@@ -320,7 +320,7 @@ limits:
     key: ReservedConcurrentExecutions
     if_set: true
     measure: concurrent_executions
-    breaks: further invocations of the function are throttled
+    breaks: additional invocations of the function are throttled
     note: a function without the setting shares the quota of the account
     confidence: high
     source: *environment

@@ -21,7 +21,7 @@ limits:
     kind: default
     key: net.ipv4.ip_local_port_range
     measure: connections_per_destination
-    breaks: no new connection to that destination can be opened
+    breaks: no more connections to that destination can be opened
     error: "EADDRNOTAVAIL: Cannot assign requested address"
     note: ports 32768 to 60999; a closed connection holds its port for 60 s
     confidence: high
@@ -34,7 +34,7 @@ limits:
     key: RLIMIT_NOFILE
     also: [LimitNOFILE, nofile]
     measure: sockets_per_instance
-    breaks: no connection can be accepted or opened, and no file
+    breaks: the process can't accept or open connections, or open files
     error: "EMFILE: Too many open files"
     note: the soft limit that systemd gives; a process may raise it to 524288
     confidence: high
@@ -46,7 +46,7 @@ limits:
     kind: default
     key: fs.nr_open
     measure: sockets_per_instance
-    breaks: the limit of a process cannot be raised further
+    breaks: the per-process limit can't be raised further
     confidence: high
     source: *fs
   - id: listen_backlog
@@ -56,7 +56,7 @@ limits:
     kind: default
     key: net.core.somaxconn
     condition: {versions: ">=5.4"}
-    breaks: connections are dropped when many clients come at once
+    breaks: connections are dropped when many clients connect at once
     confidence: high
     source: *ip
   - id: listen_backlog
@@ -66,7 +66,7 @@ limits:
     kind: default
     key: net.core.somaxconn
     condition: {versions: "<5.4"}
-    breaks: connections are dropped when many clients come at once
+    breaks: connections are dropped when many clients connect at once
     confidence: high
     source: *ip
   - id: dead_peer
@@ -76,7 +76,7 @@ limits:
     kind: default
     key: net.ipv4.tcp_retries2
     key_unit: s
-    breaks: a connection to a host that is gone fails only after a quarter of an hour
+    breaks: a connection to a dead host takes a quarter of an hour to fail
     note: 15 retransmissions, a lower bound; TCP_USER_TIMEOUT shortens it
     confidence: high
     source: *ip
@@ -87,7 +87,7 @@ limits:
     kind: default
     key: net.ipv4.tcp_syn_retries
     key_unit: s
-    breaks: a connection attempt without a timeout of its own hangs this long
+    breaks: a connection attempt with no explicit timeout hangs this long
     note: 6 retransmissions
     confidence: high
     source: *ip
@@ -98,7 +98,7 @@ limits:
     kind: default
     key: net.ipv4.tcp_keepalive_time
     key_unit: s
-    breaks: firewalls and balancers on the path drop an idle connection long before
+    breaks: firewalls and load balancers on the path drop idle connections much earlier
     note: only where keepalive is asked for
     confidence: high
     source: *ip
@@ -108,7 +108,7 @@ limits:
     scope: host
     kind: default
     key: net.netfilter.nf_conntrack_max
-    breaks: packets of new connections are dropped
+    breaks: packets for new connections are dropped
     error: "nf_conntrack: table full, dropping packet"
     note: what large machines get; less on smaller ones
     confidence: high
@@ -118,7 +118,7 @@ limits:
     unit: file descriptors
     scope: call of select
     kind: hard
-    breaks: memory next to the set is overwritten
+    breaks: memory next to the descriptor set is overwritten
     confidence: high
     source: *select
   - id: map_areas
@@ -127,7 +127,7 @@ limits:
     scope: process
     kind: default
     key: vm.max_map_count
-    breaks: files cannot be mapped, and brokers and search engines crash
+    breaks: files can't be memory-mapped, so brokers and search engines crash
     error: Map failed
     confidence: high
     source: *vm
@@ -137,7 +137,7 @@ limits:
     scope: host
     kind: default
     key: kernel.pid_max
-    breaks: no process or thread can be started
+    breaks: no more processes or threads can be started
     error: "EAGAIN: Resource temporarily unavailable"
     note: up to 4194304 on 64 bit; distributions often raise it
     confidence: high

@@ -25,7 +25,7 @@ limits:
     kind: default
     key: max_connections
     measure: connections
-    breaks: new connections are refused, and pools that retry turn that into a storm
+    breaks: new connections are refused, and pools that retry cause a connection storm
     error: "ERROR 1040 (08004): Too many connections"
     note: one more is kept for an administrator; 100,000 at most
     confidence: high
@@ -47,7 +47,7 @@ limits:
     scope: statement, row or log event
     kind: hard
     measure: request_size
-    breaks: the value cannot be sent in one piece
+    breaks: the value can't be sent in a single packet
     confidence: high
     source: *packet
   - id: indexes_per_table
@@ -101,7 +101,7 @@ limits:
     unit: TiB
     scope: tablespace
     kind: hard
-    breaks: no row can be added
+    breaks: no more rows can be added
     note: with pages of 16 KiB
     confidence: high
     source: *innodb
@@ -110,7 +110,7 @@ limits:
     unit: GB
     scope: server
     kind: hard
-    breaks: a larger log is refused
+    breaks: a larger log size is rejected
     note: all files of the redo log together
     confidence: high
     source: *innodb
@@ -132,7 +132,7 @@ limits:
     kind: default
     key: wait_timeout
     measure: connection_idle_time
-    breaks: the server closes the connection, and the pool finds out when it uses it
+    breaks: the server closes the connection, and the pool only notices on the next use
     note: "users then see: MySQL server has gone away"
     confidence: high
     source: *timeout
@@ -170,7 +170,7 @@ guarantees:
     key: transaction_isolation
     default: "REPEATABLE-READ"
     kept_by: ["SERIALIZABLE"]
-    otherwise: "two transactions can act on what the other has just changed, and both commit"
+    otherwise: two concurrent transactions can miss each other's changes and both commit
     source: {title: "MariaDB documentation: InnoDB system variables", url: "https://mariadb.com/docs/server/server-usage/storage-engines/innodb/innodb-system-variables", year: 2026}
   - gives: DurableWrite
     to: writes
@@ -184,13 +184,13 @@ guarantees:
     key: wsrep_sync_wait
     default: "0"
     kept_by: ["1", "3", "5", "7", "15"]
-    otherwise: a read right after a write can return the old value
+    otherwise: a read right after a write can return stale data
     source: {title: "MariaDB documentation: Galera system variables", url: "https://mariadb.com/docs/galera-cluster/reference/galera-cluster-system-variables", year: 2026}
   - gives: SerializableTransaction
     to: writes
     condition: {mode: galera}
-    otherwise: "nodes of a Galera cluster do not lock for each other: updates get lost at any isolation level"
-    remedy: "Run these transactions on a server with one primary, at the level `SERIALIZABLE`."
+    otherwise: Galera nodes don't share locks, so updates get lost at any isolation level
+    remedy: Run these transactions on a single-primary server with `SERIALIZABLE` isolation.
     source: {title: "Jepsen: MariaDB Galera Cluster 12.1.2", url: "https://jepsen.io/blog/2026-03-16-mariadb-galera-cluster-12.1.2", year: 2026}
   - gives: ReadYourWrites
     to: reads
@@ -198,20 +198,20 @@ guarantees:
     key: wsrep_sync_wait
     default: "0"
     kept_by: ["1", "3", "5", "7", "15"]
-    otherwise: "a node can answer before it has applied the write"
+    otherwise: a node can serve reads before it has applied the write
     source: {title: "Jepsen: MariaDB Galera Cluster 12.1.2", url: "https://jepsen.io/blog/2026-03-16-mariadb-galera-cluster-12.1.2", year: 2026}
   - gives: DurableWrite
     to: failovers
     condition: {mode: galera}
     given: true
-    otherwise: "each node has a write before it commits"
+    otherwise: a write reaches every node before it commits
     source: {title: "MariaDB documentation: Galera system variables", url: "https://mariadb.com/docs/galera-cluster/reference/galera-cluster-system-variables", year: 2026}
   - gives: DurableWrite
     to: failovers
     key: rpl_semi_sync_master_enabled
     default: "OFF"
     kept_by: ["ON"]
-    otherwise: "a failover loses the last commits, which were acknowledged"
+    otherwise: a failover loses recently acknowledged commits
     source: {title: "MariaDB documentation: Semisynchronous replication", url: "https://mariadb.com/docs/server/ha-and-performance/standard-replication/semisynchronous-replication", year: 2026}
   - gives: DurableWrite
     to: failovers
@@ -227,7 +227,7 @@ guarantees:
     default: "0"
     kept_by: ["1"]
     exception: true
-    otherwise: "a crash can lose commits that the binary log did not have on disk"
+    otherwise: a crash can lose commits that weren't yet flushed to the binary log on disk
     source: {title: "MariaDB documentation: Binary log group commit and InnoDB flushing", url: "https://mariadb.com/docs/server/server-usage/storage-engines/innodb/binary-log-group-commit-and-innodb-flushing-performance", year: 2026}
 
 settings:

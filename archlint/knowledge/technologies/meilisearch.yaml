@@ -22,7 +22,7 @@ limits:
     kind: default
     measure: request_size
     key: http-payload-size-limit
-    breaks: the documents are refused
+    breaks: the documents are rejected
     confidence: high
     source: *options
   - id: documents
@@ -31,7 +31,7 @@ limits:
     scope: index
     kind: hard
     measure: records_per_shard
-    breaks: no further document can be added
+    breaks: no more documents can be added
     confidence: high
     source: *known
   - id: index_size
@@ -40,7 +40,7 @@ limits:
     scope: index
     kind: recommended
     measure: database_size
-    breaks: searches and indexing get slow
+    breaks: searches and indexing slow down
     note: about 80 TiB is the most on Linux
     confidence: high
     source: *known
@@ -49,7 +49,7 @@ limits:
     unit: requests
     scope: instance
     kind: default
-    breaks: further searches are refused
+    breaks: additional searches are rejected
     not_compared: no measure counts the requests that wait in a store
     confidence: high
     source: *known

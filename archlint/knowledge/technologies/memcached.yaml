@@ -26,7 +26,7 @@ limits:
     key: "-I"
     also: [max-item-size]
     measure: item_size
-    breaks: the item is not stored, and every read of it is a miss
+    breaks: the item is not stored, so every read of it is a cache miss
     error: SERVER_ERROR object too large for cache
     note: with its key and header
     confidence: high
@@ -46,7 +46,7 @@ limits:
     scope: key
     kind: hard
     not_compared: no field states the length of a key
-    breaks: the command is refused
+    breaks: the command is rejected
     confidence: high
     source: *protocol
   - id: connections
@@ -57,7 +57,7 @@ limits:
     key: "-c"
     also: [conn-limit]
     measure: connections
-    breaks: further connections are refused
+    breaks: additional connections are refused
     error: ERROR Too many open connections
     confidence: high
     source: *source
@@ -69,7 +69,7 @@ limits:
     key: "-m"
     also: [memory-limit]
     key_unit: MiB
-    breaks: items are evicted to make room, and reads go to the store behind
+    breaks: items are evicted to make room, so reads go to the backing datastore
     confidence: high
     source: *source
   - id: threads
@@ -79,7 +79,7 @@ limits:
     kind: default
     key: "-t"
     also: [threads]
-    breaks: throughput ends well below the machine's
+    breaks: throughput is capped well below the machine's capacity
     confidence: high
     source: *source
   - id: threads_recommended
@@ -87,7 +87,7 @@ limits:
     unit: threads
     scope: server
     kind: recommended
-    breaks: threads wait for each other's locks
+    breaks: threads contend for locks
     note: "64 or more are not recommended, nor more than there are cores"
     confidence: high
     source: *manual
@@ -97,7 +97,7 @@ limits:
     scope: item
     kind: hard
     measure: entry_ttl
-    breaks: a longer time is read as a date in 1970, and the item expires at once
+    breaks: a longer TTL is interpreted as a date in 1970, so the item expires immediately
     note: longer times are given as a date, in seconds since 1970
     confidence: high
     source: *protocol
@@ -108,7 +108,7 @@ limits:
     kind: default
     key: "-R"
     also: [max-reqs-per-event]
-    breaks: a client that sends more at once waits for the others
+    breaks: a client that sends more requests at once has to wait for other clients
     confidence: high
     source: *source
   - id: listen_backlog
@@ -127,7 +127,7 @@ limits:
     scope: item
     kind: default
     key: slab_chunk_max
-    breaks: larger items are stored in several chunks, and a part of the memory of the last is lost
+    breaks: larger items are split into chunks, and part of the last chunk is wasted
     confidence: high
     source: *source
   - id: request_rate
@@ -148,7 +148,7 @@ limits:
     unit: operations/s
     scope: server
     kind: tested
-    breaks: packets and system calls take the processor, not the cache
+    breaks: CPU time is spent on packets and system calls instead of cache operations
     note: keys read in large batches, 48 cores, data in memory
     confidence: medium
     source: *nvm
@@ -157,7 +157,7 @@ limits:
     unit: operations/s
     scope: server
     kind: tested
-    breaks: packets and system calls take the processor, not the cache
+    breaks: CPU time is spent on packets and system calls instead of cache operations
     note: UltraSPARC T2, 10 Gbit/s
     confidence: medium
     source: *socket
@@ -171,7 +171,7 @@ defaults:
 guarantees:
   - gives: DurableWrite
     to: writes
-    otherwise: "an item disappears with a restart, or when room is needed"
+    otherwise: items are lost on restart or evicted to free memory
     source: {title: "memcached: protocol description", url: "https://github.com/memcached/memcached/blob/master/doc/protocol.txt", year: 2026}
 
 signals:

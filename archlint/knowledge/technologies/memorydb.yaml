@@ -13,16 +13,16 @@ guarantees:
   - gives: DurableWrite
     to: writes
     given: true
-    otherwise: "a write is in a log in several zones before it is acknowledged"
+    otherwise: a write is logged in several zones before it is acknowledged
     source: {title: "Amazon MemoryDB developer guide: Consistency", url: "https://docs.aws.amazon.com/memorydb/latest/devguide/consistency.html", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads
-    otherwise: "a replica can return the value of before"
+    otherwise: a replica can return stale data
     source: {title: "Amazon MemoryDB developer guide: Consistency", url: "https://docs.aws.amazon.com/memorydb/latest/devguide/consistency.html", year: 2026}
   - gives: LinearizableWrite
     to: writes
     given: true
-    otherwise: "primaries stay strongly consistent over a failover"
+    otherwise: primaries stay strongly consistent across a failover
     source: {title: "Amazon MemoryDB developer guide: Consistency", url: "https://docs.aws.amazon.com/memorydb/latest/devguide/consistency.html", year: 2025}
 
 settings:

@@ -33,7 +33,7 @@ limits:
     scope: cluster
     kind: hard
     measure: total_size
-    breaks: writes are refused
+    breaks: writes are rejected
     confidence: high
     source: *shared
   - id: operation_rate
@@ -42,7 +42,7 @@ limits:
     scope: cluster
     kind: hard
     measure: request_rate
-    breaks: further operations wait in a queue
+    breaks: excess operations are queued
     confidence: high
     source: *shared
 

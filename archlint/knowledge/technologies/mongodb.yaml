@@ -40,7 +40,7 @@ limits:
     scope: message
     kind: hard
     measure: request_size
-    breaks: the request is refused; drivers split batches before
+    breaks: the request is rejected, though drivers split batches to avoid this
     confidence: high
     source: *message
   - id: nesting
@@ -75,7 +75,7 @@ limits:
     unit: members
     scope: replica set
     kind: hard
-    breaks: the reconfiguration is refused
+    breaks: the reconfiguration is rejected
     confidence: high
     source: *limits
   - id: voting_members
@@ -83,7 +83,7 @@ limits:
     unit: members
     scope: replica set
     kind: hard
-    breaks: the reconfiguration is refused; further members must not vote
+    breaks: the reconfiguration is rejected, because additional members must be non-voting
     note: in a sharded cluster of each shard
     confidence: high
     source: *limits
@@ -102,7 +102,7 @@ limits:
     kind: default
     key: replication.oplogSizeMB
     key_unit: MB
-    breaks: a member that was away for longer than the log reaches back must copy everything
+    breaks: a member that is offline for longer than the oplog window needs a full resync
     note: at most so much where no size is set
     confidence: high
     source: *limits
@@ -112,7 +112,7 @@ limits:
     scope: operation
     kind: default
     key: internalQueryMaxBlockingSortMemoryUsageBytes
-    breaks: the query fails where it may not use the disk
+    breaks: the query fails unless it is allowed to spill to disk
     error: Sort exceeded memory limit of 104857600 bytes
     note: sorts without an index; 32 MB before 4.4
     confidence: high
@@ -155,7 +155,7 @@ limits:
     key_unit: MB
     measure: shard_key_size
     note: 64 MB before version 6.0
-    breaks: ranges of one shard key value that grow beyond it cannot be moved, and shards stay uneven
+    breaks: a larger range with a single shard key value can't be moved, so shards stay unbalanced
     confidence: high
     source: *ranges
   - id: capped_documents
@@ -163,7 +163,7 @@ limits:
     unit: documents
     scope: capped collection
     kind: hard
-    breaks: a larger maximum is refused
+    breaks: a larger maximum is rejected
     confidence: high
     source: *limits
   - id: connections
@@ -173,7 +173,7 @@ limits:
     kind: default
     key: net.maxIncomingConnections
     measure: connections
-    breaks: further connections are refused; the limit on open files, and memory for a thread each, end it long before
+    breaks: additional connections are refused, though file descriptors and per-thread memory run out much earlier
     confidence: medium
     source: *connections
 
@@ -188,25 +188,25 @@ guarantees:
     default: "true"
     kept_by: ["true"]
     exception: true
-    otherwise: "a majority has a write only in memory, and a restart can roll it back"
+    otherwise: a majority acknowledges a write while it is only in memory, so a restart can roll it back
     source: {title: "MongoDB manual: Write concern", url: "https://www.mongodb.com/docs/manual/reference/write-concern/", year: 2026}
   - gives: CausalOrder
     to: reads
     when: ["readConcern=linearizable"]
     given: true
-    otherwise: "the primary answers after it has asked a majority"
+    otherwise: the primary confirms with a majority before it responds
     source: {title: "MongoDB manual: Causal consistency and read and write concerns", url: "https://www.mongodb.com/docs/manual/core/causal-consistency-read-write-concerns/", year: 2026}
   - gives: MonotonicReads
     to: reads
     when: ["causalConsistency=true", "readConcern=majority"]
     given: true
-    otherwise: "a causal session reads only what a majority has"
+    otherwise: a causal session only reads majority-committed data
     source: {title: "MongoDB manual: Causal consistency and read and write concerns", url: "https://www.mongodb.com/docs/manual/core/causal-consistency-read-write-concerns/", year: 2026}
   - gives: MonotonicReads
     to: replica-reads
     when: ["causalConsistency=true", "readConcern=majority"]
     given: true
-    otherwise: "a causal session reads only what a majority has"
+    otherwise: a causal session only reads majority-committed data
     source: {title: "MongoDB manual: Causal consistency and read and write concerns", url: "https://www.mongodb.com/docs/manual/core/causal-consistency-read-write-concerns/", year: 2026}
   - gives: ReadYourWrites
     to: reads
@@ -215,7 +215,7 @@ guarantees:
     default: "majority"
     kept_by: ["majority"]
     given: true
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "MongoDB manual: Causal consistency and read and write concerns", url: "https://www.mongodb.com/docs/manual/core/causal-consistency-read-write-concerns/", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads
@@ -224,7 +224,7 @@ guarantees:
     default: "majority"
     kept_by: ["majority"]
     given: true
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "MongoDB manual: Causal consistency and read and write concerns", url: "https://www.mongodb.com/docs/manual/core/causal-consistency-read-write-concerns/", year: 2026}
   - gives: CausalOrder
     to: reads
@@ -233,7 +233,7 @@ guarantees:
     default: "majority"
     kept_by: ["majority"]
     given: true
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "MongoDB manual: Causal consistency and read and write concerns", url: "https://www.mongodb.com/docs/manual/core/causal-consistency-read-write-concerns/", year: 2026}
   - gives: CausalOrder
     to: replica-reads
@@ -242,7 +242,7 @@ guarantees:
     default: "majority"
     kept_by: ["majority"]
     given: true
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "MongoDB manual: Causal consistency and read and write concerns", url: "https://www.mongodb.com/docs/manual/core/causal-consistency-read-write-concerns/", year: 2026}
   - gives: DurableWrite
     to: writes
@@ -264,29 +264,29 @@ guarantees:
     key: readConcern
     default: "local"
     kept_by: ["linearizable"]
-    otherwise: a read can return what is later rolled back
+    otherwise: a read can return data that is later rolled back
     source: {title: "MongoDB manual: Read isolation, consistency and recency", url: "https://www.mongodb.com/docs/manual/core/read-isolation-consistency-recency/", year: 2024}
   - gives: ReadYourWrites
     to: replica-reads
-    otherwise: a read right after a write can return the old value
+    otherwise: a read right after a write can return stale data
     source: {title: "MongoDB manual: Write concern", url: "https://www.mongodb.com/docs/manual/reference/write-concern/", year: 2024}
   - gives: SerializableTransaction
     to: writes
-    otherwise: "transactions have snapshot isolation at most, so that two can act on what the other has just changed"
+    otherwise: the strongest level is snapshot isolation, so two concurrent transactions can miss each other's changes
     source: {title: "Jepsen: MongoDB 4.2.6", url: "https://jepsen.io/analyses/mongodb-4.2.6", year: 2020}
   - gives: ReadYourWrites
     to: reads
     key: readPreference
     default: "primary"
     kept_by: ["primary"]
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "MongoDB manual: Read isolation, consistency and recency", url: "https://www.mongodb.com/docs/manual/core/read-isolation-consistency-recency/", year: 2024}
   - gives: MonotonicReads
     to: reads
     key: readPreference
     default: "primary"
     kept_by: ["primary"]
-    otherwise: "a second read can return an older state than the first"
+    otherwise: a second read can return older data than the first
     source: {title: "MongoDB manual: Read isolation, consistency and recency", url: "https://www.mongodb.com/docs/manual/core/read-isolation-consistency-recency/", year: 2024}
   - gives: LinearizableWrite
     to: writes
@@ -300,21 +300,21 @@ guarantees:
     key: causalConsistency
     default: "false"
     kept_by: ["true"]
-    otherwise: "a reader can see an answer before its question"
+    otherwise: a reader can see a write before an earlier one that it depends on
     source: {title: "MongoDB manual: Causal consistency and read and write concerns", url: "https://www.mongodb.com/docs/manual/core/causal-consistency-read-write-concerns/", year: 2026}
   - gives: CausalOrder
     to: reads
     key: readConcern
     default: "local"
     kept_by: ["majority"]
-    otherwise: "a reader can see an answer before its question"
+    otherwise: a reader can see a write before an earlier one that it depends on
     source: {title: "MongoDB manual: Causal consistency and read and write concerns", url: "https://www.mongodb.com/docs/manual/core/causal-consistency-read-write-concerns/", year: 2026}
   - gives: CausalOrder
     to: reads
     key: w
     default: "majority"
     kept_by: ["majority"]
-    otherwise: "a reader can see an answer before its question"
+    otherwise: a reader can see a write before an earlier one that it depends on
     source: {title: "MongoDB manual: Causal consistency and read and write concerns", url: "https://www.mongodb.com/docs/manual/core/causal-consistency-read-write-concerns/", year: 2026}
   - gives: DurableWrite
     to: writes
@@ -323,7 +323,7 @@ guarantees:
     default: "1"
     kept_by: ["majority", "2", "3"]
     exception: true
-    otherwise: "a write waits for the primary alone if an arbiter votes, and a failover rolls it back"
+    otherwise: writes wait only for the primary if there is a voting arbiter, so a failover rolls them back
     source: {title: "MongoDB manual: Default read concerns and write concerns", url: "https://www.mongodb.com/docs/manual/reference/mongodb-defaults/", year: 2026}
   - gives: LinearizableWrite
     to: writes
@@ -332,7 +332,7 @@ guarantees:
     default: "1"
     kept_by: ["majority", "2", "3"]
     exception: true
-    otherwise: "a write waits for the primary alone if an arbiter votes, and a failover rolls it back"
+    otherwise: writes wait only for the primary if there is a voting arbiter, so a failover rolls them back
     source: {title: "MongoDB manual: Default read concerns and write concerns", url: "https://www.mongodb.com/docs/manual/reference/mongodb-defaults/", year: 2026}
 
 settings:

@@ -28,8 +28,7 @@ limits:
     measure: partition_replicas_per_broker
     condition: {tier: kafka.t3.small}
     breaks: >-
-      restarts and failovers slow down; further up configuration, version and size of the cluster can no longer be
-      changed
+      restarts and failovers slow down. At even higher counts, the cluster can't be reconfigured, upgraded or resized
     note: replicas counted; changes are refused above 300
     confidence: high
     source: *practices
@@ -41,8 +40,7 @@ limits:
     measure: partition_replicas_per_broker
     condition: {tier: kafka.m5.large}
     breaks: >-
-      restarts and failovers slow down; further up configuration, version and size of the cluster can no longer be
-      changed
+      restarts and failovers slow down. At even higher counts, the cluster can't be reconfigured, upgraded or resized
     note: replicas counted; changes are refused above 1,500
     confidence: high
     source: *practices
@@ -54,8 +52,7 @@ limits:
     measure: partition_replicas_per_broker
     condition: {tier: kafka.m5.xlarge}
     breaks: >-
-      restarts and failovers slow down; further up configuration, version and size of the cluster can no longer be
-      changed
+      restarts and failovers slow down. At even higher counts, the cluster can't be reconfigured, upgraded or resized
     note: replicas counted; changes are refused above 1,500
     confidence: high
     source: *practices
@@ -67,8 +64,7 @@ limits:
     measure: partition_replicas_per_broker
     condition: {tier: kafka.m7g.large}
     breaks: >-
-      restarts and failovers slow down; further up configuration, version and size of the cluster can no longer be
-      changed
+      restarts and failovers slow down. At even higher counts, the cluster can't be reconfigured, upgraded or resized
     note: replicas counted; changes are refused above 1,500
     confidence: high
     source: *practices
@@ -80,8 +76,7 @@ limits:
     measure: partition_replicas_per_broker
     condition: {tier: kafka.m7g.xlarge}
     breaks: >-
-      restarts and failovers slow down; further up configuration, version and size of the cluster can no longer be
-      changed
+      restarts and failovers slow down. At even higher counts, the cluster can't be reconfigured, upgraded or resized
     note: replicas counted; changes are refused above 1,500
     confidence: high
     source: *practices
@@ -93,8 +88,7 @@ limits:
     measure: partition_replicas_per_broker
     condition: {tier: kafka.m5.2xlarge}
     breaks: >-
-      restarts and failovers slow down; further up configuration, version and size of the cluster can no longer be
-      changed
+      restarts and failovers slow down. At even higher counts, the cluster can't be reconfigured, upgraded or resized
     note: replicas counted; changes are refused above 3,000
     confidence: high
     source: *practices
@@ -106,8 +100,7 @@ limits:
     measure: partition_replicas_per_broker
     condition: {tier: kafka.m7g.2xlarge}
     breaks: >-
-      restarts and failovers slow down; further up configuration, version and size of the cluster can no longer be
-      changed
+      restarts and failovers slow down. At even higher counts, the cluster can't be reconfigured, upgraded or resized
     note: replicas counted; changes are refused above 3,000
     confidence: high
     source: *practices
@@ -119,8 +112,7 @@ limits:
     measure: partition_replicas_per_broker
     condition: {tier: kafka.m5.4xlarge}
     breaks: >-
-      restarts and failovers slow down; further up configuration, version and size of the cluster can no longer be
-      changed
+      restarts and failovers slow down. At even higher counts, the cluster can't be reconfigured, upgraded or resized
     note: replicas counted; changes are refused above 6,000
     confidence: high
     source: *practices
@@ -132,8 +124,7 @@ limits:
     measure: partition_replicas_per_broker
     condition: {tier: kafka.m7g.4xlarge}
     breaks: >-
-      restarts and failovers slow down; further up configuration, version and size of the cluster can no longer be
-      changed
+      restarts and failovers slow down. At even higher counts, the cluster can't be reconfigured, upgraded or resized
     note: replicas counted; changes are refused above 6,000
     confidence: high
     source: *practices
@@ -144,7 +135,7 @@ limits:
     kind: quota
     measure: brokers
     condition: {mode: zookeeper}
-    breaks: no broker can be added
+    breaks: no more brokers can be added
     error: BadRequestException
     confidence: high
     source: *quotas
@@ -155,7 +146,7 @@ limits:
     kind: quota
     measure: brokers
     condition: {mode: kraft}
-    breaks: no broker can be added
+    breaks: no more brokers can be added
     error: BadRequestException
     confidence: high
     source: *quotas
@@ -165,7 +156,7 @@ limits:
     scope: account and region
     kind: quota
     measure: account_nodes
-    breaks: no cluster or broker can be created
+    breaks: no more clusters or brokers can be created
     error: BadRequestException
     note: provisioned clusters
     confidence: high
@@ -177,7 +168,7 @@ limits:
     kind: hard
     measure: broker_data_per_node
     condition: {mode: zookeeper}
-    breaks: the disk is full and the broker stops; producers fail
+    breaks: the disk fills up and the broker stops, so producers fail
     note: without tiered storage
     confidence: high
     source: *quotas
@@ -188,7 +179,7 @@ limits:
     kind: hard
     measure: broker_data_per_node
     condition: {mode: kraft}
-    breaks: the disk is full and the broker stops; producers fail
+    breaks: the disk fills up and the broker stops, so producers fail
     note: without tiered storage
     confidence: high
     source: *quotas
@@ -201,7 +192,7 @@ limits:
     also: [max.message.bytes]
     measure: message_size
     condition: {mode: kraft}
-    breaks: the leader refuses the batch
+    breaks: the partition leader rejects the batch
     error: RecordTooLargeException
     confidence: medium
     source: *defaults
@@ -214,7 +205,7 @@ limits:
     also: [max.message.bytes]
     measure: message_size
     condition: {mode: zookeeper}
-    breaks: the leader refuses the batch
+    breaks: the partition leader rejects the batch
     error: RecordTooLargeException
     confidence: medium
     source: *defaults
@@ -225,7 +216,7 @@ limits:
     kind: hard
     measure: message_size
     condition: {mode: serverless}
-    breaks: the message is refused
+    breaks: the message is rejected
     error: RecordTooLargeException
     confidence: high
     source: *quotas
@@ -236,7 +227,7 @@ limits:
     kind: hard
     measure: partition_write_throughput
     condition: {mode: serverless}
-    breaks: producers to the hot partition are throttled
+    breaks: writes to the hot partition are throttled
     confidence: high
     source: *quotas
   - id: partition_read_throughput
@@ -266,7 +257,7 @@ limits:
     kind: quota
     measure: partitions_per_cluster
     condition: {mode: serverless}
-    breaks: no topic can be created
+    breaks: no more topics can be created
     error: INVALID_REQUEST
     note: topics that are not compacted
     confidence: high
@@ -288,7 +279,7 @@ limits:
     scope: cluster
     kind: quota
     condition: {mode: serverless}
-    breaks: a further group cannot join
+    breaks: no more consumer groups can join
     confidence: high
     source: *quotas
   - id: iam_connections
@@ -296,7 +287,7 @@ limits:
     unit: connections
     scope: broker
     kind: hard
-    breaks: handshakes fail
+    breaks: connection handshakes fail
     error: Too many connects
     note: with IAM access control
     confidence: high
@@ -306,7 +297,7 @@ limits:
     unit: connections/s
     scope: broker
     kind: hard
-    breaks: clients that all reconnect at once lock each other out
+    breaks: clients block each other when they all reconnect at once
     error: Too many connects
     note: >-
       with IAM access control; fewer on small brokers; let them back off
@@ -329,19 +320,19 @@ limits:
   - {id: express_write_throughput, value: 375, unit: MB/s, scope: broker, kind: hard, measure: broker_client_throughput_per_node, condition: {tier: express.m7g.8xlarge}, breaks: producers are throttled, confidence: high, source: *quotas}
   - {id: express_write_throughput, value: 562.5, unit: MB/s, scope: broker, kind: hard, measure: broker_client_throughput_per_node, condition: {tier: express.m7g.12xlarge}, breaks: producers are throttled, confidence: high, source: *quotas}
   - {id: express_write_throughput, value: 750, unit: MB/s, scope: broker, kind: hard, measure: broker_client_throughput_per_node, condition: {tier: express.m7g.16xlarge}, breaks: producers are throttled, confidence: high, source: *quotas}
-  - {id: express_read_throughput, value: 31.2, unit: MB/s, scope: broker, kind: recommended, measure: broker_read_throughput_per_node, condition: {tier: express.m7g.large}, breaks: "consumers slow down, and at about twice this they are throttled", confidence: high, source: *quotas}
-  - {id: express_read_throughput, value: 62.5, unit: MB/s, scope: broker, kind: recommended, measure: broker_read_throughput_per_node, condition: {tier: express.m7g.xlarge}, breaks: "consumers slow down, and at about twice this they are throttled", confidence: high, source: *quotas}
-  - {id: express_read_throughput, value: 125, unit: MB/s, scope: broker, kind: recommended, measure: broker_read_throughput_per_node, condition: {tier: express.m7g.2xlarge}, breaks: "consumers slow down, and at about twice this they are throttled", confidence: high, source: *quotas}
-  - {id: express_read_throughput, value: 249.8, unit: MB/s, scope: broker, kind: recommended, measure: broker_read_throughput_per_node, condition: {tier: express.m7g.4xlarge}, breaks: "consumers slow down, and at about twice this they are throttled", confidence: high, source: *quotas}
-  - {id: express_read_throughput, value: 500, unit: MB/s, scope: broker, kind: recommended, measure: broker_read_throughput_per_node, condition: {tier: express.m7g.8xlarge}, breaks: "consumers slow down, and at about twice this they are throttled", confidence: high, source: *quotas}
-  - {id: express_read_throughput, value: 750, unit: MB/s, scope: broker, kind: recommended, measure: broker_read_throughput_per_node, condition: {tier: express.m7g.12xlarge}, breaks: "consumers slow down, and at about twice this they are throttled", confidence: high, source: *quotas}
-  - {id: express_read_throughput, value: 1000, unit: MB/s, scope: broker, kind: recommended, measure: broker_read_throughput_per_node, condition: {tier: express.m7g.16xlarge}, breaks: "consumers slow down, and at about twice this they are throttled", confidence: high, source: *quotas}
+  - {id: express_read_throughput, value: 31.2, unit: MB/s, scope: broker, kind: recommended, measure: broker_read_throughput_per_node, condition: {tier: express.m7g.large}, breaks: "consumers slow down, and are throttled at about twice the limit", confidence: high, source: *quotas}
+  - {id: express_read_throughput, value: 62.5, unit: MB/s, scope: broker, kind: recommended, measure: broker_read_throughput_per_node, condition: {tier: express.m7g.xlarge}, breaks: "consumers slow down, and are throttled at about twice the limit", confidence: high, source: *quotas}
+  - {id: express_read_throughput, value: 125, unit: MB/s, scope: broker, kind: recommended, measure: broker_read_throughput_per_node, condition: {tier: express.m7g.2xlarge}, breaks: "consumers slow down, and are throttled at about twice the limit", confidence: high, source: *quotas}
+  - {id: express_read_throughput, value: 249.8, unit: MB/s, scope: broker, kind: recommended, measure: broker_read_throughput_per_node, condition: {tier: express.m7g.4xlarge}, breaks: "consumers slow down, and are throttled at about twice the limit", confidence: high, source: *quotas}
+  - {id: express_read_throughput, value: 500, unit: MB/s, scope: broker, kind: recommended, measure: broker_read_throughput_per_node, condition: {tier: express.m7g.8xlarge}, breaks: "consumers slow down, and are throttled at about twice the limit", confidence: high, source: *quotas}
+  - {id: express_read_throughput, value: 750, unit: MB/s, scope: broker, kind: recommended, measure: broker_read_throughput_per_node, condition: {tier: express.m7g.12xlarge}, breaks: "consumers slow down, and are throttled at about twice the limit", confidence: high, source: *quotas}
+  - {id: express_read_throughput, value: 1000, unit: MB/s, scope: broker, kind: recommended, measure: broker_read_throughput_per_node, condition: {tier: express.m7g.16xlarge}, breaks: "consumers slow down, and are throttled at about twice the limit", confidence: high, source: *quotas}
   - id: sla_multi_az
     value: 99.9
     unit: "%"
     scope: cluster in several zones and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: cross_zone_price
@@ -349,7 +340,7 @@ limits:
     unit: USD/GB
     scope: each direction, between zones
     kind: price
-    breaks: clients that fetch from leaders in other zones pay for each message
+    breaks: every message fetched from a leader in another zone incurs transfer charges
     note: >-
       replication between brokers is free; fetch from the nearest replica
     confidence: medium

@@ -31,7 +31,7 @@ limits:
     kind: default
     key: max_connections
     measure: connections
-    breaks: new connections are refused, and pools that retry turn that into a storm
+    breaks: new connections are refused, and pools that retry cause a connection storm
     error: "ERROR 1040 (HY000): Too many connections"
     note: one more is kept for an administrator
     confidence: medium
@@ -67,7 +67,7 @@ limits:
     scope: statement, row or log event
     kind: hard
     measure: request_size
-    breaks: the value cannot be sent in one piece
+    breaks: the value can't be sent in a single packet
     confidence: high
     source: *packet
   - id: indexes_per_table
@@ -135,7 +135,7 @@ limits:
     unit: TiB
     scope: tablespace
     kind: hard
-    breaks: no row can be added
+    breaks: no more rows can be added
     note: with pages of 16 KiB; the source writes TB for 2^40 bytes
     confidence: high
     source: *innodb
@@ -144,7 +144,7 @@ limits:
     unit: TB
     scope: table
     kind: recommended
-    breaks: changes of the schema, backups and restores take too long
+    breaks: schema changes, backups and restores take too long
     note: larger tables should be partitioned
     confidence: high
     source: *size
@@ -155,7 +155,7 @@ limits:
     kind: hard
     measure: voters
     condition: {mode: group-replication}
-    breaks: the tenth member's request to join is refused
+    breaks: a tenth member can't join the group
     note: Group Replication and InnoDB Cluster
     confidence: high
     source: *group
@@ -165,7 +165,7 @@ limits:
     scope: server
     kind: default
     key: max_prepared_stmt_count
-    breaks: further statements cannot be prepared, for any client
+    breaks: no client can prepare any more statements
     error: "ERROR 1461 (42000): Can't create more than max_prepared_stmt_count statements"
     note: connections times the statements that each keeps
     confidence: high
@@ -177,7 +177,7 @@ limits:
     kind: default
     key: wait_timeout
     measure: connection_idle_time
-    breaks: the server closes the connection, and the pool finds out when it uses it
+    breaks: the server closes the connection, and the pool only notices on the next use
     note: "users then see: MySQL server has gone away"
     confidence: high
     source: *variables
@@ -187,7 +187,7 @@ limits:
     scope: statement
     kind: default
     key: innodb_lock_wait_timeout
-    breaks: the statement fails; by default only it is rolled back, not its transaction
+    breaks: the statement fails and is rolled back, but by default the rest of its transaction is not
     error: "ERROR 1205 (HY000): Lock wait timeout exceeded; try restarting transaction"
     confidence: high
     source: *heatwave
@@ -197,7 +197,7 @@ limits:
     scope: shard
     kind: tested
     not_compared: it is a benchmark of other queries; state yours as `capacity`
-    breaks: latency rises before the rate stops growing
+    breaks: latency rises, and then throughput stops growing
     note: about 420,000 mixed queries/s on 16 shards and over a million on 40, sysbench after TPC-C; not a write rate
     confidence: medium
     source: *planetscale
@@ -249,7 +249,7 @@ guarantees:
     to: failovers
     condition: {mode: galera}
     given: true
-    otherwise: "each node has a write before it commits"
+    otherwise: a write reaches every node before it commits
     source: {title: "Jepsen: Percona XtraDB Cluster", url: "https://aphyr.com/posts/328-jepsen-percona-xtradb-cluster", year: 2015}
   - gives: ReadYourWrites
     to: reads
@@ -258,7 +258,7 @@ guarantees:
     default: "0"
     kept_by: ["1", "3", "5", "7", "15"]
     given: true
-    otherwise: "a node can answer before it has applied the write"
+    otherwise: a node can serve reads before it has applied the write
     source: {title: "Jepsen: Percona XtraDB Cluster", url: "https://aphyr.com/posts/328-jepsen-percona-xtradb-cluster", year: 2015}
   - gives: ReadYourWrites
     to: replica-reads
@@ -267,7 +267,7 @@ guarantees:
     default: "0"
     kept_by: ["1", "3", "5", "7", "15"]
     given: true
-    otherwise: "a node can answer before it has applied the write"
+    otherwise: a node can serve reads before it has applied the write
     source: {title: "Jepsen: Percona XtraDB Cluster", url: "https://aphyr.com/posts/328-jepsen-percona-xtradb-cluster", year: 2015}
   - gives: ReadYourWrites
     to: replica-reads
@@ -275,7 +275,7 @@ guarantees:
     default: "EVENTUAL"
     kept_by: ["BEFORE", "AFTER", "BEFORE_AND_AFTER"]
     given: true
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "MySQL manual: Configuring transaction consistency guarantees", url: "https://dev.mysql.com/doc/refman/en/group-replication-configuring-consistency-guarantees.html", year: 2026}
   - gives: MonotonicReads
     to: replica-reads
@@ -283,7 +283,7 @@ guarantees:
     default: "EVENTUAL"
     kept_by: ["BEFORE", "AFTER", "BEFORE_AND_AFTER"]
     given: true
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "MySQL manual: Configuring transaction consistency guarantees", url: "https://dev.mysql.com/doc/refman/en/group-replication-configuring-consistency-guarantees.html", year: 2026}
   - gives: CausalOrder
     to: replica-reads
@@ -291,14 +291,14 @@ guarantees:
     default: "EVENTUAL"
     kept_by: ["BEFORE", "AFTER", "BEFORE_AND_AFTER"]
     given: true
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "MySQL manual: Configuring transaction consistency guarantees", url: "https://dev.mysql.com/doc/refman/en/group-replication-configuring-consistency-guarantees.html", year: 2026}
   - gives: SerializableTransaction
     to: writes
     key: transaction_isolation
     default: "REPEATABLE-READ"
     kept_by: ["SERIALIZABLE"]
-    otherwise: "two transactions can act on what the other has just changed, and both commit"
+    otherwise: two concurrent transactions can miss each other's changes and both commit
     source: {title: "Jepsen: MySQL 8.0.34", url: "https://jepsen.io/analyses/mysql-8.0.34", year: 2023}
   - gives: DurableWrite
     to: writes
@@ -309,7 +309,7 @@ guarantees:
     source: {title: "MySQL 8.4 manual: InnoDB startup options and system variables", url: "https://dev.mysql.com/doc/refman/8.4/en/innodb-parameters.html", year: 2024}
   - gives: ReadYourWrites
     to: replica-reads
-    otherwise: a read right after a write can return the old value
+    otherwise: a read right after a write can return stale data
     source: {title: "MySQL 9.7 manual: Replication", url: "https://dev.mysql.com/doc/refman/9.7/en/replication.html", year: 2026}
   - gives: LinearizableWrite
     to: replica-reads
@@ -317,7 +317,7 @@ guarantees:
     default: "EVENTUAL"
     kept_by: ["BEFORE", "AFTER", "BEFORE_AND_AFTER"]
     given: true
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "MySQL manual: Configuring transaction consistency guarantees", url: "https://dev.mysql.com/doc/refman/en/group-replication-configuring-consistency-guarantees.html", year: 2026}
   - gives: ReadYourWrites
     to: reads
@@ -326,7 +326,7 @@ guarantees:
     default: "EVENTUAL"
     kept_by: ["BEFORE", "AFTER", "BEFORE_AND_AFTER", "BEFORE_ON_PRIMARY_FAILOVER"]
     given: true
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "MySQL manual: Configuring transaction consistency guarantees", url: "https://dev.mysql.com/doc/refman/en/group-replication-configuring-consistency-guarantees.html", year: 2026}
   - gives: LinearizableWrite
     to: writes
@@ -335,7 +335,7 @@ guarantees:
     default: "EVENTUAL"
     kept_by: ["BEFORE", "AFTER", "BEFORE_AND_AFTER", "BEFORE_ON_PRIMARY_FAILOVER"]
     given: true
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "MySQL manual: Configuring transaction consistency guarantees", url: "https://dev.mysql.com/doc/refman/en/group-replication-configuring-consistency-guarantees.html", year: 2026}
   - gives: DurableWrite
     to: failovers
@@ -348,7 +348,7 @@ guarantees:
     key: rpl_semi_sync_source_enabled
     default: "OFF"
     kept_by: ["ON"]
-    otherwise: "a failover loses the last commits, which were acknowledged"
+    otherwise: a failover loses recently acknowledged commits
     source: {title: "MySQL manual: Configuring semisynchronous replication", url: "https://docs.oracle.com/cd/E17952_01/mysql-9.4-en/replication-semisync-interface.html", year: 2025}
   - gives: DurableWrite
     to: failovers
@@ -364,19 +364,19 @@ guarantees:
     default: "1"
     kept_by: ["1"]
     exception: true
-    otherwise: "a crash loses commits from the binary log, and so from the replicas"
+    otherwise: a crash loses commits from the binary log, so replicas never receive them
     source: {title: "MySQL 8.4 manual: InnoDB startup options and system variables", url: "https://dev.mysql.com/doc/refman/8.4/en/innodb-parameters.html", year: 2024}
   - gives: SerializableTransaction
     to: writes
     when: ["group_replication_single_primary_mode=OFF"]
-    otherwise: "the members of a group do not lock for each other"
-    remedy: "Let one member take all writes (`group_replication_single_primary_mode: ON`)."
+    otherwise: group members don't share locks
+    remedy: "Send all writes to one member (`group_replication_single_primary_mode: ON`)."
     source: {title: "MySQL manual: Configuring transaction consistency guarantees", url: "https://dev.mysql.com/doc/refman/en/group-replication-configuring-consistency-guarantees.html", year: 2026}
   - gives: SerializableTransaction
     to: writes
     condition: {mode: galera}
-    otherwise: "nodes of a Galera cluster do not lock for each other: updates get lost at any isolation level"
-    remedy: "Run these transactions on a server with one primary, at the level `SERIALIZABLE`."
+    otherwise: Galera nodes don't share locks, so updates get lost at any isolation level
+    remedy: Run these transactions on a single-primary server with `SERIALIZABLE` isolation.
     source: {title: "Jepsen: Percona XtraDB Cluster", url: "https://aphyr.com/posts/328-jepsen-percona-xtradb-cluster", year: 2015}
   - gives: ReadYourWrites
     to: reads
@@ -384,7 +384,7 @@ guarantees:
     key: wsrep_sync_wait
     default: "0"
     kept_by: ["1", "3", "5", "7", "15"]
-    otherwise: "a node can answer before it has applied the write"
+    otherwise: a node can serve reads before it has applied the write
     source: {title: "Jepsen: Percona XtraDB Cluster", url: "https://aphyr.com/posts/328-jepsen-percona-xtradb-cluster", year: 2015}
 
 signals:

@@ -36,7 +36,7 @@ limits:
     key: max_payload
     zero: default
     measure: message_size
-    breaks: the server refuses the message and closes the connection
+    breaks: the server rejects the message and closes the connection
     error: Maximum Payload Violation
     confidence: high
     source: *const
@@ -46,7 +46,8 @@ limits:
     scope: message
     kind: recommended
     measure: message_size
-    breaks: slow consumers and everybody behind the large message wait; the server warns at start
+    breaks: >-
+      a large message delays slow consumers and everything queued behind it, and the server logs a warning at startup
     confidence: high
     source: *configuration
   - id: message_size_maximum
@@ -67,7 +68,7 @@ limits:
     key: max_connections
     zero: unlimited
     measure: clients_per_node
-    breaks: further clients are refused
+    breaks: additional client connections are refused
     error: maximum connections exceeded
     confidence: high
     source: *const
@@ -77,7 +78,7 @@ limits:
     scope: client connection
     kind: default
     key: max_pending
-    breaks: a subscriber that reads too slowly is disconnected and loses what it had not read
+    breaks: slow subscribers are disconnected and lose their unread messages
     error: "Slow Consumer Detected: MaxPending of 67108864 Exceeded"
     confidence: high
     source: *client
@@ -87,7 +88,7 @@ limits:
     scope: client connection
     kind: default
     key: write_deadline
-    breaks: a subscriber to which nothing can be written for so long is disconnected
+    breaks: a subscriber that blocks writes for that long is disconnected
     confidence: high
     source: *configuration
   - id: control_line
@@ -107,7 +108,7 @@ limits:
     scope: subject
     kind: recommended
     measure: topic_name_length
-    breaks: matching subjects costs more memory and processor time
+    breaks: subject matching uses more memory and CPU time
     note: no hard limit
     confidence: high
     source: *subjects
@@ -116,7 +117,7 @@ limits:
     unit: tokens
     scope: subject
     kind: recommended
-    breaks: matching subjects costs more memory and processor time
+    breaks: subject matching uses more memory and CPU time
     note: no hard limit
     confidence: high
     source: *subjects
@@ -125,8 +126,7 @@ limits:
     unit: subscriptions
     scope: server
     kind: recommended
-    breaks: >-
-      a million subjects that are subscribed to take more than 1 GB of the server's memory, and so on in proportion
+    breaks: every million subscribed subjects use more than 1 GB of server memory
     confidence: medium
     source: *subjects
   - id: stream_replicas
@@ -146,7 +146,7 @@ limits:
     scope: cluster
     kind: recommended
     measure: voters
-    breaks: all JetStream servers vote in the meta group, and its elections and proposals take longer
+    breaks: every JetStream server votes in the meta group, so elections and proposals take longer
     note: "3 or 5; further servers can do without JetStream"
     confidence: high
     source: *clustering
@@ -157,7 +157,7 @@ limits:
     kind: recommended
     direction: min
     measure: voters
-    breaks: without a majority no stream, consumer or message can be stored
+    breaks: without a quorum, no streams, consumers or messages can be stored
     confidence: high
     source: *clustering
   - id: name_length
@@ -176,7 +176,7 @@ limits:
     key: ack_wait
     zero: default
     measure: message_processing_time
-    breaks: the message is delivered again while it is still being worked on
+    breaks: the message is redelivered while it is still being processed
     note: explicit acknowledgement; a consumer can ask for more time while it works
     confidence: high
     source: *consumer
@@ -197,7 +197,7 @@ limits:
     scope: stream
     kind: default
     key: duplicate_window
-    breaks: a message that is published again later counts as new
+    breaks: a message republished after the deduplication window is treated as new
     confidence: high
     source: *stream
   - id: file_store
@@ -217,7 +217,7 @@ limits:
     scope: server
     kind: default
     key: max_memory_store
-    breaks: streams in memory that do not fit cannot be created
+    breaks: in-memory streams that don't fit can't be created
     error: insufficient memory resources available
     confidence: high
     source: *configuration
@@ -237,7 +237,7 @@ limits:
     scope: stream
     kind: default
     key: max_buffered_size
-    breaks: publishes are refused while the stream falls behind its disk or its replicas
+    breaks: publishes are rejected while the stream's disk or replicas can't keep up
     confidence: high
     source: *stream
   - id: metadata_size
@@ -254,7 +254,7 @@ limits:
     scope: group
     kind: hard
     direction: min
-    breaks: streams whose leader is lost take no messages for so long at least
+    breaks: a stream that loses its leader accepts no messages for at least this long
     note: "4 to 9 seconds at random"
     confidence: high
     source: *raft
@@ -269,7 +269,7 @@ guarantees:
   - gives: AtLeastOnceDelivery
     to: messages
     condition: {mode: core}
-    otherwise: who does not listen at that moment never gets the message
+    otherwise: a subscriber that is offline at publish time never gets the message
     source: {title: "NATS documentation: What is NATS", url: "https://docs.nats.io/nats-concepts/what-is-nats", year: 2026}
   - gives: DurableWrite
     to: messages
@@ -282,7 +282,7 @@ guarantees:
   - gives: DurableWrite
     to: messages
     condition: {mode: core}
-    otherwise: "no message is stored without JetStream"
+    otherwise: messages are not stored without JetStream
     source: {title: "NATS documentation: What is NATS", url: "https://docs.nats.io/nats-concepts/what-is-nats", year: 2026}
   - gives: AtLeastOnceDelivery
     to: messages
@@ -290,7 +290,7 @@ guarantees:
     key: ack_policy
     default: "explicit"
     kept_by: ["explicit", "all", "AckExplicit", "AckAll"]
-    otherwise: "a message counts as handled when it is sent"
+    otherwise: a message is treated as acknowledged as soon as it is sent
     source: {title: "NATS documentation: Consumers", url: "https://docs.nats.io/jetstream/concepts/consumers", year: 2026}
   - gives: PerKeyOrder
     to: messages
@@ -298,7 +298,7 @@ guarantees:
     key: max_ack_pending
     default: "1000"
     kept_by: ["1"]
-    otherwise: "several messages are in flight, and one that is delivered again comes after later ones"
+    otherwise: several messages are in flight at once, so a redelivered message arrives out of order
     source: {title: "NATS documentation: Consumers", url: "https://docs.nats.io/jetstream/concepts/consumers", year: 2026}
   - gives: DurableWrite
     to: messages
@@ -307,7 +307,7 @@ guarantees:
     default: "file"
     kept_by: ["file"]
     exception: true
-    otherwise: "a stream in memory is gone after a restart"
+    otherwise: an in-memory stream is lost on restart
     source: {title: "Jepsen: NATS 2.12.1", url: "https://jepsen.io/analyses/nats-2.12.1", year: 2025}
 
 settings:

@@ -20,7 +20,7 @@ limits:
     kind: hard
     measure: records
     condition: {mode: aligned}
-    breaks: no node can be created
+    breaks: no more nodes can be created
     note: "2^35; as many relationships"
     confidence: high
     source: *formats
@@ -31,7 +31,7 @@ limits:
     kind: hard
     measure: records
     condition: {mode: block}
-    breaks: no node can be created
+    breaks: no more nodes can be created
     note: "2^48; relationships have no bound"
     confidence: high
     source: *formats
@@ -41,7 +41,7 @@ limits:
     scope: database
     kind: hard
     condition: {mode: aligned}
-    breaks: no property can be set
+    breaks: no more properties can be set
     note: "2^36"
     confidence: high
     source: *formats
@@ -51,7 +51,7 @@ limits:
     scope: database
     kind: hard
     condition: {mode: aligned}
-    breaks: no new name of a property can be used
+    breaks: no new property names can be used
     note: "2^24; names that are made of data get there"
     confidence: high
     source: *formats
@@ -60,7 +60,7 @@ limits:
     unit: labels
     scope: database
     kind: hard
-    breaks: no new label can be used
+    breaks: no new labels can be used
     confidence: high
     source: *formats
   - id: relationship_types
@@ -69,7 +69,7 @@ limits:
     scope: database
     kind: hard
     condition: {mode: aligned}
-    breaks: no new type of relationship can be used
+    breaks: no new relationship types can be used
     confidence: high
     source: *formats
   - id: databases
@@ -78,7 +78,7 @@ limits:
     scope: deployment
     kind: default
     key: dbms.max_databases
-    breaks: no database can be created
+    breaks: no more databases can be created
     confidence: high
     source: *settings
   - id: concurrent_transactions
@@ -87,7 +87,7 @@ limits:
     scope: database
     kind: default
     key: db.transaction.concurrent.maximum
-    breaks: further transactions are refused
+    breaks: additional transactions are rejected
     confidence: high
     source: *settings
   - id: worker_threads
@@ -104,7 +104,7 @@ limits:
     unit: members
     scope: database
     kind: hard
-    breaks: no primary can be added
+    breaks: no more primaries can be added
     note: "so many are not recommended: each write waits for a majority"
     confidence: high
     source: *clustering
@@ -114,7 +114,7 @@ limits:
     scope: database
     kind: recommended
     direction: min
-    breaks: with fewer the loss of one primary stops writes
+    breaks: with fewer primaries, losing one blocks writes
     confidence: high
     source: *clustering
   - id: transaction_memory
@@ -123,7 +123,7 @@ limits:
     scope: server
     kind: default
     key: dbms.memory.transaction.total.max
-    breaks: the transaction that asks for more is ended
+    breaks: a transaction that needs more memory is terminated
     note: of the heap, all transactions together
     confidence: high
     source: *settings
@@ -133,7 +133,7 @@ limits:
     scope: database
     kind: default
     key: db.tx_log.rotation.retention_policy
-    breaks: a member that was away for longer copies the whole database
+    breaks: a member that is offline for longer has to copy the whole database
     note: and 2 GB
     confidence: high
     source: *settings
@@ -146,49 +146,49 @@ defaults:
 guarantees:
   - gives: SerializableTransaction
     to: writes
-    otherwise: "transactions are isolated as read committed: updates can be lost unless a query takes the lock first"
+    otherwise: transactions use read committed isolation, so updates can be lost unless a query takes the lock first
     source: {title: "Neo4j operations manual: Concurrent data access", url: "https://neo4j.com/docs/operations-manual/current/performance/locks-deadlocks", year: 2026}
   - gives: ReadYourWrites
     to: reads
     key: bookmarks
     default: "true"
     kept_by: ["true"]
-    otherwise: "a server answers before it has the writes that the session has seen"
+    otherwise: a server responds before it has applied writes the session has already seen
     source: {title: "Neo4j Java driver manual: Coordinate parallel transactions", url: "https://neo4j.com/docs/java-manual/current/bookmarks/", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads
     key: bookmarks
     default: "true"
     kept_by: ["true"]
-    otherwise: "a server answers before it has the writes that the session has seen"
+    otherwise: a server responds before it has applied writes the session has already seen
     source: {title: "Neo4j Java driver manual: Coordinate parallel transactions", url: "https://neo4j.com/docs/java-manual/current/bookmarks/", year: 2026}
   - gives: MonotonicReads
     to: reads
     key: bookmarks
     default: "true"
     kept_by: ["true"]
-    otherwise: "a server answers before it has the writes that the session has seen"
+    otherwise: a server responds before it has applied writes the session has already seen
     source: {title: "Neo4j Java driver manual: Coordinate parallel transactions", url: "https://neo4j.com/docs/java-manual/current/bookmarks/", year: 2026}
   - gives: MonotonicReads
     to: replica-reads
     key: bookmarks
     default: "true"
     kept_by: ["true"]
-    otherwise: "a server answers before it has the writes that the session has seen"
+    otherwise: a server responds before it has applied writes the session has already seen
     source: {title: "Neo4j Java driver manual: Coordinate parallel transactions", url: "https://neo4j.com/docs/java-manual/current/bookmarks/", year: 2026}
   - gives: CausalOrder
     to: reads
     key: bookmarks
     default: "true"
     kept_by: ["true"]
-    otherwise: "a server answers before it has the writes that the session has seen"
+    otherwise: a server responds before it has applied writes the session has already seen
     source: {title: "Neo4j Java driver manual: Coordinate parallel transactions", url: "https://neo4j.com/docs/java-manual/current/bookmarks/", year: 2026}
   - gives: CausalOrder
     to: replica-reads
     key: bookmarks
     default: "true"
     kept_by: ["true"]
-    otherwise: "a server answers before it has the writes that the session has seen"
+    otherwise: a server responds before it has applied writes the session has already seen
     source: {title: "Neo4j Java driver manual: Coordinate parallel transactions", url: "https://neo4j.com/docs/java-manual/current/bookmarks/", year: 2026}
 
 settings:

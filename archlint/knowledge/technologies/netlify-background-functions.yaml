@@ -17,7 +17,7 @@ limits:
     scope: invocation
     kind: hard
     measure: execution_time
-    breaks: the function is stopped
+    breaks: the function is terminated
     note: a run that fails is tried again after one minute, and after two more
     confidence: high
     source: *functions
@@ -27,6 +27,6 @@ limits:
     scope: request
     kind: hard
     measure: request_size
-    breaks: the request is refused
+    breaks: the request is rejected
     confidence: high
     source: *functions

@@ -18,7 +18,7 @@ limits:
     scope: invocation
     kind: hard
     measure: execution_time
-    breaks: the function is stopped
+    breaks: the function is terminated
     note: for longer work, see netlify-background-functions
     confidence: high
     source: *functions
@@ -28,7 +28,7 @@ limits:
     scope: run of a scheduled function
     kind: hard
     measure: background_time
-    breaks: the function is stopped
+    breaks: the function is terminated
     confidence: high
     source: *functions
   - id: request_body
@@ -37,7 +37,7 @@ limits:
     scope: request
     kind: hard
     measure: request_size
-    breaks: the request is refused
+    breaks: the request is rejected
     note: binary data is sent as Base64, so 4.5 MB of it fit
     confidence: high
     source: *functions
@@ -48,7 +48,7 @@ limits:
     kind: default
     key: stream
     measure: response_size
-    breaks: the function has done its work and the caller gets an error
+    breaks: the caller gets an error even though the function has already run
     lifted_by: "true"
     confidence: high
     source: *functions

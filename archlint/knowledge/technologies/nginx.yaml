@@ -25,7 +25,7 @@ limits:
     key: client_max_body_size
     zero: unlimited
     measure: request_size
-    breaks: larger uploads are refused before they reach the service
+    breaks: larger uploads are rejected before they reach the service
     error: 413 Request Entity Too Large
     confidence: high
     source: *http
@@ -37,7 +37,7 @@ limits:
     key: proxy_read_timeout
     key_unit: s
     measure: upstream_wait
-    breaks: the client gets an error, while the target keeps working
+    breaks: the client gets an error while the target is still processing the request
     error: 504 Gateway Time-out
     confidence: high
     source: *proxy
@@ -48,7 +48,7 @@ limits:
     kind: default
     key: http2_max_concurrent_streams
     measure: streams_per_connection
-    breaks: further requests wait
+    breaks: additional requests are queued
     confidence: high
     source: *v2
   - id: worker_connections
@@ -58,7 +58,7 @@ limits:
     kind: default
     key: worker_connections
     measure: client_connections_per_node
-    breaks: further connections are dropped
+    breaks: additional connections are dropped
     error: worker_connections are not enough
     note: connections to the targets count too; by default there is one worker process, and packages set other values
     confidence: high
@@ -79,7 +79,7 @@ limits:
     kind: default
     key: keepalive_timeout
     key_unit: s
-    breaks: idle connections are closed; a balancer in front that keeps them longer sees resets
+    breaks: idle connections are closed, so a load balancer that keeps them open longer gets connection resets
     confidence: high
     source: *http
   - id: keepalive_requests
@@ -89,7 +89,7 @@ limits:
     kind: default
     key: keepalive_requests
     condition: {versions: ">=1.19.10"}
-    breaks: the connection is closed, and clients of a high rate reconnect often
+    breaks: the connection is closed, so high-traffic clients reconnect often
     confidence: high
     source: *http
   - id: keepalive_requests
@@ -99,7 +99,7 @@ limits:
     kind: default
     key: keepalive_requests
     condition: {versions: "<1.19.10"}
-    breaks: the connection is closed, and clients of a high rate reconnect often
+    breaks: the connection is closed, so high-traffic clients reconnect often
     confidence: high
     source: *http
   - id: connect_timeout
@@ -121,7 +121,7 @@ limits:
     kind: default
     key: keepalive
     condition: {versions: ">=1.29.7"}
-    breaks: connections to targets are opened and closed for each request, until no port is free
+    breaks: every request opens and closes an upstream connection, until ports run out
     note: releases before keep none unless configured
     confidence: high
     source: *upstream
@@ -131,7 +131,7 @@ limits:
     scope: header or request line
     kind: default
     key: large_client_header_buffers
-    breaks: requests with large cookies or long queries are refused
+    breaks: requests with large cookies or long query strings are rejected
     error: 400 Request Header Or Cookie Too Large
     confidence: high
     source: *http
@@ -142,7 +142,7 @@ limits:
     kind: default
     key: resolver_timeout
     key_unit: s
-    breaks: requests hang while the resolver does not answer
+    breaks: requests hang while the resolver is unresponsive
     confidence: high
     source: *http
 

@@ -42,7 +42,7 @@ limits:
     unit: listeners
     scope: load balancer
     kind: hard
-    breaks: no listener can be added
+    breaks: no more listeners can be added
     error: TooManyListeners
     confidence: high
     source: *quotas
@@ -52,7 +52,7 @@ limits:
     scope: account and region
     kind: quota
     measure: account_components
-    breaks: no balancer can be created
+    breaks: no more load balancers can be created
     error: TooManyLoadBalancers
     confidence: high
     source: *quotas
@@ -61,7 +61,7 @@ limits:
     unit: entries
     scope: VPC
     kind: quota
-    breaks: no balancer can be created in a VPC that many share
+    breaks: no more load balancers can be created in a widely shared VPC
     confidence: high
     source: *quotas
   - id: idle_timeout
@@ -71,7 +71,7 @@ limits:
     kind: default
     key: tcp.idle_timeout.seconds
     measure: connection_idle_time
-    breaks: the flow is forgotten without a word; the next packet is answered with a reset
+    breaks: the connection is silently dropped, and the next packet gets a TCP reset
     error: Connection reset by peer
     note: pools must send keep-alives sooner, or close earlier; TLS listeners cannot change it
     confidence: high
@@ -82,7 +82,7 @@ limits:
     scope: TCP flow
     kind: hard
     measure: network_idle_timeout
-    breaks: a longer timeout is refused
+    breaks: a longer timeout is rejected
     confidence: high
     source: *idle
   - id: deregistration_delay
@@ -91,7 +91,7 @@ limits:
     scope: target
     kind: default
     key: deregistration_delay.timeout_seconds
-    breaks: flows that outlast it are closed when a target leaves
+    breaks: connections that stay open longer are closed when a target is deregistered
     confidence: medium
     source: *groups
   - id: sla_multi_az
@@ -100,7 +100,7 @@ limits:
     scope: balancer in two or more zones and month
     kind: sla
     condition: {tier: multi-az}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *elsla
   - id: sla_single_az
@@ -109,7 +109,7 @@ limits:
     scope: balancer in one zone and month
     kind: sla
     condition: {tier: single-az}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *elsla
 

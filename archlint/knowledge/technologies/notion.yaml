@@ -14,9 +14,9 @@ limits:
     scope: integration
     kind: quota
     measure: request_rate
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 Too Many Requests"
     note: as others quote the source
-    advice: Cache the answers, and send the rest from a queue
+    advice: Cache responses, and send the remaining requests through a queue
     confidence: low
     source: *rates

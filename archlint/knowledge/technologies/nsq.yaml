@@ -14,9 +14,9 @@ behaviours:
 guarantees:
   - gives: DurableWrite
     to: messages
-    otherwise: "a message has one copy, by default in memory"
+    otherwise: messages are not replicated, and are kept in memory by default
     source: *redelivery
   - gives: PerKeyOrder
     to: messages
-    otherwise: "messages can overtake each other"
+    otherwise: messages can arrive out of order
     source: *redelivery

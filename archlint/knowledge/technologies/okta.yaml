@@ -19,7 +19,7 @@ limits:
     scope: organisation, endpoint and minute
     kind: quota
     measure: requests_per_minute
-    breaks: sign-ins and token requests are refused
+    breaks: sign-ins and token requests are rejected
     error: "429 Too Many Requests"
     note: of the endpoints of OAuth 2.0, which have the most
     confidence: medium
@@ -29,7 +29,7 @@ limits:
     unit: requests/min
     scope: endpoint for sign-ins
     kind: quota
-    breaks: sign-ins are refused
+    breaks: sign-ins are rejected
     note: of /api/v1/authn; 500 for Workforce Identity, 100 on the free plan
     not_compared: no field says which endpoint a call uses
     confidence: medium

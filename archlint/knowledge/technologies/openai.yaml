@@ -25,7 +25,7 @@ limits:
     scope: organisation, model and minute
     kind: quota
     measure: requests_per_minute
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 Too Many Requests"
     note: of the small model, Luna; the larger ones have 15,000 in `grow`
     confidence: medium
@@ -36,7 +36,7 @@ limits:
     scope: organisation, model and minute
     kind: quota
     measure: tokens_per_minute
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 Too Many Requests"
     note: of the small model, Luna; the larger ones have 1M, 4M and 40M, and older ones less
     confidence: medium
@@ -49,7 +49,7 @@ limits:
     measure: answer_time
     key: timeout
     key_unit: s
-    breaks: the client gives up on an answer that would have come
+    breaks: the client times out before the response arrives
     confidence: high
     source: *constants
 

@@ -33,7 +33,7 @@ limits:
     kind: default
     key: cluster.max_shards_per_node
     measure: shards_per_node
-    breaks: no index can be created, and none rolls over
+    breaks: index creation and rollover fail
     error: this action would add [N] total shards, but this cluster currently has [N]/[N] maximum shards open
     note: the cluster's limit is this times its data nodes; copies count, closed indexes do not
     confidence: high
@@ -43,7 +43,7 @@ limits:
     unit: GiB
     scope: shard
     kind: recommended
-    breaks: searches slow down, and moving or recovering a shard takes long
+    breaks: searches slow down, and moving or recovering a shard takes a long time
     note: "10 to 30 where searches matter, 30 to 50 for logs; no hard limit"
     confidence: high
     source: *shards
@@ -52,7 +52,7 @@ limits:
     unit: shards
     scope: GiB of heap
     kind: recommended
-    breaks: heap is spent on shards, and nodes pause
+    breaks: shard overhead uses up the heap and causes GC pauses
     confidence: high
     source: *shards
   - id: documents_per_shard
@@ -60,7 +60,7 @@ limits:
     unit: documents
     scope: shard
     kind: hard
-    breaks: nothing more can be indexed into the shard
+    breaks: no more documents can be indexed into the shard
     note: deleted and nested documents count
     confidence: high
     source: *shrink
@@ -71,7 +71,7 @@ limits:
     kind: default
     key: http.max_content_length
     measure: request_size
-    breaks: the bulk request is refused
+    breaks: the bulk request is rejected
     error: "413 Request Entity Too Large"
     confidence: high
     source: *network
@@ -80,7 +80,7 @@ limits:
     unit: MiB
     scope: request
     kind: recommended
-    breaks: indexing gains nothing more and the heap fills
+    breaks: indexing gets no faster and the heap fills up
     note: "5 to 15 MiB to begin with, then as measured"
     confidence: high
     source: *tuning
@@ -90,7 +90,7 @@ limits:
     scope: search
     kind: default
     key: index.max_result_window
-    breaks: the search is refused
+    breaks: the search is rejected
     note: deep pages take search_after
     error: "Result window is too large, from + size must be less than or equal to: [10000]"
     confidence: high
@@ -101,7 +101,7 @@ limits:
     scope: index
     kind: default
     key: index.mapping.total_fields.limit
-    breaks: documents with a new field are refused
+    breaks: documents with a new field are rejected
     error: Limit of total fields [1000] has been exceeded
     confidence: high
     source: *mapping
@@ -111,7 +111,7 @@ limits:
     scope: index
     kind: default
     key: index.mapping.depth.limit
-    breaks: the mapping is refused
+    breaks: the mapping is rejected
     confidence: high
     source: *mapping
   - id: nested_objects
@@ -120,7 +120,7 @@ limits:
     scope: document
     kind: default
     key: index.mapping.nested_objects.limit
-    breaks: the document is refused
+    breaks: the document is rejected
     confidence: high
     source: *mapping
   - id: query_clauses
@@ -129,7 +129,7 @@ limits:
     scope: query
     kind: default
     key: indices.query.bool.max_clause_count
-    breaks: the query is refused
+    breaks: the query is rejected
     error: maxClauseCount is set to 1024
     confidence: high
     source: *index
@@ -139,7 +139,7 @@ limits:
     scope: query
     kind: default
     key: index.max_terms_count
-    breaks: the query is refused
+    breaks: the query is rejected
     confidence: high
     source: *index
   - id: buckets
@@ -158,7 +158,7 @@ limits:
     scope: node
     kind: default
     key: search.max_open_scroll_context
-    breaks: further scrolls are refused
+    breaks: additional scrolls are rejected
     confidence: high
     source: *search
   - id: disk_low
@@ -167,7 +167,7 @@ limits:
     scope: node
     kind: default
     key: cluster.routing.allocation.disk.watermark.low
-    breaks: the node gets no further shards
+    breaks: no more shards are allocated to the node
     note: of the disk in use
     confidence: high
     source: *cluster
@@ -177,7 +177,7 @@ limits:
     scope: node
     kind: default
     key: cluster.routing.allocation.disk.watermark.high
-    breaks: shards move away from the node
+    breaks: shards are moved off the node
     note: of the disk in use
     confidence: high
     source: *cluster
@@ -187,7 +187,7 @@ limits:
     scope: node
     kind: default
     key: cluster.routing.allocation.disk.watermark.flood_stage
-    breaks: indexes with a shard on the node take no writes
+    breaks: indexes with a shard on the node stop accepting writes
     error: index read-only / allow delete (api)
     note: of the disk in use
     confidence: high
@@ -198,7 +198,7 @@ limits:
     scope: node
     kind: default
     key: indices.breaker.total.limit
-    breaks: requests are refused until memory is free again
+    breaks: requests are rejected until memory is freed
     error: "circuit_breaking_exception: [parent] Data too large"
     confidence: high
     source: *breaker
@@ -207,7 +207,7 @@ limits:
     unit: "%"
     scope: node
     kind: recommended
-    breaks: too little memory is left for the cache of files
+    breaks: too little memory is left for the file system cache
     note: of the machine's memory
     confidence: high
     source: *tuning
@@ -218,7 +218,7 @@ limits:
     kind: recommended
     direction: min
     key: vm.max_map_count
-    breaks: the node does not start, or fails as segments grow in number
+    breaks: the node doesn't start, or fails as the segment count grows
     error: max virtual memory areas vm.max_map_count [65530] is too low
     confidence: high
     source: *install
@@ -252,29 +252,29 @@ guarantees:
     key: index.translog.durability
     default: "request"
     kept_by: ["request"]
-    otherwise: "a crash loses the last writes, which were acknowledged"
+    otherwise: a crash loses recently acknowledged writes
     source: {title: "OpenSearch .NET client: Translog settings", url: "https://opensearch-project.github.io/opensearch-net/api/OpenSearch.Client.ITranslogSettings.html", year: 2026}
   - gives: SerializableTransaction
     to: writes
-    otherwise: "each document changes on its own: readers can see one changed and the other not"
+    otherwise: documents are updated independently, so readers can see a partial update
     source: {title: "Elasticsearch, the definitive guide: Solving concurrency issues", url: "https://www.elastic.co/guide/en/elasticsearch/guide/current/concurrency-solutions.html", year: 2015}
   - gives: LinearizableWrite
     to: writes
-    otherwise: "a read can see a write on one copy before another copy has it"
+    otherwise: a write can be visible on one replica before it reaches another
     source: {title: "Elasticsearch reference: Reading and writing documents", url: "https://www.elastic.co/guide/en/elasticsearch/reference/current/docs-replication.html", year: 2018}
   - gives: ReadYourWrites
     to: reads
     key: refresh
     default: "false"
     kept_by: ["wait_for", "true"]
-    otherwise: "a search finds a document only after the next refresh"
+    otherwise: a document is only searchable after the next refresh
     source: {title: "OpenSearch documentation: Index document", url: "https://docs.opensearch.org/latest/api-reference/document-apis/index-document/", year: 2024}
   - gives: ReadYourWrites
     to: replica-reads
     key: refresh
     default: "false"
     kept_by: ["wait_for", "true"]
-    otherwise: "a search finds a document only after the next refresh"
+    otherwise: a document is only searchable after the next refresh
     source: {title: "OpenSearch documentation: Index document", url: "https://docs.opensearch.org/latest/api-reference/document-apis/index-document/", year: 2024}
 
 settings:

@@ -7,21 +7,23 @@ aliases: [oracle-database]
 guarantees:
   - gives: SerializableTransaction
     to: writes
-    otherwise: "two transactions can act on what the other has just changed, and both commit; its level `serializable` is snapshot isolation"
+    otherwise: >-
+      `serializable` is really snapshot isolation, so two concurrent transactions can miss each other's changes and both
+      commit
     source: {title: "Hermitage: tests of transaction isolation levels", url: "https://github.com/ept/hermitage", year: 2014}
   - gives: DurableWrite
     to: failovers
     key: protection_mode
     default: "MAXPERFORMANCE"
     kept_by: ["MAXPROTECTION", "MAXAVAILABILITY", "maximum protection", "maximum availability"]
-    otherwise: "a failover loses the last commits, which were acknowledged"
+    otherwise: a failover loses recently acknowledged commits
     source: {title: "Oracle Data Guard concepts and administration: Protection modes", url: "https://docs.oracle.com/database/122/SBYDB/oracle-data-guard-protection-modes.htm", year: 2017}
   - gives: DurableWrite
     to: writes
     key: commit_wait
     default: "WAIT"
     kept_by: ["WAIT", "FORCE_WAIT"]
-    otherwise: "a commit is acknowledged before its redo is on disk"
+    otherwise: a commit is acknowledged before its redo log entry is on disk
     source: {title: "Oracle Database reference: COMMIT_WAIT", url: "https://docs.oracle.com/cd/E11882_01/server.112/e40402/initparams033.htm", year: 2013}
 
 behaviours:

@@ -18,7 +18,7 @@ limits:
     key: high-throughput-enabled
     lifted_by: "true"
     measure: request_rate
-    breaks: further reads are refused
+    breaks: further reads are rejected
     error: "ThrottlingException: Rate exceeded"
     note: many instances that start at once can pass it too
     confidence: high
@@ -29,7 +29,7 @@ limits:
     scope: account and region
     kind: hard
     measure: request_rate
-    breaks: further reads are refused
+    breaks: further reads are rejected
     error: "ThrottlingException: Rate exceeded"
     note: of GetParameter with higher throughput; GetParameters has 1,000, and GetParametersByPath 100
     confidence: high
@@ -42,7 +42,7 @@ limits:
     key: high-throughput-enabled
     lifted_by: "true"
     measure: write_rate
-    breaks: further writes are refused
+    breaks: further writes are rejected
     error: "ThrottlingException: Rate exceeded"
     confidence: high
     source: *throughput
@@ -52,7 +52,7 @@ limits:
     scope: account and region
     kind: hard
     measure: write_rate
-    breaks: further writes are refused
+    breaks: further writes are rejected
     error: "ThrottlingException: Rate exceeded"
     note: with higher throughput
     confidence: high
@@ -64,7 +64,7 @@ limits:
     kind: hard
     measure: item_size
     advice: Split the value into several parameters
-    breaks: the write is refused
+    breaks: the write is rejected
     note: the source writes KB
     confidence: high
     source: *tiers

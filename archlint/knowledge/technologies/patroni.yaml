@@ -26,7 +26,7 @@ guarantees:
     key: synchronous_mode
     default: "false"
     kept_by: ["true", "quorum"]
-    otherwise: "a failover loses the last commits, which were acknowledged"
+    otherwise: a failover loses recently acknowledged commits
     source: {title: "Patroni documentation: Replication modes", url: "https://access.crunchydata.com/documentation/patroni/latest/replication_modes", year: 2026}
   - gives: DurableWrite
     to: failovers
@@ -34,7 +34,7 @@ guarantees:
     default: "on"
     kept_by: ["on", "remote_write", "remote_apply"]
     exception: true
-    otherwise: "a failover loses the last commits, which were acknowledged"
+    otherwise: a failover loses recently acknowledged commits
     source: {title: "Patroni documentation: Replication modes", url: "https://access.crunchydata.com/documentation/patroni/latest/replication_modes", year: 2026}
   - gives: DurableWrite
     to: failovers
@@ -42,5 +42,5 @@ guarantees:
     default: "false"
     kept_by: ["true", "false"]
     exception: true
-    otherwise: "without a standby, commits wait for none; Patroni then promotes no node"
+    otherwise: commits go ahead unreplicated when no standby is available, and Patroni then won't promote any node
     source: {title: "Patroni documentation: Replication modes", url: "https://access.crunchydata.com/documentation/patroni/latest/replication_modes", year: 2026}

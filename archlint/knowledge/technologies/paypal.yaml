@@ -13,7 +13,7 @@ limits:
     unit: h
     scope: request
     kind: hard
-    breaks: a request that is sent again with the same key is done again
+    breaks: a retry with the same idempotency key is processed as a new request
     note: of orders, and up to 72 hours on request; Payments v2 keeps the keys of captures and refunds for 45 days
     confidence: medium
     source: *orders

@@ -19,7 +19,7 @@ limits:
     kind: default
     key: max_client_conn
     measure: client_connections_per_node
-    breaks: new clients are refused
+    breaks: new client connections are refused
     error: no more connections allowed (max_client_conn)
     note: "takes file descriptors: this, and pool size x databases x users"
     confidence: high
@@ -30,7 +30,7 @@ limits:
     scope: user and database
     kind: default
     key: default_pool_size
-    breaks: clients wait for a free connection to the server
+    breaks: clients wait for a free server connection
     confidence: high
     source: *config
   - id: query_wait
@@ -51,7 +51,7 @@ limits:
     kind: default
     key: server_lifetime
     key_unit: s
-    breaks: connections that were opened together are renewed together
+    breaks: connections opened at the same time are all recycled at once
     confidence: high
     source: *config
   - id: server_idle_timeout
@@ -61,7 +61,7 @@ limits:
     kind: default
     key: server_idle_timeout
     key_unit: s
-    breaks: the first requests after a quiet time pay for new connections
+    breaks: the first requests after an idle period have to wait for new connections
     confidence: high
     source: *config
   - id: listen_backlog

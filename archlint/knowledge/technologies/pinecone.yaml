@@ -17,7 +17,7 @@ limits:
     scope: upsert request
     kind: hard
     measure: request_size
-    breaks: the upsert is refused
+    breaks: the upsert is rejected
     confidence: high
     source: *operations
   - id: upsert_records
@@ -25,7 +25,7 @@ limits:
     unit: records
     scope: upsert request
     kind: hard
-    breaks: the upsert is refused
+    breaks: the upsert is rejected
     not_compared: no field says how many records a call has
     confidence: high
     source: *operations
@@ -35,7 +35,7 @@ limits:
     scope: namespace
     kind: quota
     measure: read_rate_per_shard
-    breaks: further queries are refused
+    breaks: additional queries are rejected
     error: "429 Too Many Requests"
     note: of serverless indexes; state `shards` for load that is spread over namespaces
     confidence: high
@@ -46,7 +46,7 @@ limits:
     scope: namespace
     kind: quota
     measure: write_rate_per_shard
-    breaks: further upserts are refused
+    breaks: excess upserts are rejected
     error: "429 Too Many Requests"
     note: of serverless indexes; state `shards` for load that is spread over namespaces
     confidence: high

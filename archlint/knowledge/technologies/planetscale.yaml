@@ -14,7 +14,7 @@ limits:
     scope: transaction
     kind: hard
     measure: transaction_time
-    breaks: the transaction is ended
+    breaks: the transaction is terminated
     confidence: high
     source: *limits
   - id: result_size

@@ -33,7 +33,7 @@ limits:
     kind: default
     key: max_connections
     measure: connections
-    breaks: new connections are refused, and pools that retry turn that into a storm
+    breaks: new connections are refused, and pools that retry cause a connection storm
     error: "FATAL: sorry, too many clients already"
     note: three are kept for superusers, so applications are refused from the 98th; changing it takes a restart
     confidence: high
@@ -44,7 +44,7 @@ limits:
     scope: server
     kind: default
     key: superuser_reserved_connections
-    breaks: ordinary users are refused while this many of max_connections are left
+    breaks: non-superusers can't connect once only this many of max_connections are left
     error: "FATAL: remaining connection slots are reserved"
     confidence: high
     source: *connections
@@ -54,7 +54,7 @@ limits:
     scope: value
     kind: hard
     measure: request_size
-    breaks: the value cannot be stored; memory suffers long before
+    breaks: the value can't be stored, and memory becomes a problem much earlier
     error: "ERROR: invalid memory alloc request size"
     note: the source writes GB for 2^30 bytes
     confidence: high
@@ -64,7 +64,7 @@ limits:
     unit: TiB
     scope: table
     kind: hard
-    breaks: no row can be added when the last of 2^32 - 1 blocks is used
+    breaks: no more rows can be added once all 2^32 - 1 blocks are used
     error: "ERROR: cannot extend relation ... beyond 4294967295 blocks"
     note: with blocks of 8 KiB; each partition of a table counts on its own
     confidence: high
@@ -84,7 +84,7 @@ limits:
     unit: bytes
     scope: identifier
     kind: hard
-    breaks: longer names are cut, with a notice only, and two of them may become one
+    breaks: longer names are truncated with only a notice, so two names may collide
     note: can be raised by compiling
     confidence: high
     source: *limits
@@ -93,7 +93,7 @@ limits:
     unit: parameters
     scope: query
     kind: hard
-    breaks: long lists and bulk inserts with a parameter for each value fail
+    breaks: long lists and bulk inserts with one parameter per value fail
     confidence: high
     source: *limits
   - id: columns_per_index
@@ -121,7 +121,7 @@ limits:
     unit: relations
     scope: database
     kind: hard
-    breaks: no table can be created; the catalogue and the planner are slow long before
+    breaks: no more tables can be created, and the catalogue and planner slow down much earlier
     confidence: high
     source: *limits
   - id: partitions_per_table
@@ -129,7 +129,7 @@ limits:
     unit: partitions
     scope: table
     kind: recommended
-    breaks: planning takes longer and each session holds more memory
+    breaks: query planning takes longer and each session uses more memory
     note: the source says "up to a few thousand" and only where queries exclude most of them
     confidence: medium
     source: *partitioning
@@ -138,7 +138,7 @@ limits:
     unit: transactions
     scope: database
     kind: hard
-    breaks: rows older than 2^31 transactions that are not frozen would be seen as lying in the future
+    breaks: transaction IDs wrap around, so unfrozen rows older than 2^31 transactions would appear to be in the future
     note: the server stops handing out numbers before that happens (see transaction_ids_refused)
     confidence: high
     source: *vacuuming
@@ -149,7 +149,7 @@ limits:
     kind: hard
     direction: min
     condition: {versions: ">=14 <19"}
-    breaks: with fewer left before the horizon each new transaction logs a warning
+    breaks: with fewer transaction IDs left before wraparound, each new transaction logs a warning
     error: "WARNING: database must be vacuumed within N transactions"
     confidence: high
     source: *vacuuming
@@ -160,7 +160,7 @@ limits:
     kind: hard
     direction: min
     condition: {versions: ">=19"}
-    breaks: with fewer left before the horizon each new transaction logs a warning
+    breaks: with fewer transaction IDs left before wraparound, each new transaction logs a warning
     error: "WARNING: database must be vacuumed within N transactions"
     confidence: high
     source: *warning
@@ -171,7 +171,9 @@ limits:
     kind: hard
     direction: min
     condition: {versions: ">=14"}
-    breaks: with fewer left before the horizon every write is refused until old rows are frozen, often for hours
+    breaks: >-
+      with fewer transaction IDs left before wraparound, all writes are rejected until old rows are frozen, which often
+      takes hours
     error: "ERROR: database is not accepting commands that assign new transaction IDs to avoid wraparound data loss"
     confidence: high
     source: *vacuuming
@@ -181,7 +183,7 @@ limits:
     scope: table
     kind: default
     key: autovacuum_freeze_max_age
-    breaks: a vacuum against wraparound starts even where autovacuum is off, and does not yield to locks
+    breaks: an anti-wraparound vacuum starts even if autovacuum is off, and doesn't yield to lock requests
     note: 400 million for multixacts
     confidence: high
     source: *autovacuum
@@ -192,7 +194,7 @@ limits:
     kind: default
     key: vacuum_failsafe_age
     condition: {versions: ">=14"}
-    breaks: vacuum drops its cost limits and leaves indexes alone; input and output spike
+    breaks: vacuum ignores its cost limits and skips indexes, and I/O spikes
     confidence: high
     source: *client
   - id: autovacuum_workers
@@ -201,7 +203,7 @@ limits:
     scope: server
     kind: default
     key: autovacuum_max_workers
-    breaks: busy tables wait for their turn and bloat
+    breaks: busy tables bloat while waiting to be vacuumed
     confidence: high
     source: *autovacuum
   - id: wal_senders
@@ -212,7 +214,7 @@ limits:
     key: max_wal_senders
     measure: replication_clients
     condition: {versions: ">=10"}
-    breaks: another standby, base backup or change-data reader cannot connect
+    breaks: no more standbys, base backups or change data capture readers can connect
     error: "FATAL: number of requested standby connections exceeds max_wal_senders"
     confidence: high
     source: *replication
@@ -224,7 +226,7 @@ limits:
     key: max_replication_slots
     measure: replication_slots
     condition: {versions: ">=10"}
-    breaks: no further slot can be created, for example for another change-data connector
+    breaks: no more replication slots can be created, for example for another change data capture connector
     error: "ERROR: all replication slots are in use"
     confidence: high
     source: *replication
@@ -235,7 +237,7 @@ limits:
     kind: default
     key: max_prepared_transactions
     measure: prepared_transactions
-    breaks: two-phase commit does not work until it is raised and the server restarted
+    breaks: two-phase commit doesn't work until you raise the limit and restart the server
     error: "ERROR: prepared transactions are disabled"
     confidence: high
     source: *resources
@@ -279,7 +281,7 @@ limits:
     scope: server
     kind: tested
     measure: write_rate_per_shard
-    breaks: commits wait longer and standbys fall behind
+    breaks: commits take longer and standbys fall behind
     note: >-
       pgbench, TPC-B-like, the best of a published set: PostgreSQL 18, 16 vCPU and 64 GB, 256 clients; managed
       services of the same size 5,092 to 12,628; each transaction changes three rows and adds one, so row writes are
@@ -318,28 +320,28 @@ guarantees:
     key: default_transaction_isolation
     default: "read committed"
     kept_by: ["serializable"]
-    otherwise: "two transactions can act on what the other has just changed, and both commit"
+    otherwise: two concurrent transactions can miss each other's changes and both commit
     source: {title: "PostgreSQL 16 documentation: Transaction isolation", url: "https://www.postgresql.org/docs/16/transaction-iso.html", year: 2024}
   - gives: DurableWrite
     to: writes
     key: synchronous_commit
     default: "on"
     kept_by: ["on", "local", "remote_write", "remote_apply"]
-    otherwise: "a crash loses the last commits, which were acknowledged"
+    otherwise: a crash loses recently acknowledged commits
     source: {title: "PostgreSQL 16 documentation: Write-ahead log settings", url: "https://www.postgresql.org/docs/16/runtime-config-wal.html", year: 2024}
   - gives: DurableWrite
     to: writes
     key: fsync
     default: "on"
     kept_by: ["on"]
-    otherwise: a crash can lose or damage acknowledged data
+    otherwise: a crash can lose or corrupt acknowledged data
     source: {title: "PostgreSQL 16 documentation: Write-ahead log settings", url: "https://www.postgresql.org/docs/16/runtime-config-wal.html", year: 2024}
   - gives: ReadYourWrites
     to: replica-reads
     key: synchronous_commit
     default: "on"
     kept_by: ["remote_apply"]
-    otherwise: "a standby has stored the commit, and its queries do not see it yet"
+    otherwise: a commit can be stored on a standby before it is visible to queries there
     source: {title: "PostgreSQL 16 documentation: Write-ahead log settings", url: "https://www.postgresql.org/docs/16/runtime-config-wal.html", year: 2024}
   - gives: DurableWrite
     to: failovers
@@ -347,25 +349,25 @@ guarantees:
     default: "on"
     kept_by: ["on", "remote_write", "remote_apply"]
     exception: true
-    otherwise: "a commit waits for no standby, and a failover loses the last ones"
+    otherwise: commits don't wait for a standby, so a failover loses the latest ones
     source: {title: "PostgreSQL 16 documentation: Write-ahead log settings", url: "https://www.postgresql.org/docs/16/runtime-config-wal.html", year: 2024}
   - gives: DurableWrite
     to: failovers
     key: synchronous_standby_names
     default: "none"
     kept_by: ["*"]
-    remedy: "Name a standby in `synchronous_standby_names`."
-    otherwise: "a commit waits for no standby, and a failover loses the last ones"
+    remedy: Add a standby to `synchronous_standby_names`.
+    otherwise: commits don't wait for a standby, so a failover loses the latest ones
     source: {title: "PostgreSQL 16 documentation: Write-ahead log settings", url: "https://www.postgresql.org/docs/16/runtime-config-wal.html", year: 2024}
   - gives: ReadYourWrites
     to: replica-reads
     where: [lag]
-    otherwise: "a standby that no commit waits for is behind"
+    otherwise: an asynchronous standby lags behind
     remedy: "Read from the primary (`reads_from: primary`)."
     source: {title: "PostgreSQL 16 documentation: Write-ahead log settings", url: "https://www.postgresql.org/docs/16/runtime-config-wal.html", year: 2024}
   - gives: SerializableTransaction
     to: replica-reads
-    otherwise: "a standby runs no serializable transactions, and readers can disagree on the order of commits"
+    otherwise: standbys can't run serializable transactions, and readers can see commits in different orders
     remedy: "Read from the primary in transactions (`reads_from: primary`)."
     source: {title: "Jepsen: Amazon RDS for PostgreSQL 17.4", url: "https://jepsen.io/analyses/amazon-rds-for-postgresql-17.4", year: 2025}
   - gives: DurableWrite
@@ -374,7 +376,7 @@ guarantees:
     default: "false"
     kept_by: ["false"]
     exception: true
-    otherwise: "an unlogged table is empty after a crash, and on a standby"
+    otherwise: unlogged tables are empty after a crash and on standbys
     source: {title: "PostgreSQL documentation: CREATE TABLE", url: "https://www.postgresql.org/docs/current/sql-createtable.html", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads
@@ -383,8 +385,8 @@ guarantees:
     default: "unknown"
     kept_by: ["*"]
     exception: true
-    remedy: "Name all standbys in `synchronous_standby_names`, and wait for each."
-    otherwise: "a commit waits for no standby"
+    remedy: List all standbys in `synchronous_standby_names`, and wait for all of them on commit.
+    otherwise: commits don't wait for a standby
     source: {title: "PostgreSQL 16 documentation: Write-ahead log settings", url: "https://www.postgresql.org/docs/16/runtime-config-wal.html", year: 2024}
   - gives: ReadYourWrites
     to: reads
@@ -392,7 +394,7 @@ guarantees:
     default: "any"
     kept_by: ["primary", "read-write", "any", "master", "prefer-primary"]
     exception: true
-    otherwise: "the client connects to a standby, which is behind"
+    otherwise: the client connects to a lagging standby
     source: {title: "PostgreSQL source: Extend the abilities of libpq's target_session_attrs parameter", url: "https://github.com/postgres/postgres/commit/ee28cacf", year: 2026}
 
 signals:

@@ -19,7 +19,7 @@ limits:
     scope: mail
     kind: hard
     measure: request_size
-    breaks: the mail is refused
+    breaks: the email is rejected
     note: with attachments, after base64 encoding; for a batch, state its largest mail as `payload`
     confidence: high
     source: *sizes
@@ -28,7 +28,7 @@ limits:
     unit: MB
     scope: batch
     kind: hard
-    breaks: the batch is refused
+    breaks: the batch is rejected
     not_compared: no field says whether a call is a batch
     confidence: high
     source: *batch
@@ -37,7 +37,7 @@ limits:
     unit: messages
     scope: batch
     kind: hard
-    breaks: the batch is refused
+    breaks: the batch is rejected
     not_compared: no field says how many mails a call has
     confidence: high
     source: *batch

@@ -28,7 +28,7 @@ limits:
     scope: message
     kind: hard
     measure: message_size
-    breaks: the publish is refused; an import topic drops the message
+    breaks: the message is rejected, or dropped if it is for an import topic
     error: "INVALID_ARGUMENT"
     note: what one publish request may hold as well; keep what is larger in an object store
     confidence: high
@@ -39,7 +39,7 @@ limits:
     scope: publish request
     kind: hard
     measure: publish_batch_size
-    breaks: the request is refused
+    breaks: the request is rejected
     error: "INVALID_ARGUMENT"
     confidence: medium
     source: *quotas
@@ -48,7 +48,7 @@ limits:
     unit: attributes
     scope: message
     kind: hard
-    breaks: the publish is refused; an import topic cuts the rest off
+    breaks: the message is rejected, or loses its extra attributes if it is for an import topic
     error: "INVALID_ARGUMENT"
     confidence: high
     source: *violations
@@ -58,7 +58,7 @@ limits:
     scope: ordering key
     kind: hard
     measure: key_write_throughput
-    breaks: publishing under the hot key is refused, or held back by the client until its memory is full
+    breaks: messages with the hot key are rejected, or buffered in the client until it runs out of memory
     error: "RESOURCE_EXHAUSTED"
     note: only with message ordering; use finer keys
     confidence: high
@@ -70,7 +70,7 @@ limits:
     kind: quota
     measure: account_write_throughput
     condition: {mode: large-region}
-    breaks: publishing is refused for every topic of the project
+    breaks: publish requests are rejected for every topic in the project
     error: "RESOURCE_EXHAUSTED"
     note: large regions, such as us-central1, us-east1 and europe-west1; can be raised
     confidence: medium
@@ -82,7 +82,7 @@ limits:
     kind: quota
     measure: account_write_throughput
     condition: {mode: medium-region}
-    breaks: publishing is refused for every topic of the project
+    breaks: publish requests are rejected for every topic in the project
     error: "RESOURCE_EXHAUSTED"
     confidence: medium
     source: *quotas
@@ -93,7 +93,7 @@ limits:
     kind: quota
     measure: account_write_throughput
     condition: {mode: small-region}
-    breaks: publishing is refused for every topic of the project
+    breaks: publish requests are rejected for every topic in the project
     error: "RESOURCE_EXHAUSTED"
     note: all regions that are not listed with more
     confidence: medium
@@ -104,7 +104,7 @@ limits:
     scope: project and region
     kind: quota
     condition: {mode: large-region}
-    breaks: the backlog of push subscriptions grows
+    breaks: push subscriptions build up a backlog
     note: 140 MB/s in medium regions, 40 MB/s in small ones
     confidence: medium
     source: *quotas
@@ -113,7 +113,7 @@ limits:
     unit: MB/s
     scope: open stream
     kind: hard
-    breaks: the backlog grows although consumers are idle
+    breaks: the backlog grows even though consumers are idle
     note: open more streams
     confidence: medium
     source: *quotas
@@ -124,7 +124,7 @@ limits:
     kind: default
     key: MaxExtension
     measure: message_processing_time
-    breaks: the client stops renewing the deadline, and the message is delivered again while it is worked on
+    breaks: the client stops extending the deadline, so the message is redelivered while it is still being processed
     note: the high-level client libraries renew it until then, whatever the subscription's own deadline
     confidence: high
     source: *leases
@@ -136,7 +136,7 @@ limits:
     key: ackDeadlineSeconds
     key_unit: s
     measure: lease_time
-    breaks: a longer deadline is refused
+    breaks: a longer deadline is rejected
     error: "INVALID_ARGUMENT"
     note: client libraries extend it while the handler runs, an hour by default
     confidence: high
@@ -148,7 +148,7 @@ limits:
     kind: default
     key: ackDeadlineSeconds
     key_unit: s
-    breaks: work that takes longer is handed out a second time while the first still runs
+    breaks: a message that takes longer is redelivered while the first attempt is still running
     note: 10 s at least; client libraries extend it while the handler runs
     confidence: high
     source: *subscription
@@ -159,7 +159,7 @@ limits:
     kind: default
     key: messageRetentionDuration
     key_unit: s
-    breaks: messages that nobody acknowledged are gone without a trace
+    breaks: unacknowledged messages are silently deleted
     confidence: high
     source: *subscription
   - id: retention_max
@@ -170,7 +170,7 @@ limits:
     key: messageRetentionDuration
     key_unit: s
     measure: topic_retention
-    breaks: a longer retention is refused; what is older cannot be replayed
+    breaks: a longer retention period is rejected, so older messages can't be replayed
     error: "INVALID_ARGUMENT"
     note: subscriptions had 7 days at most in earlier editions
     confidence: high
@@ -182,7 +182,7 @@ limits:
     kind: hard
     key: maxDeliveryAttempts
     measure: deliveries
-    breaks: a larger max_delivery_attempts is refused
+    breaks: a larger max_delivery_attempts is rejected
     error: "INVALID_ARGUMENT"
     note: 5 at least; counted only with a dead-letter topic, and not exactly
     confidence: high
@@ -194,7 +194,7 @@ limits:
     kind: default
     key: expirationPolicy.ttl
     key_unit: s
-    breaks: a subscription that nobody reads is deleted with its backlog, and publishers see nothing of it
+    breaks: an inactive subscription is deleted along with its backlog, and publishers don't notice
     note: unless the policy says never
     confidence: medium
     source: *quotas
@@ -204,7 +204,7 @@ limits:
     scope: project
     kind: hard
     measure: account_topics
-    breaks: no topic can be created
+    breaks: no more topics can be created
     error: "RESOURCE_EXHAUSTED"
     confidence: medium
     source: *quotas
@@ -214,7 +214,7 @@ limits:
     scope: topic
     kind: hard
     measure: consumer_groups
-    breaks: no subscription can be created
+    breaks: no more subscriptions can be created
     error: "RESOURCE_EXHAUSTED"
     confidence: medium
     source: *quotas
@@ -223,7 +223,7 @@ limits:
     unit: subscriptions
     scope: project
     kind: hard
-    breaks: no subscription can be created; one for each user or device ends here
+    breaks: no more subscriptions can be created, which limits designs with one per user or device
     error: "RESOURCE_EXHAUSTED"
     confidence: medium
     source: *quotas
@@ -232,7 +232,7 @@ limits:
     unit: KiB
     scope: acknowledge request
     kind: hard
-    breaks: the request is refused
+    breaks: the request is rejected
     note: acknowledge in smaller batches
     error: "INVALID_ARGUMENT"
     confidence: medium
@@ -252,7 +252,7 @@ limits:
     unit: "%"
     scope: region and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: throughput_price
@@ -260,7 +260,7 @@ limits:
     unit: USD/GB
     scope: published and delivered
     kind: price
-    breaks: the bill grows with fan-out, as each subscription is charged
+    breaks: the bill grows with fan-out, because each subscription is charged
     note: 40 USD a TiB, the first 10 GiB of a month free; 1,000 bytes a request at least
     confidence: high
     source: *pricing
@@ -283,16 +283,16 @@ guarantees:
     key: enable_message_ordering
     default: "false"
     kept_by: ["true"]
-    otherwise: messages of one key can overtake each other
+    otherwise: messages with the same key can arrive out of order
     source: {title: "Pub/Sub documentation: Message ordering", url: "https://docs.cloud.google.com/pubsub/docs/ordering", year: 2025}
   - gives: PerKeyOrder
     to: dead-letters
-    otherwise: "later messages of a key pass one that goes to the dead letters"
-    remedy: "Stop the key until its failed message is handled (no `dead_letter`), and alert on its age."
+    otherwise: a dead-lettered message is overtaken by later messages with the same key
+    remedy: Block the ordering key until the failed message is processed (no `dead_letter`), and alert on message age.
     source: {title: "Pub/Sub documentation: Message ordering", url: "https://docs.cloud.google.com/pubsub/docs/ordering", year: 2025}
   - gives: TotalOrder
     to: messages
-    otherwise: "only messages of one ordering key keep their order"
+    otherwise: ordering is only guaranteed within an ordering key
     source: {title: "Pub/Sub documentation: Message ordering", url: "https://docs.cloud.google.com/pubsub/docs/ordering", year: 2025}
 
 settings:

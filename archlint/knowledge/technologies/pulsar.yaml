@@ -23,7 +23,7 @@ limits:
     kind: default
     key: maxMessageSize
     measure: message_size
-    breaks: the producer refuses the message before it is sent
+    breaks: the producer rejects the message before sending it
     error: "PulsarClientException$InvalidMessageException: ... sends a message with N bytes that exceeds 5242880 bytes"
     note: >-
       after compression; a larger value must also be set on the bookies (nettyMaxFrameSizeBytes); chunking (since 2.6)
@@ -35,7 +35,7 @@ limits:
     unit: topics
     scope: namespace
     kind: recommended
-    breaks: listing the topics of the namespace reaches the limits of ZooKeeper, where they are children of one node
+    breaks: listing the namespace's topics hits ZooKeeper's limits, because they are all children of one znode
     note: a cluster can hold millions of topics in many namespaces
     confidence: medium
     source: *buckets
@@ -45,7 +45,7 @@ limits:
     scope: consumer
     kind: default
     key: maxUnackedMessagesPerConsumer
-    breaks: the broker sends nothing more to the consumer until it acknowledges
+    breaks: the broker stops delivering to the consumer until it acknowledges messages
     note: shared subscriptions; 0 switches it off
     confidence: high
     source: *broker
@@ -57,7 +57,8 @@ limits:
     key: maxUnackedMessagesPerSubscription
     zero: unlimited
     measure: messages_in_flight
-    breaks: the broker sends nothing more to any consumer of the subscription until half of them are acknowledged
+    breaks: >-
+      the broker stops delivering to all of the subscription's consumers until half of the messages are acknowledged
     note: shared subscriptions; 0 switches it off
     confidence: high
     source: *broker
@@ -67,9 +68,7 @@ limits:
     scope: subscription
     kind: default
     key: managedLedgerMaxUnackedRangesToPersist
-    breaks: >-
-      further gaps between acknowledged messages are kept in memory only, and after a crash these messages are delivered
-      again
+    breaks: additional acknowledgement gaps are tracked only in memory, so those messages are redelivered after a crash
     note: shared subscriptions that acknowledge out of order
     confidence: high
     source: *broker
@@ -88,7 +87,7 @@ limits:
     scope: connection
     kind: default
     key: maxConcurrentNonPersistentMessagePerConnection
-    breaks: further non-persistent messages are dropped
+    breaks: excess non-persistent messages are dropped
     confidence: high
     source: *broker
   - id: concurrent_lookups
@@ -97,7 +96,7 @@ limits:
     scope: broker
     kind: default
     key: maxConcurrentLookupRequest
-    breaks: lookups are refused when all clients reconnect at once
+    breaks: lookups are rejected when all clients reconnect at once
     error: TooManyRequestsException
     confidence: high
     source: *broker
@@ -107,7 +106,7 @@ limits:
     scope: broker
     kind: default
     key: maxConcurrentTopicLoadRequest
-    breaks: the topics of a failed broker recover in turns, and clients wait
+    breaks: a failed broker's topics recover in batches while clients wait
     confidence: high
     source: *broker
   - id: topics_per_broker
@@ -116,7 +115,7 @@ limits:
     scope: broker
     kind: default
     key: loadBalancerBrokerMaxTopics
-    breaks: the load balancer gives the broker no further topics
+    breaks: the load balancer assigns no more topics to the broker
     confidence: high
     source: *broker
   - id: topics_per_bundle
@@ -125,7 +124,7 @@ limits:
     scope: bundle
     kind: default
     key: loadBalancerNamespaceBundleMaxTopics
-    breaks: the bundle is split, and its topics are closed for a moment
+    breaks: the bundle is split, which briefly closes its topics
     confidence: high
     source: *broker
   - id: message_rate_per_bundle
@@ -134,7 +133,7 @@ limits:
     scope: bundle
     kind: default
     key: loadBalancerNamespaceBundleMaxMsgRate
-    breaks: the bundle is split, and its topics are closed for a moment
+    breaks: the bundle is split, which briefly closes its topics
     note: in and out
     confidence: high
     source: *broker
@@ -145,7 +144,7 @@ limits:
     kind: default
     key: loadBalancerNamespaceBundleMaxBandwidthMbytes
     key_unit: MB/s
-    breaks: the bundle is split, and its topics are closed for a moment
+    breaks: the bundle is split, which briefly closes its topics
     note: in and out
     confidence: high
     source: *broker
@@ -155,7 +154,7 @@ limits:
     scope: namespace
     kind: default
     key: loadBalancerNamespaceMaximumBundles
-    breaks: bundles are split no further, and one broker serves all of each
+    breaks: bundles can't be split further, and each is served by a single broker
     confidence: high
     source: *broker
   - id: storage_timeout
@@ -164,7 +163,7 @@ limits:
     scope: request to a bookie
     kind: default
     key: bookkeeperClientTimeoutInSeconds
-    breaks: the write fails and the ledger is closed and continued on other bookies
+    breaks: the write fails, the ledger is closed, and writing continues on other bookies
     confidence: high
     source: *broker
   - id: ledger_entries
@@ -173,7 +172,7 @@ limits:
     scope: ledger
     kind: default
     key: managedLedgerMaxEntriesPerLedger
-    breaks: the ledger is closed and another begun; retention and offloading work on whole ledgers only
+    breaks: the ledger rolls over. Retention and offloading apply only to whole ledgers
     note: not before ten minutes have passed
     confidence: high
     source: *broker
@@ -184,7 +183,7 @@ limits:
     kind: default
     key: managedLedgerMaxSizePerLedgerMbytes
     key_unit: MiB
-    breaks: the ledger is closed and another begun
+    breaks: the ledger rolls over
     confidence: high
     source: *broker
   - id: deduplicated_producers
@@ -193,7 +192,7 @@ limits:
     scope: topic
     kind: default
     key: brokerDeduplicationMaxNumberOfProducers
-    breaks: duplicates of further producers are no longer recognised
+    breaks: duplicates from additional producers are not detected
     note: deduplication itself is off by default
     confidence: high
     source: *broker
@@ -204,7 +203,7 @@ limits:
     kind: default
     key: brokerDeduplicationProducerInactivityTimeoutMinutes
     key_unit: min
-    breaks: a producer that was away for longer is forgotten, and what it sends again counts as new
+    breaks: a producer that is inactive for longer is forgotten, so messages it resends are treated as new
     confidence: high
     source: *broker
 
@@ -222,7 +221,7 @@ guarantees:
     key: subscriptionType
     default: "Exclusive"
     kept_by: ["Key_Shared", "Failover", "Exclusive"]
-    otherwise: "messages of one key go to several consumers in turn"
+    otherwise: messages with the same key are distributed round-robin across consumers
     source: {title: "Apache Pulsar API: SubscriptionType", url: "https://pulsar.apache.org/api/client/3.2.x/org/apache/pulsar/client/api/SubscriptionType.html", year: 2024}
   - gives: DurableWrite
     to: messages
@@ -237,7 +236,7 @@ guarantees:
     default: "true"
     kept_by: ["true"]
     exception: true
-    otherwise: "a non-persistent topic keeps messages only in the memory of a broker"
+    otherwise: a non-persistent topic keeps messages only in broker memory
     source: {title: "Apache Pulsar documentation: Messaging", url: "https://pulsar.apache.org/docs/concepts-messaging/", year: 2026}
   - gives: DurableWrite
     to: messages
@@ -245,7 +244,7 @@ guarantees:
     default: "true"
     kept_by: ["true"]
     exception: true
-    otherwise: "a non-persistent topic keeps messages only in the memory of a broker"
+    otherwise: a non-persistent topic keeps messages only in broker memory
     source: {title: "Apache Pulsar documentation: Messaging", url: "https://pulsar.apache.org/docs/concepts-messaging/", year: 2026}
   - gives: PerKeyOrder
     to: messages
@@ -253,11 +252,11 @@ guarantees:
     default: "false"
     kept_by: ["false"]
     exception: true
-    otherwise: "a new consumer gets messages of a key before the old one has finished"
+    otherwise: a new consumer receives messages for a key before the previous consumer has finished
     source: {title: "Apache Pulsar documentation: Messaging", url: "https://pulsar.apache.org/docs/concepts-messaging/", year: 2026}
   - gives: PerKeyOrder
     to: messages
     when: ["negativeAckRedeliveryDelay=*"]
-    otherwise: "a message that is refused comes again after later ones"
-    remedy: "Retry a failed message in the consumer, and send no negative acknowledgement."
+    otherwise: a negatively acknowledged message is redelivered out of order
+    remedy: Retry failed messages inside the consumer instead of sending a negative acknowledgement.
     source: {title: "Apache Pulsar documentation: Messaging", url: "https://pulsar.apache.org/docs/concepts-messaging/", year: 2026}

@@ -16,7 +16,7 @@ limits:
     scope: event
     kind: quota
     measure: request_size
-    breaks: the event is refused
+    breaks: the event is rejected
     error: 413 Payload Too Large
     note: the source writes KB
     confidence: high
@@ -27,7 +27,7 @@ limits:
     scope: account
     kind: quota
     measure: connections
-    breaks: further clients cannot connect
+    breaks: new clients can't connect
     note: as others quote the source
     confidence: low
     source: *pricing
@@ -38,7 +38,7 @@ limits:
     scope: account and day
     kind: quota
     measure: requests_per_day
-    breaks: further messages may be refused
+    breaks: further messages may be rejected
     note: each delivery counts too; as others quote the source
     confidence: low
     source: *pricing

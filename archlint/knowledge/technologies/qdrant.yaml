@@ -22,7 +22,7 @@ limits:
     measure: request_size
     key: max_request_size_mb
     key_unit: MiB
-    breaks: the request is refused
+    breaks: the request is rejected
     confidence: high
     source: *config
 

@@ -38,7 +38,7 @@ limits:
     key: max_message_size
     measure: message_size
     condition: {versions: ">=4.0"}
-    breaks: the publish is refused and its channel closed
+    breaks: the message is rejected and its channel is closed
     error: PRECONDITION_FAILED - message size N is larger than configured max size 16777216
     note: "eight times less than in 3.13: an upgrade lowers the limit"
     confidence: high
@@ -51,7 +51,7 @@ limits:
     key: max_message_size
     measure: message_size
     condition: {versions: ">=3.8 <4.0"}
-    breaks: the publish is refused and its channel closed
+    breaks: the message is rejected and its channel is closed
     error: PRECONDITION_FAILED - message size N is larger than configured max size 134217728
     confidence: high
     source: *configure_3
@@ -61,7 +61,7 @@ limits:
     scope: message
     kind: hard
     measure: message_size
-    breaks: the setting is refused
+    breaks: the setting is rejected
     confidence: high
     source: *limits
   - id: quorum_queue_members
@@ -70,7 +70,7 @@ limits:
     scope: queue
     kind: recommended
     measure: replication_factor
-    breaks: each publish waits for a larger majority; throughput already falls beyond five members
+    breaks: each publish waits for a larger quorum, and throughput starts to drop above five members
     note: three by default (x-quorum-initial-group-size); quorum queues and streams
     confidence: high
     source: *quorum
@@ -80,7 +80,7 @@ limits:
     scope: queue
     kind: recommended
     direction: min
-    breaks: with fewer the loss of one node stops the queue or loses it
+    breaks: with fewer members, one node failure makes the queue unavailable or loses it entirely
     confidence: high
     source: *quorum
   - id: quorum_queues_per_cluster
@@ -89,7 +89,7 @@ limits:
     scope: cluster
     kind: recommended
     measure: topics_per_cluster
-    breaks: memory, log traffic and the time of a restart grow with each queue
+    breaks: memory usage, log traffic and restart time grow with each queue
     note: no hard limit; beyond it the documentation asks for a review of the topology
     confidence: high
     source: *quorum
@@ -98,7 +98,7 @@ limits:
     unit: messages
     scope: MiB of memory
     kind: recommended
-    breaks: the index of waiting messages fills memory, and the memory alarm stops all publishers
+    breaks: the index of queued messages fills memory, and the memory alarm blocks all publishers
     note: at least 1 MB for so many messages, whatever their size
     confidence: high
     source: *quorum
@@ -109,7 +109,7 @@ limits:
     kind: default
     key: delivery-limit
     condition: {versions: ">=4.0"}
-    breaks: the message is dropped, or dead-lettered where a dead letter exchange is set
+    breaks: the message is dropped, or dead-lettered if a dead-letter exchange is set
     note: quorum queues; unlimited before 4.0
     confidence: high
     source: *limits
@@ -122,7 +122,7 @@ limits:
     key_unit: ms
     measure: message_processing_time
     condition: {versions: "<4.3"}
-    breaks: the channel is closed and everything delivered on it comes again
+    breaks: the channel is closed and its outstanding messages are redelivered
     error: "PRECONDITION_FAILED - delivery acknowledgement on channel N timed out. Timeout value used: 1800000 ms"
     note: judged once a minute; below five minutes not recommended
     confidence: high
@@ -136,7 +136,7 @@ limits:
     key_unit: ms
     measure: message_processing_time
     condition: {versions: ">=4.3"}
-    breaks: on a quorum queue, the consumer is cancelled and its messages come again
+    breaks: on a quorum queue, the consumer is cancelled and its messages are redelivered
     note: quorum queues only since 4.3
     confidence: high
     source: *consumers
@@ -146,7 +146,7 @@ limits:
     scope: connection
     kind: default
     key: channel_max
-    breaks: another channel is refused
+    breaks: no more channels can be opened
     note: AMQP 0-9-1
     confidence: high
     source: *limits
@@ -155,7 +155,7 @@ limits:
     unit: channels
     scope: connection
     kind: recommended
-    breaks: leaks of channels stay hidden and cost memory on the node
+    breaks: channel leaks go unnoticed and use up memory on the node
     note: "16 to 128 for most uses"
     confidence: high
     source: *limits
@@ -165,7 +165,7 @@ limits:
     scope: connection
     kind: default
     key: frame_max
-    breaks: larger messages are cut into frames; other values break clients
+    breaks: larger messages are split into frames, and changing the frame size breaks clients
     note: should not be changed
     confidence: high
     source: *limits
@@ -175,7 +175,7 @@ limits:
     scope: connection
     kind: default
     key: heartbeat
-    breaks: a peer that is gone is noticed only then, and proxies with a shorter idle timeout cut the connection before
+    breaks: detecting a dead peer takes this long, and proxies with a shorter idle timeout close the connection first
     confidence: high
     source: *limits
   - id: memory_high_watermark
@@ -185,7 +185,7 @@ limits:
     kind: default
     key: vm_memory_high_watermark.relative
     condition: {versions: ">=4.0"}
-    breaks: the memory alarm blocks all connections of the cluster that publish
+    breaks: the memory alarm blocks every publishing connection in the cluster
     note: of the memory that the node detects
     confidence: high
     source: *memory
@@ -196,7 +196,7 @@ limits:
     kind: default
     key: vm_memory_high_watermark.relative
     condition: {versions: "<4.0"}
-    breaks: the memory alarm blocks all connections of the cluster that publish
+    breaks: the memory alarm blocks every publishing connection in the cluster
     confidence: high
     source: *memory_3
   - id: disk_free
@@ -207,7 +207,8 @@ limits:
     direction: min
     key: disk_free_limit.absolute
     breaks: >-
-      with less free disk the alarm blocks all publishers of the cluster; the default comes too late for a busy node
+      with less free disk space, the disk alarm blocks every publisher in the cluster. The default triggers too late for
+      a busy node
     confidence: high
     source: *disk
   - id: open_files
@@ -216,7 +217,7 @@ limits:
     scope: node
     kind: recommended
     direction: min
-    breaks: the node accepts no more connections
+    breaks: the node stops accepting connections
     note: "95th percentile of connections times two, plus the queues, if that is more"
     confidence: high
     source: *checklist
@@ -226,7 +227,9 @@ limits:
     scope: cluster
     kind: recommended
     direction: min
-    breaks: "two nodes have no majority when they lose each other: quorum queues and the metadata store stop"
+    breaks: >-
+      a network partition between two nodes leaves neither with a majority, so quorum queues and the metadata store
+      become unavailable
     note: odd numbers
     confidence: high
     source: *clustering
@@ -236,7 +239,7 @@ limits:
     scope: cluster
     kind: recommended
     measure: member_round_trip
-    breaks: leaders change without need and partitions are suspected
+    breaks: leaders change unnecessarily and nodes suspect network partitions
     note: "99th percentile; beyond it separate clusters should be joined by shovels or federation"
     confidence: high
     source: *clustering
@@ -264,7 +267,7 @@ limits:
     unit: levels
     scope: classic queue
     kind: recommended
-    breaks: each level is a queue of its own inside, with its memory and processor time
+    breaks: each priority level is a separate internal queue that uses memory and CPU time
     note: "2 to 4"
     confidence: high
     source: *priority
@@ -274,7 +277,7 @@ limits:
     scope: stream
     kind: default
     key: x-stream-max-segment-size-bytes
-    breaks: retention removes whole segments only, so that a small stream keeps more than its limit
+    breaks: retention only removes whole segments, so a small stream keeps more than its limit
     confidence: high
     source: *streams
   - id: management_body
@@ -301,14 +304,14 @@ guarantees:
     key: publisher_confirms
     default: "false"
     kept_by: ["true"]
-    otherwise: "what the node had not written yet is lost with it, and the publisher does not notice"
+    otherwise: a node failure loses unwritten messages without the publisher noticing
     source: {title: "RabbitMQ documentation: Acknowledgements and publisher confirms", url: "https://www.rabbitmq.com/docs/confirms", year: 2026}
   - gives: DurableWrite
     to: messages
     key: x-queue-type
     default: "classic"
     kept_by: ["quorum", "stream"]
-    otherwise: "a classic queue has one copy, which is lost with its node"
+    otherwise: a classic queue is not replicated, so it is lost with its node
     source: {title: "RabbitMQ documentation: Classic queues", url: "https://www.rabbitmq.com/docs/classic-queues", year: 2026}
   - gives: PerKeyOrder
     to: messages
@@ -316,42 +319,42 @@ guarantees:
     default: "false"
     kept_by: ["true"]
     alone: true
-    otherwise: "several consumers share the queue, and a message that is returned is overtaken"
+    otherwise: several consumers share the queue, and requeued messages arrive out of order
     source: {title: "RabbitMQ documentation: Consumers (single active consumer)", url: "https://www.rabbitmq.com/docs/consumers", year: 2026}
   - gives: AtLeastOnceDelivery
     to: messages
     key: auto_ack
     default: "false"
     kept_by: ["false"]
-    otherwise: "a message counts as handled when it is sent, and is lost if its consumer fails"
+    otherwise: a message is treated as acknowledged as soon as it is sent, so it is lost if the consumer fails
     source: {title: "RabbitMQ documentation: Consumer acknowledgements and publisher confirms", url: "https://www.rabbitmq.com/docs/confirms", year: 2026}
   - gives: AtLeastOnceDelivery
     to: dead-letters
     key: x-queue-type
     default: "classic"
     kept_by: ["quorum"]
-    otherwise: "a message can be lost on its way to the dead letters"
+    otherwise: a message can be lost on its way to the dead-letter queue
     source: {title: "RabbitMQ documentation: Quorum queues", url: "https://www.rabbitmq.com/docs/quorum-queues", year: 2026}
   - gives: AtLeastOnceDelivery
     to: dead-letters
     key: dead-letter-strategy
     default: "at-most-once"
     kept_by: ["at-least-once"]
-    otherwise: "a message can be lost on its way to the dead letters"
+    otherwise: a message can be lost on its way to the dead-letter queue
     source: {title: "RabbitMQ documentation: Quorum queues", url: "https://www.rabbitmq.com/docs/quorum-queues", year: 2026}
   - gives: AtLeastOnceDelivery
     to: dead-letters
     key: overflow
     default: "drop-head"
     kept_by: ["reject-publish"]
-    otherwise: "a message can be lost on its way to the dead letters"
+    otherwise: a message can be lost on its way to the dead-letter queue
     source: {title: "RabbitMQ documentation: Quorum queues", url: "https://www.rabbitmq.com/docs/quorum-queues", year: 2026}
   - gives: AtLeastOnceDelivery
     to: publishes
     key: publisher_confirms
     default: "unknown"
     kept_by: ["true"]
-    otherwise: "the publisher does not notice a message that the broker never got"
+    otherwise: the publisher can't tell when a message fails to reach the broker
     source: {title: "RabbitMQ documentation: Acknowledgements and publisher confirms", url: "https://www.rabbitmq.com/docs/confirms", year: 2026}
   - gives: TotalOrder
     to: messages
@@ -359,7 +362,7 @@ guarantees:
     default: "false"
     kept_by: ["true"]
     alone: true
-    otherwise: "several consumers share the queue, and a message that is returned is overtaken"
+    otherwise: several consumers share the queue, and requeued messages arrive out of order
     source: {title: "RabbitMQ documentation: Consumers (single active consumer)", url: "https://www.rabbitmq.com/docs/consumers", year: 2026}
   - gives: PerKeyOrder
     to: messages
@@ -367,7 +370,7 @@ guarantees:
     default: "0"
     kept_by: ["0"]
     exception: true
-    otherwise: "messages of a higher priority pass the others"
+    otherwise: higher-priority messages overtake the others
     source: {title: "RabbitMQ documentation: Consumers (single active consumer)", url: "https://www.rabbitmq.com/docs/consumers", year: 2026}
   - gives: DurableWrite
     to: messages
@@ -375,7 +378,7 @@ guarantees:
     default: "true"
     kept_by: ["true"]
     exception: true
-    otherwise: "a transient message or queue is gone after a restart"
+    otherwise: transient messages and queues are lost on restart
     source: {title: "RabbitMQ documentation: Acknowledgements and publisher confirms", url: "https://www.rabbitmq.com/docs/confirms", year: 2026}
   - gives: AtLeastOnceDelivery
     to: messages

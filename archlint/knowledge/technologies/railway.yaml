@@ -19,7 +19,7 @@ limits:
     kind: default
     key: heartbeats
     measure: request_time
-    breaks: the request is closed
+    breaks: the request is terminated
     lifted_by: "true"
     confidence: high
     source: *network
@@ -29,7 +29,7 @@ limits:
     scope: request
     kind: hard
     measure: request_time
-    breaks: the request is closed
+    breaks: the request is terminated
     note: not for WebSockets
     confidence: high
     source: *network
@@ -39,7 +39,7 @@ limits:
     scope: domain
     kind: quota
     measure: service_request_rate
-    breaks: further requests are limited
+    breaks: excess requests are rate-limited
     note: about
     confidence: high
     source: *network
@@ -49,7 +49,7 @@ limits:
     scope: service
     kind: hard
     measure: replicas
-    breaks: no further replica can be added
+    breaks: no more replicas can be added
     confidence: high
     source: *plans
   - id: replicas_with_volume
@@ -60,7 +60,7 @@ limits:
     key: volume
     if_set: true
     measure: replicas
-    breaks: a service with a volume cannot have a second replica, and is down during each deploy
+    breaks: a service with a volume can't have a second replica, and goes down during every deploy
     confidence: high
     source: *volumes
   - id: volume_size
@@ -69,7 +69,7 @@ limits:
     scope: volume
     kind: hard
     measure: database_size
-    breaks: the volume cannot grow, and writes fail
+    breaks: the volume can't grow, so writes fail
     confidence: high
     source: *plans
   - id: draining_time
@@ -80,7 +80,7 @@ limits:
     key: RAILWAY_DEPLOYMENT_DRAINING_SECONDS
     key_unit: s
     measure: shutdown_time
-    breaks: each deploy or restart kills the work in flight
+    breaks: every deploy or restart kills in-flight work
     confidence: high
     source: *variables
 

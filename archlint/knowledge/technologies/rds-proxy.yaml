@@ -19,7 +19,7 @@ limits:
     scope: statement
     kind: recommended
     measure: request_size
-    breaks: the session is pinned to its connection, which no other client can then use
+    breaks: the session is pinned to its connection, so no other client can use that connection
     note: the source writes KB
     confidence: high
     source: *guide
@@ -31,7 +31,7 @@ limits:
     key: IdleClientTimeout
     key_unit: s
     measure: connection_idle_time
-    breaks: the proxy closes a connection that the pool still holds, and its next query fails
+    breaks: the proxy closes a connection that is still in the pool, so the next query on it fails
     confidence: high
     source: *guide
 

@@ -36,7 +36,7 @@ limits:
     measure: connections
     condition: {mode: postgresql}
     memory_each: 9531392
-    breaks: new connections are refused, and pools that retry turn that into a storm
+    breaks: new connections are refused, and pools that retry cause a connection storm
     error: "FATAL: sorry, too many clients already"
     note: >-
       at most: memory in bytes / 9,531,392, or 5,000 if that is less; about 112 for each GiB. A proxy or pooler holds it
@@ -95,7 +95,7 @@ limits:
     key_unit: GiB
     measure: database_size
     condition: {mode: postgresql}
-    breaks: storage cannot grow; a full instance stops taking writes
+    breaks: storage can't grow, and the instance stops accepting writes once it is full
     error: storage-full
     confidence: high
     source: *storage
@@ -109,7 +109,7 @@ limits:
     key_unit: GiB
     measure: database_size
     condition: {mode: mysql}
-    breaks: storage cannot grow; a full instance stops taking writes
+    breaks: storage can't grow, and the instance stops accepting writes once it is full
     error: storage-full
     confidence: high
     source: *storage
@@ -123,7 +123,7 @@ limits:
     key_unit: GiB
     measure: database_size
     condition: {mode: mariadb}
-    breaks: storage cannot grow; a full instance stops taking writes
+    breaks: storage can't grow, and the instance stops accepting writes once it is full
     error: storage-full
     confidence: high
     source: *storage
@@ -137,7 +137,7 @@ limits:
     key_unit: GiB
     measure: database_size
     condition: {mode: oracle}
-    breaks: storage cannot grow; a full instance stops taking writes
+    breaks: storage can't grow, and the instance stops accepting writes once it is full
     error: storage-full
     note: 64 TiB on the primary volume, more with additional volumes
     confidence: low
@@ -152,7 +152,7 @@ limits:
     key_unit: GiB
     measure: database_size
     condition: {mode: sqlserver}
-    breaks: storage cannot grow; a full instance stops taking writes
+    breaks: storage can't grow, and the instance stops accepting writes once it is full
     error: storage-full
     note: 16 TiB on the primary volume, 64 TiB on io2, more with additional volumes
     confidence: low
@@ -163,7 +163,7 @@ limits:
     scope: account and region
     kind: quota
     measure: account_size
-    breaks: instances cannot be created or grow
+    breaks: instances can't be created or given more storage
     error: StorageQuotaExceeded
     note: the source writes GB
     confidence: high
@@ -173,7 +173,7 @@ limits:
     unit: replicas
     scope: instance
     kind: quota
-    breaks: no read replica can be added
+    breaks: no more read replicas can be added
     error: InstanceQuotaExceeded
     note: MySQL, MariaDB and PostgreSQL; standbys are not counted
     confidence: high
@@ -184,7 +184,7 @@ limits:
     scope: account and region
     kind: quota
     measure: account_nodes
-    breaks: no instance, replica or restored copy can be created
+    breaks: no more instances or replicas can be created, even by restoring a backup
     error: InstanceQuotaExceeded
     note: shared with Aurora; fewer with licences included
     confidence: high
@@ -195,7 +195,7 @@ limits:
     scope: instance
     kind: hard
     key: iops
-    breaks: input and output wait, and commits with them
+    breaks: disk I/O queues up, which delays commits
     note: io2 Block Express on large instances
     confidence: high
     source: *storage
@@ -206,7 +206,7 @@ limits:
     kind: hard
     key: storage_throughput
     key_unit: MiB/s
-    breaks: input and output wait
+    breaks: disk I/O queues up
     note: io2 Block Express
     confidence: high
     source: *storage
@@ -216,8 +216,7 @@ limits:
     scope: Multi-AZ instance
     kind: recommended
     condition: {tier: multi-az}
-    breaks: >-
-      connections break and writes fail until the name points to the standby; clients that cache it stay away longer
+    breaks: connections drop and writes fail until DNS points to the standby, or longer for clients that cache DNS
     note: 60 to 120 s are typical, more with large transactions
     confidence: high
     source: *failover
@@ -227,7 +226,7 @@ limits:
     scope: Multi-AZ cluster
     kind: recommended
     condition: {tier: multi-az-cluster}
-    breaks: connections break and writes fail
+    breaks: connections drop and writes fail
     note: typically below, where readers do not lag
     confidence: high
     source: *cluster
@@ -238,7 +237,7 @@ limits:
     kind: hard
     key: BackupRetentionPeriod
     key_unit: d
-    breaks: a longer retention is refused
+    breaks: a longer retention period is rejected
     note: >-
       also how far back a point in time can be restored; keep snapshots or copies elsewhere
     confidence: medium
@@ -248,7 +247,7 @@ limits:
     unit: items
     scope: account and region
     kind: quota
-    breaks: no snapshot can be taken; nightly jobs fail
+    breaks: no more snapshots can be taken, so nightly jobs fail
     error: SnapshotQuotaExceeded
     confidence: high
     source: *quotas
@@ -257,7 +256,7 @@ limits:
     unit: proxies
     scope: account and region
     kind: quota
-    breaks: no proxy can be created
+    breaks: no more proxies can be created
     error: DBProxyQuotaExceededFault
     confidence: high
     source: *quotas
@@ -267,7 +266,7 @@ limits:
     scope: instance in several zones and month
     kind: sla
     condition: {tier: multi-az}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *sla
   - id: sla_single_az
@@ -276,7 +275,7 @@ limits:
     scope: instance in one zone and month
     kind: sla
     condition: {tier: single-az}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *sla
   - id: sla_proxy
@@ -285,7 +284,7 @@ limits:
     scope: proxy, region and month
     kind: sla
     condition: {tier: proxy}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: cross_zone_price
@@ -293,14 +292,14 @@ limits:
     unit: USD/GB
     scope: each direction, between zones
     kind: price
-    breaks: callers in other zones pay for each row; replication to standbys is free
+    breaks: every row sent to a caller in another zone incurs transfer charges, but replication to standbys is free
     confidence: medium
     source: *transfer
 
 guarantees:
   - gives: ReadYourWrites
     to: replica-reads
-    otherwise: a read right after a write can return the old value
+    otherwise: a read right after a write can return stale data
     source: {title: "Amazon RDS user guide: Read replicas", url: "https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide/USER_ReadRepl.html", year: 2023}
 
 settings:

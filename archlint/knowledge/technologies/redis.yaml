@@ -43,7 +43,7 @@ limits:
     kind: default
     key: maxclients
     measure: connections
-    breaks: new clients are refused
+    breaks: new client connections are refused
     error: ERR max number of clients reached
     note: lowered at start where the limit on open files is less than this and 32 more
     confidence: high
@@ -55,7 +55,7 @@ limits:
     kind: default
     key: proto-max-bulk-len
     measure: item_size
-    breaks: the command is refused and the connection closed; much smaller values already hold up all other clients
+    breaks: the command is rejected and the connection is closed. Even much smaller values block all other clients
     error: "ERR Protocol error: invalid bulk length"
     confidence: high
     source: *strings
@@ -65,7 +65,7 @@ limits:
     scope: key
     kind: hard
     not_compared: no field states the length of a key
-    breaks: the command is refused
+    breaks: the command is rejected
     note: a few dozen bytes are usual
     confidence: high
     source: *keyspace
@@ -75,7 +75,7 @@ limits:
     scope: server
     kind: hard
     measure: keys_per_node
-    breaks: no further key can be stored; memory ends long before
+    breaks: no more keys can be stored, though memory runs out much earlier
     confidence: high
     source: *faq
   - id: keys_per_server_tested
@@ -84,7 +84,7 @@ limits:
     scope: server
     kind: tested
     measure: keys_per_node
-    breaks: snapshots, restarts and full synchronisations take longer with each key
+    breaks: snapshots, restarts and full resyncs take longer as the key count grows
     confidence: high
     source: *faq
   - id: elements_per_collection
@@ -93,7 +93,7 @@ limits:
     scope: key
     kind: hard
     not_compared: no field states the elements of one key
-    breaks: no element can be added; commands over all elements block the server long before
+    breaks: no more elements can be added, and commands that scan all elements block the server much earlier
     note: lists, sets, hashes and sorted sets
     confidence: high
     source: *faq
@@ -104,7 +104,7 @@ limits:
     kind: hard
     measure: shards
     condition: {mode: cluster}
-    breaks: there is no slot left for another primary
+    breaks: there is no hash slot left for another primary
     confidence: high
     source: *spec
   - id: cluster_nodes
@@ -114,7 +114,7 @@ limits:
     kind: recommended
     measure: members
     condition: {mode: cluster}
-    breaks: the messages between nodes grow with their number, and failures are noticed later
+    breaks: gossip traffic grows with the node count, and failures take longer to detect
     note: the source says on the order of 1,000
     confidence: high
     source: *spec
@@ -125,7 +125,7 @@ limits:
     kind: recommended
     direction: min
     condition: {mode: cluster}
-    breaks: fewer primaries have no majority to agree on a failover
+    breaks: with fewer primaries, there is no majority to agree on a failover
     note: with a replica each, six nodes
     confidence: high
     source: *scaling
@@ -136,7 +136,7 @@ limits:
     kind: recommended
     direction: min
     condition: {mode: sentinel}
-    breaks: fewer sentinels have no majority to agree on a failover
+    breaks: with fewer sentinels, there is no majority to agree on a failover
     note: on machines that fail independently
     confidence: high
     source: *sentinel
@@ -151,7 +151,7 @@ limits:
     per_key: 1
     measure: failover_time
     condition: {mode: cluster}
-    breaks: a primary that is gone is not replaced before
+    breaks: replacing a failed primary takes at least this long
     note: the default for detection alone; election and clients add to it
     confidence: high
     source: *conf
@@ -166,7 +166,7 @@ limits:
     per_key: 1
     measure: failover_time
     condition: {mode: sentinel}
-    breaks: a primary that is gone is not replaced before
+    breaks: replacing a failed primary takes at least this long
     note: the value of the file that comes with Redis; election and clients add to it
     confidence: high
     source: *sentinel_conf
@@ -195,7 +195,7 @@ limits:
     scope: client
     kind: default
     key: client-output-buffer-limit pubsub
-    breaks: a subscriber that reads too slowly is disconnected and loses messages
+    breaks: slow subscribers are disconnected and lose messages
     note: or 8 MB for 60 seconds
     confidence: high
     source: *clients
@@ -205,7 +205,7 @@ limits:
     scope: replica
     kind: default
     key: client-output-buffer-limit replica
-    breaks: the replica is disconnected and begins a full synchronisation, which may end the same way again and again
+    breaks: the replica is disconnected and starts a full resync, which may keep failing the same way
     note: or 64 MB for 60 seconds
     confidence: high
     source: *clients
@@ -224,7 +224,7 @@ limits:
     scope: server
     kind: default
     key: repl-backlog-size
-    breaks: a replica that missed more than this synchronises in full
+    breaks: a replica that falls further behind needs a full resync
     note: seconds at usual write rates
     confidence: high
     source: *conf
@@ -264,7 +264,7 @@ limits:
     scope: value
     kind: recommended
     measure: item_size
-    breaks: a command on it holds up all other clients, and its shard has more data than the others
+    breaks: commands on that key block all other clients, and its shard holds more data than the others
     note: all elements of a key together; for one string, the same page gives 10 kB
     confidence: medium
     source: {title: "Open Telekom Cloud, Distributed Cache Service: What are big keys and hot keys?", url: "https://docs.otc.t-systems.com/distributed-cache-service/umn/faqs/big_hot_key_analysis_and_expired_key_scan/what_are_big_keys_and_hot_keys.html", year: 2025}
@@ -274,7 +274,7 @@ limits:
     scope: key
     kind: recommended
     measure: hottest_key_rate
-    breaks: one thread serves the key, however many shards there are, and all clients of its shard wait
+    breaks: a single thread serves the hot key regardless of the shard count, so every client of that shard has to wait
     note: one server in the project's own benchmark, without pipelining; a stated `capacity` replaces it
     confidence: medium
     source: *benchmark
@@ -284,7 +284,7 @@ limits:
     scope: server
     kind: tested
     measure: request_rate_per_node
-    breaks: the one thread that runs commands is busy, and all clients wait
+    breaks: the single command thread is saturated, so all clients have to wait
     note: GET of the project's own benchmark with pipelines of 16; about 180,000/s without pipelining
     confidence: medium
     source: *benchmark
@@ -309,29 +309,29 @@ guarantees:
   - gives: DurableWrite
     to: writes
     condition: {mode: cluster}
-    otherwise: "a failover can promote a replica that misses acknowledged writes"
+    otherwise: a failover can promote a replica that is missing acknowledged writes
     source: {title: "Redis documentation: Replication", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/", year: 2026}
   - gives: LinearizableWrite
     to: writes
     condition: {mode: cluster}
-    otherwise: "a failover can promote a replica that misses acknowledged writes"
+    otherwise: a failover can promote a replica that is missing acknowledged writes
     source: {title: "Redis documentation: Replication", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/", year: 2026}
   - gives: DurableWrite
     to: writes
     condition: {mode: sentinel}
-    otherwise: "a failover can promote a replica that misses acknowledged writes"
+    otherwise: a failover can promote a replica that is missing acknowledged writes
     source: {title: "Redis documentation: Replication", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/", year: 2026}
   - gives: LinearizableWrite
     to: writes
     condition: {mode: sentinel}
-    otherwise: "a failover can promote a replica that misses acknowledged writes"
+    otherwise: a failover can promote a replica that is missing acknowledged writes
     source: {title: "Redis documentation: Replication", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/", year: 2026}
   - gives: DurableWrite
     to: writes
     key: appendonly
     default: "no"
     kept_by: ["yes"]
-    otherwise: a restart loses the writes since the last snapshot
+    otherwise: a restart loses all writes since the last snapshot
     source: {title: "Redis documentation: Persistence", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/persistence/", year: 2026}
   - gives: DurableWrite
     to: writes
@@ -342,18 +342,18 @@ guarantees:
     source: {title: "Redis documentation: Persistence", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/persistence/", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads
-    otherwise: a read right after a write can return the old value
+    otherwise: a read right after a write can return stale data
     source: {title: "Redis documentation: Cluster specification", url: "https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/", year: 2026}
   - gives: ReadYourWrites
     to: reads
     key: READONLY
     default: "false"
     kept_by: ["false"]
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "Redis documentation: Cluster specification", url: "https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/", year: 2026}
   - gives: DurableWrite
     to: failovers
-    otherwise: "a failover can promote a replica that misses acknowledged writes, also after `WAIT`"
+    otherwise: a failover can promote a replica that is missing acknowledged writes, even with `WAIT`
     source: {title: "Redis documentation: Replication", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/", year: 2026}
 
 signals:

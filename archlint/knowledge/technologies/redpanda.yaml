@@ -25,7 +25,7 @@ limits:
     key: kafka_batch_max_bytes
     also: [max.message.bytes]
     measure: message_size
-    breaks: the leader refuses the batch
+    breaks: the partition leader rejects the batch
     error: MESSAGE_TOO_LARGE
     note: after compression
     confidence: high
@@ -37,7 +37,7 @@ limits:
     kind: default
     key: max.request.size
     measure: message_size
-    breaks: the producer refuses the record before it is sent
+    breaks: the producer rejects the record before sending it
     error: RecordTooLargeException
     note: Kafka's own client, before compression
     confidence: high
@@ -58,7 +58,7 @@ limits:
     scope: core
     kind: default
     key: topic_partitions_per_shard
-    breaks: no topic can be created
+    breaks: no more topics can be created
     note: replicas counted
     confidence: high
     source: *properties
@@ -69,7 +69,7 @@ limits:
     kind: recommended
     direction: min
     not_compared: no field states the memory of a broker
-    breaks: the broker runs short of memory
+    breaks: the broker runs low on memory
     note: >-
       10,000 partitions with three replicas take 60 GB; creating a topic is refused below topic_memory_per_partition
     confidence: high
@@ -80,7 +80,7 @@ limits:
     scope: core
     kind: recommended
     direction: min
-    breaks: the broker runs short of memory
+    breaks: the broker runs low on memory
     confidence: high
     source: *sizing
   - id: files_per_partition
@@ -91,7 +91,7 @@ limits:
     direction: min
     key: topic_fds_per_partition
     not_compared: no field states the open files of a broker
-    breaks: no topic can be created
+    breaks: no more topics can be created
     confidence: high
     source: *properties
   - id: consumers_per_partition
@@ -100,7 +100,7 @@ limits:
     scope: consumer group
     kind: recommended
     measure: consumers_per_partition
-    breaks: members beyond the number of partitions get nothing to read
+    breaks: consumers beyond the partition count sit idle
     confidence: high
     source: *design
   - id: poll_interval
@@ -111,7 +111,7 @@ limits:
     key: max.poll.interval.ms
     key_unit: ms
     measure: batch_processing_time
-    breaks: the member is expelled while it works, and the next one starts the same batch
+    breaks: the consumer is removed from the group mid-batch, and another consumer processes the same messages again
     error: CommitFailedException
     note: Kafka's own client
     confidence: high
@@ -123,7 +123,7 @@ limits:
     kind: default
     key: group_max_session_timeout_ms
     key_unit: ms
-    breaks: a longer timeout is refused
+    breaks: a longer timeout is rejected
     confidence: high
     source: *properties
   - id: transaction_time
@@ -133,7 +133,7 @@ limits:
     kind: default
     key: transaction_max_timeout_ms
     key_unit: ms
-    breaks: a longer timeout is refused
+    breaks: a longer timeout is rejected
     confidence: high
     source: *properties
   - id: transactions_per_coordinator
@@ -142,7 +142,7 @@ limits:
     scope: coordinator
     kind: default
     key: max_transactions_per_coordinator
-    breaks: older sessions are ended, and their producers get errors
+    breaks: older sessions are terminated and their producers get errors
     confidence: high
     source: *properties
   - id: producers_per_core
@@ -151,7 +151,7 @@ limits:
     scope: core
     kind: default
     key: max_concurrent_producer_ids
-    breaks: the producer that was idle longest is forgotten, and its next message is out of sequence
+    breaks: the longest-idle producer is evicted, so its next message is out of sequence
     error: OUT_OF_ORDER_SEQUENCE_NUMBER
     confidence: high
     source: *properties
@@ -162,7 +162,7 @@ limits:
     kind: default
     direction: min
     key: storage_min_free_bytes
-    breaks: with less free disk producers are refused
+    breaks: with less free disk space, writes from producers are rejected
     confidence: high
     source: *properties
   - id: disk_in_use
@@ -181,7 +181,7 @@ limits:
     scope: consumer group
     kind: default
     key: group_offset_retention_sec
-    breaks: a group without members for longer loses its position
+    breaks: a group that stays empty for longer loses its offsets
     confidence: high
     source: *properties
 
@@ -199,13 +199,13 @@ guarantees:
     default: "false"
     kept_by: ["false"]
     exception: true
-    otherwise: "the producer spreads the messages of a key over all partitions"
+    otherwise: the producer spreads messages with the same key across all partitions
     source: {title: "Apache Kafka 3.9 API: RoundRobinPartitioner", url: "https://kafka.apache.org/39/javadoc/org/apache/kafka/clients/producer/RoundRobinPartitioner.html", year: 2024}
   - gives: PerKeyOrder
     to: messages
     when: ["partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner"]
-    otherwise: "the producer spreads the messages of a key over all partitions"
-    remedy: "Remove `partitioner.class`: the default chooses the partition by the key."
+    otherwise: the producer spreads messages with the same key across all partitions
+    remedy: Remove `partitioner.class`, because the default partitioner already partitions by key.
     source: {title: "Apache Kafka 3.9 API: RoundRobinPartitioner", url: "https://kafka.apache.org/39/javadoc/org/apache/kafka/clients/producer/RoundRobinPartitioner.html", year: 2024}
   - gives: ExactlyOnceEffect
     to: messages
@@ -213,7 +213,7 @@ guarantees:
     default: "at_least_once"
     kept_by: ["exactly_once_v2", "exactly_once", "exactly_once_beta"]
     given: true
-    otherwise: "Kafka Streams reads only what is committed"
+    otherwise: Kafka Streams only reads committed records
     source: {title: "Apache Kafka documentation: Consumer configuration", url: "https://kafka.apache.org/documentation/#consumerconfigs", year: 2024}
   - gives: DurableWrite
     to: messages
@@ -228,14 +228,14 @@ guarantees:
     default: "5"
     kept_by: ["1"]
     given: true
-    otherwise: "a batch that is sent again lands behind a later one"
+    otherwise: a retried batch is written after a newer one
     source: {title: "Apache Kafka documentation: Producer configuration", url: "https://kafka.apache.org/documentation/#producerconfigs", year: 2024}
   - gives: PerKeyOrder
     to: messages
     key: enable.idempotence
     default: "true"
     kept_by: ["true"]
-    otherwise: "a batch that is sent again lands behind a later one"
+    otherwise: a retried batch is written after a newer one
     source: {title: "Apache Kafka documentation: Producer configuration", url: "https://kafka.apache.org/documentation/#producerconfigs", year: 2024}
   - gives: PerKeyOrder
     to: messages
@@ -244,7 +244,8 @@ guarantees:
     default: "5"
     kept_by: ["1"]
     exception: true
-    otherwise: "a producer that does not wait for all copies is not idempotent, and a batch that is sent again lands behind a later one"
+    otherwise: >-
+      a producer that doesn't wait for all replicas isn't idempotent, so a retried batch is written after a newer one
     source: {title: "Apache Kafka documentation: Producer configuration", url: "https://kafka.apache.org/documentation/#producerconfigs", year: 2024}
   - gives: ExactlyOnceEffect
     to: messages
@@ -253,7 +254,7 @@ guarantees:
     default: "read_uncommitted"
     kept_by: ["read_committed"]
     exception: true
-    otherwise: "consumers also get the records of aborted transactions"
+    otherwise: consumers also receive records from aborted transactions
     source: {title: "Apache Kafka documentation: Consumer configuration", url: "https://kafka.apache.org/documentation/#consumerconfigs", year: 2024}
   - gives: AtLeastOnceDelivery
     to: publishes
@@ -261,7 +262,7 @@ guarantees:
     default: "false"
     kept_by: ["false"]
     exception: true
-    otherwise: "a copy that misses messages can become the leader"
+    otherwise: an out-of-sync replica can become the leader
     source: {title: "Apache Kafka documentation: Producer configuration", url: "https://kafka.apache.org/documentation/#producerconfigs", year: 2024}
 
 settings:

@@ -34,7 +34,7 @@ guarantees:
     key: isolation_level
     default: "SNAPSHOT"
     kept_by: ["SERIALIZABLE"]
-    otherwise: "two transactions can act on what the other has just changed, and both commit"
+    otherwise: two concurrent transactions can miss each other's changes and both commit
     source: {title: "Amazon Redshift developer guide: Isolation levels", url: "https://docs.amazonaws.cn/en_us/redshift/latest/dg/c_serial_isolation.html", year: 2026}
 
 not_restored:

@@ -17,7 +17,7 @@ limits:
     scope: request
     kind: hard
     measure: request_time
-    breaks: the request is ended
+    breaks: the request is terminated
     confidence: medium
     source: *comparison
   - id: instances
@@ -26,7 +26,7 @@ limits:
     scope: service
     kind: hard
     measure: replicas
-    breaks: no further instance can be added
+    breaks: no more instances can be added
     note: a free web service stops after 15 minutes without requests
     confidence: high
     source: *skills
@@ -38,7 +38,7 @@ limits:
     key: disk
     if_set: true
     measure: replicas
-    breaks: a service with a disk cannot have a second replica, and is down during each deploy
+    breaks: a service with a disk can't have a second replica, and goes down during every deploy
     confidence: high
     source: *skills
   - id: cron_duration
@@ -46,7 +46,7 @@ limits:
     unit: h
     scope: run of a cron job
     kind: hard
-    breaks: the run is stopped
+    breaks: the run is terminated
     not_compared: a background worker has no such limit, and a manifest may state either as a job
     confidence: high
     source: *skills
@@ -58,7 +58,7 @@ limits:
     key: maxShutdownDelaySeconds
     key_unit: s
     measure: shutdown_time
-    breaks: each deploy or restart kills the work in flight
+    breaks: every deploy or restart kills in-flight work
     confidence: high
     source: *skills
   - id: shutdown_delay_max
@@ -67,7 +67,7 @@ limits:
     scope: instance
     kind: hard
     measure: shutdown_time
-    breaks: each deploy or restart kills the work in flight
+    breaks: every deploy or restart kills in-flight work
     confidence: high
     source: *skills
   - id: configured_shutdown_delay
@@ -76,7 +76,7 @@ limits:
     scope: instance
     kind: hard
     measure: drain_time
-    breaks: no longer time can be configured
+    breaks: a longer timeout can't be configured
     confidence: high
     source: *skills
 

@@ -16,7 +16,7 @@ limits:
     unit: h
     scope: request
     kind: hard
-    breaks: a request that is sent again with the same key is done again
+    breaks: a retry with the same idempotency key is processed as a new request
     note: send it as the header Idempotency-Key
     confidence: high
     source: *sending
@@ -26,7 +26,7 @@ limits:
     scope: team
     kind: quota
     measure: request_rate
-    breaks: further mails are refused
+    breaks: further emails are rejected
     error: "429 Too Many Requests"
     note: it was 2, and then 5, earlier in 2026; a batch of up to 100 mails is one request
     confidence: medium
@@ -37,7 +37,7 @@ limits:
     scope: team and day
     kind: quota
     measure: requests_per_day
-    breaks: further mails are refused
+    breaks: further emails are rejected
     note: each recipient counts
     confidence: high
     source: *quotas
@@ -47,7 +47,7 @@ limits:
     scope: mail
     kind: hard
     measure: request_size
-    breaks: the mail is refused
+    breaks: the email is rejected
     note: with attachments
     confidence: high
     source: *sending

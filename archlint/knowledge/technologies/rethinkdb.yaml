@@ -27,7 +27,7 @@ guarantees:
     key: read_mode
     default: "single"
     kept_by: ["majority"]
-    otherwise: "an isolated primary answers with old values"
+    otherwise: an isolated primary serves stale reads
     source: {title: "Jepsen: RethinkDB 2.1.5", url: "https://jepsen.io/analyses/rethinkdb-2-1-5", year: 2016}
   - gives: ReadYourWrites
     to: reads
@@ -36,7 +36,7 @@ guarantees:
     default: "single"
     kept_by: ["majority"]
     exception: true
-    otherwise: "any replica answers, and can be behind"
+    otherwise: any replica can serve reads, even a lagging one
     source: {title: "Jepsen: RethinkDB 2.1.5", url: "https://jepsen.io/analyses/rethinkdb-2-1-5", year: 2016}
 
 behaviours:

@@ -10,7 +10,7 @@ guarantees:
     key: strong_consistency
     default: "off"
     kept_by: ["on"]
-    otherwise: "two nodes can accept different values of one key"
+    otherwise: two nodes can accept conflicting values for the same key
     source: {title: "Riak KV 2.2 documentation: Strong consistency", url: "https://docs.riak.com/riak/kv/2.2.2/using/reference/strong-consistency/", year: 2017}
 
 behaviours:

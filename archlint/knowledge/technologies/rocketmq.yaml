@@ -18,5 +18,5 @@ guarantees:
     key: brokerRole
     default: "ASYNC_MASTER"
     kept_by: ["SYNC_MASTER"]
-    otherwise: "a message is acknowledged before a second broker or the disk has it"
+    otherwise: a message is acknowledged before it reaches the disk or a second broker
     source: {title: "Apache RocketMQ documentation: Broker", url: "https://github.com/apache/rocketmq/blob/151344617e2be6a9fd1218e22820b61934aaa5ca/docs/en/Operations_Broker.md", year: 2021}

@@ -22,7 +22,7 @@ limits:
     kind: hard
     measure: request_rate_per_node
     condition: {tier: resolver-endpoint}
-    breaks: names of the other network are not resolved
+    breaks: names in the other network fail to resolve
     note: UDP; 1,500 where a security group tracks connections. Add addresses
     confidence: high
     source: *quotas
@@ -31,7 +31,7 @@ limits:
     unit: packets/s
     scope: network interface
     kind: hard
-    breaks: queries of the instance are dropped without an answer, and so are calls for time and metadata
+    breaks: the instance's DNS queries are silently dropped, as are its time sync and metadata requests
     error: UnknownHostException
     note: counter linklocal_allowance_exceeded; cache names on each node
     confidence: high
@@ -42,7 +42,7 @@ limits:
     scope: hosted zone
     kind: quota
     measure: records
-    breaks: no record can be added
+    breaks: no more records can be added
     error: LimitsExceeded
     note: more on request, for a price
     confidence: high
@@ -54,7 +54,7 @@ limits:
     kind: hard
     measure: write_rate
     breaks: >-
-      changes are refused; controllers and pipelines that share the account block each other, also during a failover
+      changes are rejected, so controllers and pipelines that share the account block each other, even during a failover
     error: "Throttling: Rate exceeded"
     note: changes to one zone are made one after another
     confidence: medium
@@ -65,7 +65,7 @@ limits:
     scope: account
     kind: quota
     measure: account_components
-    breaks: no zone can be created; designs with a zone for each tenant end here
+    breaks: no more zones can be created, which limits zone-per-tenant designs
     error: TooManyHostedZones
     confidence: high
     source: *quotas
@@ -74,7 +74,7 @@ limits:
     unit: values
     scope: record
     kind: hard
-    breaks: the change is refused
+    breaks: the change is rejected
     error: InvalidChangeBatch
     confidence: high
     source: *quotas
@@ -91,7 +91,7 @@ limits:
     unit: entries
     scope: account
     kind: quota
-    breaks: no further endpoint can fail over by name
+    breaks: no more endpoints can use DNS failover
     error: TooManyHealthChecks
     confidence: high
     source: *quotas
@@ -100,7 +100,7 @@ limits:
     unit: entries
     scope: private zone
     kind: quota
-    breaks: a further network cannot resolve the zone
+    breaks: additional VPCs can't resolve the zone
     error: LimitsExceeded
     confidence: high
     source: *quotas
@@ -109,7 +109,7 @@ limits:
     unit: "%"
     scope: authoritative names and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: answers to queries only, not the interface that changes records
     confidence: low
     source: *sla_quote
@@ -119,7 +119,7 @@ limits:
     scope: endpoint with interfaces in two or more zones and month
     kind: sla
     condition: {tier: resolver-endpoint}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *resolver_sla
   - id: sla_resolver_single_az
@@ -128,7 +128,7 @@ limits:
     scope: endpoint in one zone and month
     kind: sla
     condition: {tier: resolver-endpoint-single-az}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *resolver_sla
   - id: zone_price
@@ -136,7 +136,7 @@ limits:
     unit: USD/month
     scope: hosted zone
     kind: price
-    breaks: one zone for each tenant adds up
+    breaks: one zone per tenant gets expensive
     note: the first 25 zones, without the price of queries
     confidence: low
     source: *pricing

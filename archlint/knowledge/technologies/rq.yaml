@@ -16,7 +16,7 @@ limits:
     measure: execution_time
     key: job_timeout
     key_unit: s
-    breaks: the job is stopped, and fails
+    breaks: the job is terminated and marked as failed
     error: JobTimeoutException
     note: -1 means no limit
     confidence: high
@@ -29,7 +29,7 @@ limits:
     measure: message_processing_time
     key: job_timeout
     key_unit: s
-    breaks: the job is stopped, and fails
+    breaks: the job is terminated and marked as failed
     error: JobTimeoutException
     note: -1 means no limit
     confidence: high

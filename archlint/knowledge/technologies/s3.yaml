@@ -28,7 +28,7 @@ limits:
     unit: GiB
     scope: request
     kind: hard
-    breaks: the upload or copy is refused
+    breaks: the upload or copy is rejected
     error: "EntityTooLarge: Your proposed upload exceeds the maximum allowed size"
     note: >-
       the source writes GB for 2^30 bytes; of one request, while tools upload large objects in parts; send it in parts
@@ -51,7 +51,7 @@ limits:
     scope: request
     kind: hard
     measure: response_size
-    breaks: a plain read of a larger object fails
+    breaks: reading a larger object in a single request fails
     note: read ranges
     confidence: high
     source: *download
@@ -61,7 +61,7 @@ limits:
     scope: prefix
     kind: recommended
     measure: write_rate_per_shard
-    breaks: writes are slowed down until the store has split the prefix; many keys under one date or tenant stay hot
+    breaks: writes are throttled until S3 partitions the prefix. Many keys under one date or tenant remain a hotspot
     error: "503 Slow Down: Please reduce your request rate"
     note: >-
       at least this many for each prefix, and any number of prefixes; the split takes time. The prefix is stated as
@@ -74,7 +74,7 @@ limits:
     scope: prefix
     kind: recommended
     measure: read_rate_per_shard
-    breaks: reads of the prefix are slowed down
+    breaks: reads from the prefix are throttled
     error: "503 Slow Down: Please reduce your request rate"
     note: >-
       at least this many for each prefix; one object cannot be spread over several; put a cache or a content network
@@ -88,7 +88,7 @@ limits:
     kind: quota
     measure: read_rate
     condition: {tier: express-one-zone}
-    breaks: reads are slowed down
+    breaks: reads are throttled
     error: 503 Slow Down
     note: up to 2 million on request
     confidence: high
@@ -100,7 +100,7 @@ limits:
     kind: quota
     measure: write_rate
     condition: {tier: express-one-zone}
-    breaks: writes are slowed down
+    breaks: writes are throttled
     error: 503 Slow Down
     note: up to 200,000 on request
     confidence: high
@@ -111,7 +111,7 @@ limits:
     scope: small object
     kind: recommended
     condition: {tier: standard}
-    breaks: interactive paths that chain several reads leave their budget
+    breaks: interactive requests that chain several reads exceed their latency budget
     note: 100 to 200 ms is what to expect
     confidence: high
     source: *performance
@@ -130,7 +130,7 @@ limits:
     unit: GiB
     scope: part
     kind: hard
-    breaks: the part is refused
+    breaks: the part is rejected
     error: EntityTooLarge
     confidence: high
     source: *multipart
@@ -140,7 +140,7 @@ limits:
     scope: part
     kind: hard
     direction: min
-    breaks: the upload cannot be completed; the last part may be smaller
+    breaks: the upload can't be completed, because only the last part may be smaller
     error: EntityTooSmall
     confidence: high
     source: *multipart
@@ -149,7 +149,7 @@ limits:
     unit: keys
     scope: request
     kind: hard
-    breaks: the list is cut; code that does not follow the pages loses objects without an error
+    breaks: the list is truncated, so code that doesn't paginate silently misses objects
     confidence: high
     source: *multipart
   - id: key_length
@@ -167,7 +167,7 @@ limits:
     scope: account
     kind: quota
     measure: account_components
-    breaks: no bucket can be created; designs with a bucket for each tenant end here
+    breaks: no more buckets can be created, which limits bucket-per-tenant designs
     error: TooManyBuckets
     note: 100 until 2024; up to a million on request
     confidence: high
@@ -177,7 +177,9 @@ limits:
     unit: min
     scope: 99.9% of the objects of a month
     kind: recommended
-    breaks: the copy in the other region is older than the promise, and what was not copied is lost with the region
+    breaks: >-
+      the replica in the other region lags by more than the guaranteed time, and unreplicated objects are lost if the
+      source region fails
     note: with replication time control, whose service level agreement pays below 99.9%
     confidence: high
     source: *rtc_sla
@@ -186,7 +188,7 @@ limits:
     unit: Gbit/s
     scope: bucket and destination
     kind: quota
-    breaks: replication falls behind its promise
+    breaks: replication takes longer than the guaranteed time
     confidence: high
     source: *rtc
   - id: sla
@@ -194,7 +196,7 @@ limits:
     unit: "%"
     scope: region and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *sla
   - id: sla_infrequent
@@ -203,7 +205,7 @@ limits:
     scope: region and month
     kind: sla
     condition: {tier: infrequent-access}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *sla
   - id: storage_price
@@ -211,7 +213,7 @@ limits:
     unit: USD/GB
     scope: month, US East
     kind: price
-    breaks: the bill grows with what is never deleted, old versions included
+    breaks: the bill grows with data that is never deleted, including old versions
     note: standard class, the first 50 TB
     confidence: medium
     source: *pricing
@@ -229,16 +231,16 @@ guarantees:
   - gives: ReadYourWrites
     to: reads
     given: true
-    otherwise: a read returns the last write
+    otherwise: a read returns the latest write
     source: {title: "Amazon S3 user guide: Data consistency model", url: "https://docs.aws.amazon.com/AmazonS3/latest/userguide/Welcome.html#ConsistencyModel", year: 2023}
   - gives: SerializableTransaction
     to: writes
-    otherwise: "each object changes on its own: readers can see one changed and the other not"
+    otherwise: objects are updated independently, so readers can see a partial update
     source: {title: "Amazon S3 user guide: Data consistency model", url: "https://docs.aws.amazon.com/AmazonS3/latest/userguide/Welcome.html#ConsistencyModel", year: 2023}
   - gives: LinearizableWrite
     to: writes
     given: true
-    otherwise: "each read sees the last write of an object"
+    otherwise: every read sees the latest write to an object
     source: {title: "Amazon S3 user guide: Data consistency model", url: "https://docs.aws.amazon.com/AmazonS3/latest/userguide/Welcome.html#ConsistencyModel", year: 2023}
   - gives: DurableWrite
     to: writes

@@ -18,6 +18,6 @@ limits:
     breaks: the invocation fails
     key: stream
     lifted_by: "true"
-    advice: "Use asynchronous inference, or stream the answer (`settings: {stream: true}`)"
+    advice: "Use asynchronous inference, or stream the response (`settings: {stream: true}`)"
     confidence: medium
     source: *code

@@ -27,7 +27,7 @@ limits:
     scope: cluster
     kind: recommended
     measure: members
-    breaks: changes of topology and gossip take longer with each node
+    breaks: topology changes and gossip take longer with each added node
     note: the source says low hundreds
     confidence: medium
     source: *limits
@@ -36,7 +36,7 @@ limits:
     unit: vCPUs
     scope: node
     kind: hard
-    breaks: further processors stay unused
+    breaks: additional CPUs go unused
     confidence: high
     source: *limits
   - id: partition_read_rate
@@ -45,7 +45,8 @@ limits:
     scope: partition
     kind: recommended
     measure: key_read_rate
-    breaks: one core of each replica serves the partition, however large the cluster is, and all its requests wait
+    breaks: >-
+      a single core on each replica serves the partition regardless of cluster size, so requests to that core queue up
     note: what one physical core is expected to do at least, for simple operations
     confidence: medium
     source: *performance
@@ -55,7 +56,8 @@ limits:
     scope: partition
     kind: recommended
     measure: key_write_rate
-    breaks: one core of each replica serves the partition, however large the cluster is, and all its requests wait
+    breaks: >-
+      a single core on each replica serves the partition regardless of cluster size, so requests to that core queue up
     note: what one physical core is expected to do at least, for simple operations
     confidence: medium
     source: *performance
@@ -66,7 +68,7 @@ limits:
     kind: recommended
     key: compaction_large_partition_warning_threshold_mb
     measure: partition_size
-    breaks: latency of its shard rises; the log and a system table name the partition
+    breaks: latency rises on the partition's shard, and the partition is reported in the log and a system table
     note: where warnings begin; the documentation gives gigabytes as the limit
     confidence: high
     source: *options
@@ -77,7 +79,7 @@ limits:
     kind: recommended
     key: compaction_large_row_warning_threshold_mb
     measure: item_size
-    breaks: latency rises; hundreds of kilobytes are good, megabytes mediocre
+    breaks: latency rises. Rows of hundreds of kilobytes perform well, but megabyte-sized rows are slower
     note: where warnings begin
     confidence: high
     source: *options
@@ -96,7 +98,7 @@ limits:
     scope: value
     kind: recommended
     measure: item_size
-    breaks: latency rises for all that the shard serves
+    breaks: latency rises for every request on the shard
     confidence: high
     source: *limits
   - id: mutation_size
@@ -107,7 +109,7 @@ limits:
     key: commitlog_segment_size_in_mb
     key_unit: MiB
     per_key: 0.5
-    breaks: the write is refused
+    breaks: the write is rejected
     error: Mutation of N bytes is too large for the maximum size of 16777216
     note: >-
       half of a segment of the commit log; clusters whose releases all know fragmented entries of the log take larger
@@ -132,7 +134,7 @@ limits:
     scope: table
     kind: recommended
     measure: indexes
-    breaks: each write is multiplied by their number
+    breaks: each write is amplified by the number of views and indexes
     note: the source says low tens
     confidence: medium
     source: *limits
@@ -141,7 +143,7 @@ limits:
     unit: schemas
     scope: cluster
     kind: tested
-    breaks: memory of each shard and agreement on the schema
+    breaks: per-shard memory and schema agreement become bottlenecks
     note: the source says thousands
     confidence: high
     source: *limits
@@ -150,7 +152,7 @@ limits:
     unit: tables
     scope: keyspace
     kind: tested
-    breaks: memory of each shard and agreement on the schema
+    breaks: per-shard memory and schema agreement become bottlenecks
     note: the source says low thousands
     confidence: high
     source: *limits
@@ -160,7 +162,7 @@ limits:
     scope: key
     kind: hard
     not_compared: no field states the length of a key
-    breaks: the write is refused
+    breaks: the write is rejected
     confidence: high
     source: *limits
   - id: name_length
@@ -168,7 +170,7 @@ limits:
     unit: characters
     scope: keyspace, table, view or index
     kind: hard
-    breaks: it cannot be created
+    breaks: the object can't be created
     confidence: high
     source: *limits
   - id: query_parameters
@@ -176,7 +178,7 @@ limits:
     unit: parameters
     scope: query
     kind: hard
-    breaks: the query is refused
+    breaks: the query is rejected
     confidence: high
     source: *limits
   - id: batch_statements
@@ -184,7 +186,7 @@ limits:
     unit: statements
     scope: batch
     kind: hard
-    breaks: the batch is refused
+    breaks: the batch is rejected
     confidence: high
     source: *limits
   - id: map_keys
@@ -192,7 +194,7 @@ limits:
     unit: keys
     scope: map
     kind: hard
-    breaks: no key can be added
+    breaks: no more keys can be added
     confidence: high
     source: *limits
   - id: replication_factor_minimum
@@ -203,7 +205,8 @@ limits:
     direction: min
     measure: replication_factor
     breaks: >-
-      with fewer a quorum is all copies, and the loss of one node stops reads and writes; creating the keyspace warns
+      with fewer replicas, a quorum needs all of them, so losing one node blocks reads and writes. Creating the keyspace
+      gives a warning
     note: minimum_replication_factor_warn_threshold
     confidence: high
     source: *options
@@ -212,7 +215,7 @@ limits:
     unit: entries
     scope: page
     kind: recommended
-    breaks: reads slow down and the log warns
+    breaks: reads slow down and a warning is logged
     note: tombstone_warn_threshold
     confidence: high
     source: *options
@@ -223,7 +226,7 @@ limits:
     kind: default
     key: write_request_timeout_in_ms
     key_unit: ms
-    breaks: the coordinator gives up
+    breaks: the coordinator times out
     confidence: high
     source: *options
   - id: read_time
@@ -233,7 +236,7 @@ limits:
     kind: default
     key: read_request_timeout_in_ms
     key_unit: ms
-    breaks: the coordinator gives up
+    breaks: the coordinator times out
     confidence: high
     source: *options
 
@@ -255,18 +258,18 @@ guarantees:
     key: consistency
     default: "ONE"
     kept_by: ["QUORUM", "LOCAL_QUORUM", "EACH_QUORUM", "ALL", "SERIAL", "LOCAL_SERIAL"]
-    otherwise: "one replica answers, and the next read can ask another one"
+    otherwise: each read is served by one replica, and the next read can go to a different one
     source: {title: "ScyllaDB manual: Consistency levels", url: "https://docs.scylladb.com/manual/branch-2026.1/cql/consistency.html", year: 2026}
   - gives: LinearizableWrite
     to: writes
     key: serial_consistency
     default: "none"
     kept_by: ["SERIAL", "LOCAL_SERIAL"]
-    otherwise: "of two writes at the same time one is lost, without an error"
+    otherwise: one of two concurrent writes is silently lost
     source: {title: "ScyllaDB manual: Consistency levels", url: "https://docs.scylladb.com/manual/branch-2026.1/cql/consistency.html", year: 2026}
   - gives: SerializableTransaction
     to: writes
-    otherwise: "a batch over several partitions is not isolated: readers can see half of it"
+    otherwise: multi-partition batches are not isolated, so readers can see a partial batch
     source: {title: "Cassandra documentation: Guarantees", url: "https://cassandra.apache.org/doc/latest/cassandra/architecture/guarantees.html", year: 2024}
   - gives: LinearizableWrite
     to: writes
@@ -275,7 +278,7 @@ guarantees:
     default: "SERIAL"
     kept_by: ["SERIAL"]
     exception: true
-    otherwise: "a condition is checked in one region only"
+    otherwise: conditional writes are checked in only one region
     source: {title: "Cassandra documentation: Guarantees", url: "https://cassandra.apache.org/doc/latest/cassandra/architecture/guarantees.html", year: 2024}
   - gives: ExactlyOnceEffect
     to: writes
@@ -284,5 +287,5 @@ guarantees:
     default: "SERIAL"
     kept_by: ["SERIAL"]
     exception: true
-    otherwise: "a condition is checked in one region only"
+    otherwise: conditional writes are checked in only one region
     source: {title: "Cassandra documentation: Guarantees", url: "https://cassandra.apache.org/doc/latest/cassandra/architecture/guarantees.html", year: 2024}

@@ -15,9 +15,9 @@ limits:
     scope: account and region
     kind: hard
     measure: request_rate
-    breaks: further reads are refused
+    breaks: further reads are rejected
     note: of GetSecretValue
-    advice: "Cache the secrets in each instance, and state how often it reads them (`every` on the call)"
+    advice: Cache the secrets in each instance, and declare how often they are refreshed (`every` on the call)
     confidence: high
     source: *raised
   - id: write_rate
@@ -26,7 +26,7 @@ limits:
     scope: account and region
     kind: hard
     measure: write_rate
-    breaks: further writes are refused
+    breaks: further writes are rejected
     note: one secret should change at most every 10 minutes, or it gets too many versions
     confidence: high
     source: *quotas

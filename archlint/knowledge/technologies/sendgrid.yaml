@@ -19,7 +19,7 @@ limits:
     scope: mail
     kind: hard
     measure: request_size
-    breaks: the mail is refused
+    breaks: the email is rejected
     note: with attachments
     confidence: high
     source: *send
@@ -29,7 +29,7 @@ limits:
     scope: account
     kind: quota
     measure: request_rate
-    breaks: further mails are refused
+    breaks: further emails are rejected
     note: of the Mail Send endpoint
     confidence: high
     source: *faq
@@ -38,7 +38,7 @@ limits:
     unit: users
     scope: request
     kind: hard
-    breaks: the mail is refused
+    breaks: the email is rejected
     not_compared: no field says how many recipients a mail has
     confidence: high
     source: *send

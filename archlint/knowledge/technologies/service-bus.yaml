@@ -4,7 +4,7 @@ kinds: [broker]
 machines: none
 dead_letters:
   to: built-in
-  advice: Service Bus then moves the message to the dead letters of its queue. Add an alert on their number
+  advice: Service Bus then moves the message to its built-in dead-letter queue. Add an alert on the dead-letter count
 aliases: [azure-service-bus, servicebus]
 resources: [azurerm_servicebus_namespace]
 
@@ -34,7 +34,7 @@ limits:
     kind: hard
     measure: message_size
     condition: {tier: basic}
-    breaks: the message, or a batch as a whole, is refused
+    breaks: the message or its whole batch is rejected
     error: "MessageSizeExceededException"
     note: properties included; keep what is larger in an object store
     confidence: high
@@ -46,7 +46,7 @@ limits:
     kind: hard
     measure: message_size
     condition: {tier: standard}
-    breaks: the message, or a batch as a whole, is refused
+    breaks: the message or its whole batch is rejected
     error: "MessageSizeExceededException"
     note: properties included; keep what is larger in an object store
     confidence: high
@@ -58,7 +58,7 @@ limits:
     kind: hard
     measure: message_size
     condition: {tier: premium}
-    breaks: the message is refused
+    breaks: the message is rejected
     error: "MessageSizeExceededException"
     note: AMQP, and once the queue is set to it; 1 MB otherwise
     confidence: high
@@ -69,7 +69,7 @@ limits:
     scope: queue or subscription
     kind: default
     key: LockDuration
-    breaks: work that takes longer is handed out a second time while the first still runs
+    breaks: a message that takes longer is redelivered while the first attempt is still running
     error: "MessageLockLostException"
     note: client libraries renew it while the handler runs, 5 minutes by default
     confidence: high
@@ -81,7 +81,7 @@ limits:
     kind: default
     key: MaxAutoLockRenewalDuration
     measure: message_processing_time
-    breaks: the client stops renewing the lock, and the message is delivered again while it is worked on
+    breaks: the client stops renewing the lock, so the message is redelivered while it is still being processed
     note: the processor of the .NET library and functions renew it until then
     confidence: high
     source: *renewal
@@ -93,7 +93,7 @@ limits:
     key: LockDuration
     key_unit: s
     measure: lease_time
-    breaks: a longer lock is refused
+    breaks: a longer lock duration is rejected
     note: longer work must renew it
     confidence: high
     source: *locks
@@ -103,7 +103,7 @@ limits:
     scope: queue or subscription
     kind: default
     key: MaxDeliveryCount
-    breaks: the message goes to the dead-letter queue, which nobody reads unless a team has that task
+    breaks: the message goes to the dead-letter queue, where it stays unread unless a team monitors it
     note: each lock that runs out counts
     confidence: high
     source: *deadletter
@@ -113,7 +113,7 @@ limits:
     scope: queue or topic
     kind: hard
     condition: {tier: standard}
-    breaks: senders are refused while consumers are down
+    breaks: new messages are rejected while consumers are down
     error: "QuotaExceededException"
     note: 1 to 5 GB by choice, 80 GB where it is partitioned; dead letters count
     confidence: high
@@ -124,7 +124,7 @@ limits:
     scope: queue or topic
     kind: hard
     condition: {tier: premium}
-    breaks: senders are refused while consumers are down
+    breaks: new messages are rejected while consumers are down
     error: "QuotaExceededException"
     note: 1 TB a messaging unit; messages above 1 MB count twice
     confidence: high
@@ -135,7 +135,7 @@ limits:
     scope: namespace
     kind: hard
     measure: clients
-    breaks: further clients cannot connect
+    breaks: new clients can't connect
     error: "QuotaExceededException"
     note: AMQP, one connection a client at least; 1,000 with the older protocol
     confidence: high
@@ -146,7 +146,7 @@ limits:
     scope: queue, topic or subscription
     kind: hard
     measure: topic_consumers
-    breaks: further receives are refused
+    breaks: additional receive requests are rejected
     error: "QuotaExceededException"
     note: over all subscriptions of a topic together
     confidence: high
@@ -158,7 +158,7 @@ limits:
     kind: hard
     measure: topics_per_cluster
     condition: {tier: basic}
-    breaks: no queue or topic can be created; a queue for each tenant ends here
+    breaks: no more queues or topics can be created, which limits queue-per-tenant designs
     error: "QuotaExceededException"
     confidence: high
     source: *quotas
@@ -169,7 +169,7 @@ limits:
     kind: hard
     measure: topics_per_cluster
     condition: {tier: standard}
-    breaks: no queue or topic can be created; a queue for each tenant ends here
+    breaks: no more queues or topics can be created, which limits queue-per-tenant designs
     error: "QuotaExceededException"
     note: 100 partitioned ones
     confidence: high
@@ -180,7 +180,7 @@ limits:
     scope: messaging unit
     kind: hard
     condition: {tier: premium}
-    breaks: no queue or topic can be created
+    breaks: no more queues or topics can be created
     error: "QuotaExceededException"
     confidence: high
     source: *quotas
@@ -190,7 +190,7 @@ limits:
     scope: topic
     kind: hard
     measure: consumer_groups
-    breaks: no subscription can be created
+    breaks: no more subscriptions can be created
     error: "QuotaExceededException"
     confidence: high
     source: *quotas
@@ -199,7 +199,7 @@ limits:
     unit: rules
     scope: topic
     kind: hard
-    breaks: no rule can be created; each one slows down every send
+    breaks: no more rules can be created, and each rule slows down every send
     confidence: high
     source: *quotas
   - id: correlation_filters
@@ -207,7 +207,7 @@ limits:
     unit: rules
     scope: topic
     kind: hard
-    breaks: no rule can be created
+    breaks: no more rules can be created
     confidence: high
     source: *quotas
   - id: messages_per_transaction
@@ -224,7 +224,7 @@ limits:
     unit: KiB
     scope: message
     kind: hard
-    breaks: the message is refused
+    breaks: the message is rejected
     error: "SerializationException"
     note: all properties together, 32 KB each
     confidence: high
@@ -244,7 +244,7 @@ limits:
     scope: subscription
     kind: hard
     measure: account_components
-    breaks: no namespace can be created
+    breaks: no more namespaces can be created
     confidence: high
     source: *quotas
   - id: credits
@@ -264,7 +264,7 @@ limits:
     unit: "%"
     scope: region and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: newer texts promise more for the premium tier with zones
     confidence: medium
     source: *slalist
@@ -274,7 +274,7 @@ limits:
     scope: message
     kind: default
     note: from 20 seconds to 7 days, where duplicate detection is on
-    breaks: a message that is published again later counts as new
+    breaks: a message republished after the deduplication window is treated as new
     confidence: high
     source: *deduplication
 
@@ -288,14 +288,14 @@ guarantees:
     key: requiresSession
     default: "false"
     kept_by: ["true"]
-    otherwise: messages can overtake each other
+    otherwise: messages can arrive out of order
     source: {title: "Azure Service Bus documentation: Message sessions", url: "https://learn.microsoft.com/en-us/azure/service-bus-messaging/message-sessions", year: 2021}
   - gives: AtLeastOnceDelivery
     to: messages
     key: receiveMode
     default: "PeekLock"
     kept_by: ["PeekLock"]
-    otherwise: "a message counts as handled when it is sent, and is lost if its consumer fails"
+    otherwise: a message is treated as acknowledged as soon as it is sent, so it is lost if the consumer fails
     source: {title: "Azure Service Bus documentation: Message transfers, locks, and settlement", url: "https://learn.microsoft.com/en-us/azure/service-bus-messaging/message-transfers-locks-settlement", year: 2024}
 
 settings:

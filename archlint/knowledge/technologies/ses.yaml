@@ -21,7 +21,7 @@ limits:
     scope: account and region
     kind: quota
     measure: request_rate
-    breaks: further mails are refused
+    breaks: further emails are rejected
     error: Maximum sending rate exceeded
     note: each recipient counts
     confidence: high
@@ -32,7 +32,7 @@ limits:
     scope: account, region and 24 hours
     kind: quota
     measure: requests_per_day
-    breaks: further mails are refused
+    breaks: further emails are rejected
     note: each recipient counts
     confidence: high
     source: *quotas
@@ -42,7 +42,7 @@ limits:
     scope: account and region
     kind: quota
     measure: request_rate
-    breaks: further mails are refused
+    breaks: further emails are rejected
     error: Maximum sending rate exceeded
     confidence: high
     source: *quotas
@@ -52,7 +52,7 @@ limits:
     scope: account, region and 24 hours
     kind: quota
     measure: requests_per_day
-    breaks: further mails are refused
+    breaks: further emails are rejected
     confidence: high
     source: *quotas
   - id: message_size
@@ -61,7 +61,7 @@ limits:
     scope: mail
     kind: hard
     measure: request_size
-    breaks: the mail is refused
+    breaks: the email is rejected
     note: after base64 encoding, by the v2 API or SMTP; the v1 API takes 10 MB
     confidence: high
     source: *quotas

@@ -18,12 +18,12 @@ limits:
     scope: app and shop
     kind: quota
     measure: request_rate
-    breaks: further queries are refused
+    breaks: additional queries are rejected
     key: shops
     per_key: 1
     error: THROTTLED
     note: the source counts points; a query for one object costs 1, a list more
-    advice: Cache the answers, or use bulk operations
+    advice: Cache responses, or use bulk operations
     confidence: high
     source: *graphql
   - id: mutation_rate
@@ -32,7 +32,7 @@ limits:
     scope: app and shop
     kind: quota
     measure: write_rate
-    breaks: further mutations are refused
+    breaks: excess mutations are rejected
     key: shops
     per_key: 1
     error: THROTTLED

@@ -18,10 +18,10 @@ limits:
     scope: app and shop
     kind: quota
     measure: request_rate
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     key: shops
     per_key: 1
     error: "429 Too Many Requests"
-    advice: "Cache the answers, or use the GraphQL API with its bulk operations (`technology: shopify-graphql`)"
+    advice: "Cache responses, or use bulk operations in the GraphQL API (`technology: shopify-graphql`)"
     confidence: high
     source: *rest

@@ -18,7 +18,7 @@ limits:
     scope: Redis
     kind: default
     key: dead_max_jobs
-    breaks: the oldest of the jobs that failed for good are deleted
+    breaks: the oldest permanently failed jobs are deleted
     not_compared: no field says how many jobs fail
     confidence: high
     source: *config

@@ -15,11 +15,11 @@ limits:
     scope: channel
     kind: quota
     measure: write_rate
-    breaks: after a short burst, further messages are refused
+    breaks: after a short burst, excess messages are rejected
     key: channels
     per_key: 1
     error: "429 Too Many Requests"
     note: one channel is assumed unless `settings.channels` states more
-    advice: Combine the messages for one channel, and send them from a queue
+    advice: Combine messages to the same channel, and send them through a queue
     confidence: medium
     source: *rates

@@ -31,7 +31,7 @@ limits:
     kind: default
     key: MaximumMessageSize
     measure: message_size
-    breaks: the message, or a batch as a whole, is refused
+    breaks: the message or its whole batch is rejected
     error: "InvalidParameter: Invalid parameter: Message too long"
     note: >-
       an attribute of the topic, up to 1 MiB; beyond 256 KiB a topic has 100 subscriptions at most, and only SQS,
@@ -44,7 +44,7 @@ limits:
     scope: message
     kind: hard
     measure: message_size
-    breaks: the message is refused, and a larger setting too
+    breaks: the message is rejected, and a larger size can't be configured
     note: keep the body in S3 and send its address
     error: InvalidParameter
     confidence: high
@@ -106,7 +106,7 @@ limits:
     kind: hard
     measure: key_message_rate
     condition: {mode: fifo}
-    breaks: the hot group is throttled
+    breaks: the hot message group is throttled
     note: use more groups
     error: "Throttling: Rate exceeded"
     confidence: high
@@ -117,7 +117,7 @@ limits:
     scope: batch request
     kind: hard
     measure: publish_batch_size
-    breaks: the batch is refused
+    breaks: the batch is rejected
     error: TooManyEntriesInBatchRequest
     confidence: high
     source: *quotas
@@ -128,7 +128,7 @@ limits:
     kind: quota
     measure: consumer_groups
     condition: {mode: standard}
-    breaks: a further subscription is refused
+    breaks: additional subscriptions are rejected
     error: SubscriptionLimitExceeded
     confidence: high
     source: *quotas
@@ -139,7 +139,7 @@ limits:
     kind: quota
     measure: consumer_groups
     condition: {mode: fifo}
-    breaks: a further subscription is refused
+    breaks: additional subscriptions are rejected
     error: SubscriptionLimitExceeded
     confidence: high
     source: *quotas
@@ -148,7 +148,7 @@ limits:
     unit: rules
     scope: topic
     kind: quota
-    breaks: a further filter is refused
+    breaks: additional filters are rejected
     error: FilterPolicyLimitExceeded
     confidence: high
     source: *quotas
@@ -157,7 +157,7 @@ limits:
     unit: rules
     scope: account and region
     kind: quota
-    breaks: a further filter is refused
+    breaks: additional filters are rejected
     error: FilterPolicyLimitExceeded
     confidence: high
     source: *quotas
@@ -168,7 +168,7 @@ limits:
     kind: quota
     measure: account_topics
     condition: {mode: standard}
-    breaks: no topic can be created
+    breaks: no more topics can be created
     error: TopicLimitExceeded
     confidence: high
     source: *quotas
@@ -179,7 +179,7 @@ limits:
     kind: quota
     measure: account_topics
     condition: {mode: fifo}
-    breaks: no topic can be created
+    breaks: no more topics can be created
     error: TopicLimitExceeded
     confidence: high
     source: *quotas
@@ -198,7 +198,7 @@ limits:
     unit: calls/s
     scope: account and region
     kind: hard
-    breaks: subscribing is throttled
+    breaks: subscribe requests are throttled
     error: "Throttling: Rate exceeded"
     confidence: high
     source: *quotas
@@ -207,7 +207,7 @@ limits:
     unit: messages/s
     scope: subscription
     kind: hard
-    breaks: e-mail arrives late or not at all
+    breaks: emails arrive late or not at all
     confidence: high
     source: *quotas
   - id: sms_delivery_rate
@@ -223,7 +223,7 @@ limits:
     unit: USD/month
     scope: account
     kind: quota
-    breaks: text messages stop, one-time passwords among them, and no caller gets an error
+    breaks: text messages, including one-time passwords, stop being sent, and callers get no error
     note: new accounts
     confidence: high
     source: *quotas
@@ -232,7 +232,7 @@ limits:
     unit: "%"
     scope: region and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: duplicate_window
@@ -241,7 +241,7 @@ limits:
     scope: message
     kind: hard
     note: of FIFO topics
-    breaks: a message that is published again later counts as new
+    breaks: a message republished after the deduplication window is treated as new
     confidence: high
     source: *deduplication
 
@@ -250,12 +250,12 @@ guarantees:
     to: messages
     given: true
     condition: {mode: fifo}
-    otherwise: messages of one group stay in order
+    otherwise: messages in the same group stay in order
     source: {title: "Amazon SNS developer guide: Features and capabilities", url: "https://docs.aws.amazon.com/sns/latest/dg/welcome-features.html", year: 2022}
   - gives: PerKeyOrder
     to: messages
     key: FifoTopic
     default: "false"
     kept_by: ["true"]
-    otherwise: messages can overtake each other
+    otherwise: messages can arrive out of order
     source: {title: "Amazon SNS developer guide: Features and capabilities", url: "https://docs.aws.amazon.com/sns/latest/dg/welcome-features.html", year: 2022}

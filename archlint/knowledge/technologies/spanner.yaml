@@ -31,7 +31,7 @@ limits:
     scope: node
     kind: hard
     measure: size_per_node
-    breaks: writes are refused until nodes are added
+    breaks: writes are rejected until nodes are added
     note: a node is 1,000 processing units; 4 TiB before
     confidence: high
     source: *quotas
@@ -42,7 +42,7 @@ limits:
     kind: recommended
     measure: read_rate_per_node
     condition: {mode: regional}
-    breaks: processors pass 65% and latency climbs
+    breaks: CPU utilisation exceeds 65% and latency rises
     error: "DEADLINE_EXCEEDED"
     note: rows of 1 KB, best case; reads that are not strong can be served anywhere
     confidence: high
@@ -54,7 +54,7 @@ limits:
     kind: recommended
     measure: read_rate_per_node
     condition: {mode: multi-region}
-    breaks: processors pass 45% and latency climbs
+    breaks: CPU utilisation exceeds 45% and latency rises
     error: "DEADLINE_EXCEEDED"
     note: rows of 1 KB, best case
     confidence: high
@@ -66,7 +66,7 @@ limits:
     kind: recommended
     measure: write_rate_per_node
     condition: {mode: regional}
-    breaks: processors pass 65%, latency climbs and transactions abort
+    breaks: CPU utilisation exceeds 65%, latency rises and transactions abort
     error: "ABORTED"
     note: rows of 1 KB, best case; up to 22,500 with writes that are batched for throughput at the price of latency
     confidence: high
@@ -78,7 +78,7 @@ limits:
     kind: recommended
     measure: write_rate_per_node
     condition: {mode: multi-region}
-    breaks: processors pass 45%, latency climbs and transactions abort
+    breaks: CPU utilisation exceeds 45%, latency rises and transactions abort
     error: "ABORTED"
     note: rows of 1 KB, best case
     confidence: high
@@ -89,7 +89,7 @@ limits:
     scope: commit
     kind: hard
     measure: request_size
-    breaks: the transaction is refused
+    breaks: the transaction is rejected
     error: "INVALID_ARGUMENT"
     note: indexes and change streams included
     confidence: high
@@ -99,7 +99,7 @@ limits:
     unit: operations
     scope: commit
     kind: hard
-    breaks: the transaction is refused; backfills and wide tables meet it first
+    breaks: the transaction is rejected. Backfills and wide tables reach this limit first
     error: "INVALID_ARGUMENT: The transaction contains too many mutations"
     note: each column of each row and each index entry counts; 20,000 and 40,000 before
     confidence: high
@@ -109,7 +109,7 @@ limits:
     unit: MiB
     scope: request other than a commit
     kind: hard
-    breaks: the request is refused
+    breaks: the request is rejected
     error: "INVALID_ARGUMENT"
     confidence: high
     source: *quotas
@@ -118,7 +118,7 @@ limits:
     unit: MiB
     scope: cell
     kind: hard
-    breaks: the write is refused
+    breaks: the write is rejected
     note: keep what is larger in an object store
     error: "INVALID_ARGUMENT"
     confidence: high
@@ -129,7 +129,7 @@ limits:
     scope: key of a table or index
     kind: hard
     not_compared: no field states the length of a key
-    breaks: the write is refused
+    breaks: the write is rejected
     error: "FAILED_PRECONDITION"
     confidence: high
     source: *quotas
@@ -138,7 +138,7 @@ limits:
     unit: tables
     scope: database
     kind: hard
-    breaks: the schema change is refused; a table for each tenant ends here
+    breaks: the schema change is rejected, which limits table-per-tenant designs
     confidence: high
     source: *quotas
   - id: columns
@@ -146,7 +146,7 @@ limits:
     unit: columns
     scope: table
     kind: hard
-    breaks: the schema change is refused
+    breaks: the schema change is rejected
     confidence: high
     source: *quotas
   - id: indexes_per_table
@@ -155,7 +155,7 @@ limits:
     scope: table
     kind: hard
     measure: indexes
-    breaks: the schema change is refused
+    breaks: the schema change is rejected
     confidence: high
     source: *quotas
   - id: interleave_depth
@@ -163,7 +163,7 @@ limits:
     unit: levels
     scope: table hierarchy
     kind: hard
-    breaks: the schema change is refused
+    breaks: the schema change is rejected
     confidence: high
     source: *quotas
   - id: databases
@@ -171,7 +171,7 @@ limits:
     unit: databases
     scope: instance
     kind: hard
-    breaks: no database can be created; a database for each tenant ends here
+    breaks: no more databases can be created, which limits database-per-tenant designs
     error: "RESOURCE_EXHAUSTED"
     confidence: high
     source: *quotas
@@ -180,7 +180,7 @@ limits:
     unit: streams
     scope: database
     kind: hard
-    breaks: the schema change is refused
+    breaks: the schema change is rejected
     confidence: high
     source: *quotas
   - id: joins
@@ -188,7 +188,7 @@ limits:
     unit: operations
     scope: query
     kind: hard
-    breaks: the query is refused
+    breaks: the query is rejected
     error: "INVALID_ARGUMENT"
     confidence: high
     source: *quotas
@@ -198,7 +198,7 @@ limits:
     scope: backup
     kind: hard
     measure: backup_retention
-    breaks: a longer retention is refused
+    breaks: a longer retention period is rejected
     note: export the data
     confidence: high
     source: *quotas
@@ -207,7 +207,7 @@ limits:
     unit: requests/s
     scope: project and user
     kind: quota
-    breaks: creating and changing databases is refused
+    breaks: requests to create or change databases are rejected
     error: "RESOURCE_EXHAUSTED"
     note: a mean over 100 s
     confidence: high
@@ -218,7 +218,7 @@ limits:
     scope: instance
     kind: recommended
     condition: {mode: regional}
-    breaks: the loss of a zone overloads the other two
+    breaks: losing a zone overloads the other two
     note: work of high priority
     confidence: high
     source: *cpu
@@ -228,7 +228,7 @@ limits:
     scope: instance and region
     kind: recommended
     condition: {mode: multi-region}
-    breaks: the loss of a region overloads the others
+    breaks: losing a region overloads the others
     note: work of high priority
     confidence: high
     source: *cpu
@@ -238,7 +238,7 @@ limits:
     scope: transaction
     kind: tested
     measure: transaction_participants
-    breaks: two-phase commit waits for the slowest participant; latency rises noticeably at 100
+    breaks: two-phase commit waits for the slowest participant, and latency rises noticeably at 100 participants
     note: participants are groups of replicas that one transaction touches, not nodes of a cluster
     confidence: medium
     source: *paper
@@ -259,7 +259,7 @@ limits:
     scope: instance and month
     kind: sla
     condition: {mode: regional}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: high
     source: *configurations
   - id: sla
@@ -268,7 +268,7 @@ limits:
     scope: instance and month
     kind: sla
     condition: {mode: multi-region}
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     note: dual-region configurations as well
     confidence: high
     source: *configurations
@@ -279,7 +279,7 @@ guarantees:
     key: isolation_level
     default: "SERIALIZABLE"
     kept_by: ["SERIALIZABLE"]
-    otherwise: "two transactions can act on what the other has just changed, and both commit"
+    otherwise: two concurrent transactions can miss each other's changes and both commit
     source: {title: "Spanner client reference: IsolationLevel", url: "https://docs.cloud.google.com/php/docs/reference/cloud-spanner/latest/V1.TransactionOptions.IsolationLevel", year: 2025}
   - gives: LinearizableWrite
     to: writes
@@ -291,21 +291,21 @@ guarantees:
     key: timestamp_bound
     default: "strong"
     kept_by: ["strong"]
-    otherwise: a read right after a write can return the old value
+    otherwise: a read right after a write can return stale data
     source: {title: "Spanner documentation: Reads outside of transactions", url: "https://cloud.google.com/spanner/docs/reads", year: 2025}
   - gives: LinearizableWrite
     to: replica-reads
     key: timestamp_bound
     default: "strong"
     kept_by: ["strong"]
-    otherwise: "a stale read returns an earlier state"
+    otherwise: stale reads return an earlier version of the data
     source: {title: "Spanner documentation: Reads outside of transactions", url: "https://cloud.google.com/spanner/docs/reads", year: 2025}
   - gives: SerializableTransaction
     to: replica-reads
     key: timestamp_bound
     default: "strong"
     kept_by: ["strong"]
-    otherwise: "a stale read returns an earlier state"
+    otherwise: stale reads return an earlier version of the data
     source: {title: "Spanner documentation: Reads outside of transactions", url: "https://cloud.google.com/spanner/docs/reads", year: 2025}
   - gives: ReadYourWrites
     to: reads
@@ -313,7 +313,7 @@ guarantees:
     default: "0"
     kept_by: ["0", "0s"]
     exception: true
-    otherwise: "a stale read returns an earlier state"
+    otherwise: stale reads return an earlier version of the data
     source: {title: "Spanner documentation: Reads outside of transactions", url: "https://cloud.google.com/spanner/docs/reads", year: 2025}
 
 settings:

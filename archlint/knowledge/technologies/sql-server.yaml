@@ -11,20 +11,20 @@ guarantees:
     key: availability_mode
     default: "SYNCHRONOUS_COMMIT"
     kept_by: ["SYNCHRONOUS_COMMIT"]
-    otherwise: "a failover loses commits that the secondary does not have yet"
+    otherwise: a failover loses commits that haven't reached the secondary yet
     source: {title: "SQL Server documentation: Availability modes for an availability group", url: "https://learn.microsoft.com/en-us/sql/database-engine/availability-groups/windows/availability-modes-always-on-availability-groups", year: 2025}
   - gives: SerializableTransaction
     to: writes
     key: transaction_isolation_level
     default: "READ COMMITTED"
     kept_by: ["SERIALIZABLE"]
-    otherwise: "two transactions can act on what the other has just changed, and both commit"
+    otherwise: two concurrent transactions can miss each other's changes and both commit
     source: {title: "SQL Server documentation: SET TRANSACTION ISOLATION LEVEL", url: "https://learn.microsoft.com/en-us/sql/t-sql/statements/set-transaction-isolation-level-transact-sql", year: 2018}
   - gives: DurableWrite
     to: writes
     where: [two-phase]
     given: true
-    otherwise: a two-phase commit writes its log to disk before it ends
+    otherwise: a two-phase commit writes its log to disk before it completes
     source: {title: "SQL Server documentation: Distributed Transactions (Database Engine)", url: "https://learn.microsoft.com/en-us/previous-versions/sql/sql-server-2008-r2/ms191440(v=sql.105)", year: 2012}
   - gives: DurableWrite
     to: writes
@@ -38,25 +38,25 @@ guarantees:
     key: availability_mode
     default: "unknown"
     kept_by: ["SYNCHRONOUS_COMMIT"]
-    otherwise: "a failover loses the last commits, which were acknowledged"
+    otherwise: a failover loses recently acknowledged commits
     source: {title: "SQL Server documentation: Availability modes for an availability group", url: "https://learn.microsoft.com/en-us/sql/database-engine/availability-groups/windows/availability-modes-always-on-availability-groups", year: 2025}
   - gives: ReadYourWrites
     to: replica-reads
-    otherwise: "a secondary has stored the commit, and its queries do not see it yet"
+    otherwise: a commit can be stored on a secondary before it is visible to queries there
     source: {title: "SQL Server documentation: Availability modes for an availability group", url: "https://learn.microsoft.com/en-us/sql/database-engine/availability-groups/windows/availability-modes-always-on-availability-groups", year: 2025}
   - gives: ReadYourWrites
     to: reads
     key: ApplicationIntent
     default: "ReadWrite"
     kept_by: ["ReadWrite"]
-    otherwise: "a read-only replica answers, which is behind"
+    otherwise: reads go to a lagging read-only replica
     source: {title: "Azure SQL documentation: Use read-only replicas", url: "https://docs.azure.cn/en-us/azure-sql/database/read-scale-out", year: 2026}
   - gives: MonotonicReads
     to: reads
     key: ApplicationIntent
     default: "ReadWrite"
     kept_by: ["ReadWrite"]
-    otherwise: "a read-only replica answers, which is behind"
+    otherwise: reads go to a lagging read-only replica
     source: {title: "Azure SQL documentation: Use read-only replicas", url: "https://docs.azure.cn/en-us/azure-sql/database/read-scale-out", year: 2026}
 
 settings:

@@ -43,7 +43,7 @@ limits:
     scope: message
     kind: hard
     measure: message_size
-    breaks: the message, or a batch as a whole, is refused
+    breaks: the message or its whole batch is rejected
     error: "InvalidParameterValue: One or more parameters are invalid. Reason: Message must be shorter than 1048576 bytes"
     note: body and attributes; raised from 256 KiB in 2025, so older libraries and consumers may still stop there
     confidence: high
@@ -53,7 +53,7 @@ limits:
     unit: GB
     scope: message
     kind: hard
-    breaks: the client library cannot send more
+    breaks: the client library can't send a larger message
     note: the extended client library keeps the body in S3
     confidence: high
     source: *messages
@@ -64,7 +64,7 @@ limits:
     kind: default
     key: MessageRetentionPeriod
     key_unit: s
-    breaks: messages that nobody consumed are gone without a trace
+    breaks: unconsumed messages are silently deleted
     confidence: high
     source: *messages
   - id: retention_max
@@ -73,7 +73,8 @@ limits:
     scope: queue
     kind: hard
     measure: topic_retention
-    breaks: a longer retention is refused; in a dead-letter queue the age counts from the first send
+    breaks: >-
+      a longer retention period is rejected. In a dead-letter queue, a message's age counts from when it was first sent
     error: InvalidAttributeValue
     confidence: high
     source: *messages
@@ -83,7 +84,7 @@ limits:
     scope: batch
     kind: hard
     measure: batch_size
-    breaks: the event source mapping is refused
+    breaks: the event source mapping is rejected
     note: what Lambda collects from a standard queue; one ReceiveMessage returns at most 10
     confidence: high
     source: {title: "AWS Lambda developer guide: Parameters for Amazon SQS event source mappings", url: "https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-parameters.html", year: 2026}
@@ -95,7 +96,7 @@ limits:
     key: VisibilityTimeout
     key_unit: s
     measure: batch_processing_time
-    breaks: work that takes longer is handed out a second time while the first still runs
+    breaks: a message that takes longer is redelivered while the first attempt is still running
     note: a consumer may extend it while it works; state that as `lease`
     confidence: high
     source: *messages
@@ -107,7 +108,7 @@ limits:
     key: VisibilityTimeout
     key_unit: s
     measure: lease_time
-    breaks: a longer timeout is refused, and longer work is delivered again
+    breaks: a longer timeout is rejected, so messages that take longer to process are redelivered
     error: InvalidParameterValue
     note: counted from the first receipt, extensions included
     confidence: high
@@ -118,7 +119,7 @@ limits:
     scope: message
     kind: hard
     measure: batch_processing_time
-    breaks: the message is delivered again while it is still worked on
+    breaks: the message is redelivered while it is still being processed
     error: InvalidParameterValue
     note: the longest visibility timeout; no extension goes beyond it
     confidence: high
@@ -129,7 +130,7 @@ limits:
     scope: queue
     kind: quota
     measure: messages_in_flight
-    breaks: standard queues refuse to hand out more; FIFO queues go quiet without an error
+    breaks: standard queues reject receive requests, and FIFO queues silently stop delivering
     error: OverLimit
     note: received and not yet deleted; FIFO queues had 20,000 until 2024
     confidence: high
@@ -141,7 +142,7 @@ limits:
     kind: hard
     key: DelaySeconds
     key_unit: s
-    breaks: a longer delay is refused
+    breaks: a longer delay is rejected
     note: use a scheduler
     error: InvalidParameterValue
     confidence: high
@@ -152,7 +153,7 @@ limits:
     scope: batch request
     kind: hard
     measure: publish_batch_size
-    breaks: the batch is refused
+    breaks: the batch is rejected
     error: AWS.SimpleQueueService.TooManyEntriesInBatchRequest
     confidence: high
     source: *messages
@@ -161,7 +162,7 @@ limits:
     unit: attributes
     scope: message
     kind: hard
-    breaks: the message is refused; SNS with raw delivery drops it
+    breaks: the message is rejected, or dropped if it comes from SNS with raw delivery
     error: InvalidParameterValue
     confidence: high
     source: *messages
@@ -172,7 +173,7 @@ limits:
     kind: hard
     key: ReceiveMessageWaitTimeSeconds
     key_unit: s
-    breaks: a longer wait is refused
+    breaks: a longer wait time is rejected
     error: InvalidParameterValue
     confidence: high
     source: *messages
@@ -194,7 +195,7 @@ limits:
     kind: hard
     key: maxReceiveCount
     measure: deliveries
-    breaks: a larger maxReceiveCount is refused
+    breaks: a larger maxReceiveCount is rejected
     error: InvalidParameterValue
     confidence: medium
     source: *attributes
@@ -205,7 +206,7 @@ limits:
     kind: hard
     measure: topic_call_rate
     condition: {mode: fifo}
-    breaks: sending, receiving or deleting is throttled, and producers with it
+    breaks: send, receive or delete calls are throttled, which slows down producers
     error: ThrottlingException
     note: a call has up to ten messages; high throughput mode takes more calls
     confidence: high
@@ -217,7 +218,7 @@ limits:
     kind: hard
     measure: topic_message_rate
     condition: {mode: fifo}
-    breaks: sending, receiving or deleting is throttled, and producers with it
+    breaks: send, receive or delete calls are throttled, which slows down producers
     error: ThrottlingException
     note: 300 calls a second of each action, ten messages in each; ten times less without batches
     confidence: high
@@ -229,7 +230,7 @@ limits:
     kind: quota
     measure: topic_message_rate
     condition: {mode: fifo-high-throughput}
-    breaks: sending, receiving or deleting is throttled
+    breaks: send, receive or delete calls are throttled
     error: ThrottlingException
     note: >-
       70,000 calls a second in Virginia, Oregon and Ireland, in batches of ten; 2,400 to 19,000 calls in other regions
@@ -241,7 +242,7 @@ limits:
     scope: queue
     kind: quota
     condition: {mode: fifo-high-throughput}
-    breaks: sending, receiving or deleting is throttled
+    breaks: send, receive or delete calls are throttled
     error: ThrottlingException
     note: regions that are not listed with more
     confidence: high
@@ -253,7 +254,7 @@ limits:
     kind: hard
     measure: key_call_rate
     condition: {mode: fifo-high-throughput}
-    breaks: the hot group is throttled
+    breaks: the hot message group is throttled
     error: ThrottlingException
     note: of one partition, which a group never leaves; a call has up to ten messages
     confidence: medium
@@ -265,7 +266,7 @@ limits:
     kind: hard
     measure: key_message_rate
     condition: {mode: fifo-high-throughput}
-    breaks: the hot group is throttled
+    breaks: the hot message group is throttled
     error: ThrottlingException
     note: >-
       300 calls a second to one partition, which a group never leaves, in batches of ten; use more groups
@@ -276,7 +277,7 @@ limits:
     unit: "%"
     scope: region and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist
   - id: configured_message_size
@@ -287,7 +288,7 @@ limits:
     key: MaximumMessageSize
     if_set: true
     measure: message_size
-    breaks: the message is refused
+    breaks: the message is rejected
     confidence: high
     source: *attributes
   - id: duplicate_window
@@ -296,7 +297,7 @@ limits:
     scope: message
     kind: hard
     note: of FIFO queues
-    breaks: a message that is published again later counts as new
+    breaks: a message republished after the deduplication window is treated as new
     confidence: high
     source: *deduplication
 
@@ -320,29 +321,29 @@ guarantees:
     to: messages
     given: true
     condition: {mode: fifo}
-    otherwise: messages of one group stay in order
+    otherwise: messages in the same group stay in order
     source: {title: "Amazon SQS developer guide: FIFO delivery logic", url: "https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/FIFO-queues-understanding-logic.html", year: 2023}
   - gives: PerKeyOrder
     to: messages
     given: true
     condition: {mode: fifo-high-throughput}
-    otherwise: messages of one group stay in order
+    otherwise: messages in the same group stay in order
     source: {title: "Amazon SQS developer guide: FIFO delivery logic", url: "https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/FIFO-queues-understanding-logic.html", year: 2023}
   - gives: PerKeyOrder
     to: messages
     key: FifoQueue
     default: "false"
     kept_by: ["true"]
-    otherwise: messages can overtake each other
+    otherwise: messages can arrive out of order
     source: {title: "Amazon SQS developer guide: Standard queues", url: "https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/standard-queues.html", year: 2023}
   - gives: TotalOrder
     to: messages
-    otherwise: only messages of one group keep their order
+    otherwise: ordering is only guaranteed within a message group
     source: {title: "Amazon SQS developer guide: FIFO delivery logic", url: "https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/FIFO-queues-understanding-logic.html", year: 2023}
   - gives: PerKeyOrder
     to: dead-letters
-    otherwise: "later messages of a key pass one that goes to the dead letters"
-    remedy: "Stop the key until its failed message is handled (no `dead_letter`), and alert on its age."
+    otherwise: a dead-lettered message is overtaken by later messages with the same key
+    remedy: Block the ordering key until the failed message is processed (no `dead_letter`), and alert on message age.
     source: {title: "Amazon SQS developer guide: Dead-letter queues", url: "https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-dead-letter-queues", year: 2026}
   - gives: DurableWrite
     to: messages
@@ -353,19 +354,21 @@ guarantees:
     to: messages
     condition: {mode: fifo}
     given: true
-    otherwise: "a FIFO queue adds no duplicates"
+    otherwise: a FIFO queue doesn't introduce duplicates
     source: {title: "Amazon SQS developer guide: Standard queues", url: "https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/standard-queues.html", year: 2023}
   - gives: AtMostOnceDelivery
     to: messages
     condition: {mode: fifo-high-throughput}
     given: true
-    otherwise: "a FIFO queue adds no duplicates"
+    otherwise: a FIFO queue doesn't introduce duplicates
     source: {title: "Amazon SQS developer guide: Standard queues", url: "https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/standard-queues.html", year: 2023}
   - gives: AtMostOnceDelivery
     to: messages
     key: FifoQueue
     default: "false"
     kept_by: ["true"]
-    otherwise: "a standard queue can deliver a message again after it was deleted"
-    remedy: "Use a FIFO queue, and delete a message before its work: set `FifoQueue` to `true`, and state `delivery: at-most-once`. This replaces the queue, so its data will be lost unless you drain it first."
+    otherwise: a standard queue can redeliver a message after it was deleted
+    remedy: >-
+      Use a FIFO queue, and delete each message before processing it. Set `FifoQueue` to `true`, and declare `delivery:
+      at-most-once`. This replaces the queue, so its data will be lost unless you drain it first.
     source: {title: "Amazon SQS developer guide: Standard queues", url: "https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/standard-queues.html", year: 2023}

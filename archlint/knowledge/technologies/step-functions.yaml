@@ -22,7 +22,7 @@ limits:
     scope: input or output of a state
     kind: hard
     measure: request_size
-    breaks: the execution fails at the state
+    breaks: the execution fails at that state
     error: States.DataLimitExceeded
     note: >-
       not raised when SQS, EventBridge and Lambda events went to 1 MB; keep the data elsewhere and pass a reference
@@ -34,7 +34,7 @@ limits:
     scope: input or output of a state
     kind: hard
     measure: response_size
-    breaks: the execution fails at the state
+    breaks: the execution fails at that state
     error: States.DataLimitExceeded
     confidence: high
     source: *quotas
@@ -56,7 +56,7 @@ limits:
     kind: hard
     measure: execution_time
     condition: {tier: express}
-    breaks: the execution fails, and what it has done stays done
+    breaks: the execution fails, and its completed steps are not rolled back
     error: States.Timeout
     confidence: high
     source: *quotas
@@ -66,7 +66,7 @@ limits:
     scope: execution
     kind: hard
     condition: {tier: standard}
-    breaks: the execution fails in the middle of its work
+    breaks: the execution fails partway through
     note: start child executions
     error: The execution reached the maximum number of history events (25000)
     confidence: high
@@ -112,7 +112,7 @@ limits:
     scope: account and region
     kind: quota
     condition: {tier: standard}
-    breaks: all executions of the account slow down
+    breaks: all executions in the account slow down
     error: ThrottlingException
     note: state transitions, in the largest regions; 800 in others
     confidence: high
@@ -124,7 +124,7 @@ limits:
     kind: quota
     measure: account_concurrent_executions
     condition: {tier: standard}
-    breaks: no execution can be started; those that wait months for an approval count
+    breaks: no more executions can be started. Executions that wait months for an approval count towards the limit
     error: ExecutionLimitExceeded
     confidence: high
     source: *quotas
@@ -133,7 +133,7 @@ limits:
     unit: workloads
     scope: account and region
     kind: quota
-    breaks: no state machine can be created
+    breaks: no more state machines can be created
     error: StateMachineLimitExceeded
     confidence: high
     source: *quotas
@@ -151,7 +151,8 @@ limits:
     unit: executions
     scope: map run
     kind: hard
-    breaks: what is called from the map sees up to this many callers at once; further children wait
+    breaks: >-
+      additional child executions wait, and services called from the Map state get up to this many concurrent calls
     confidence: high
     source: *quotas
   - id: map_runs
@@ -159,7 +160,7 @@ limits:
     unit: executions
     scope: account and region
     kind: quota
-    breaks: further map runs wait
+    breaks: additional map runs are queued
     confidence: high
     source: *quotas
   - id: history_retention
@@ -168,7 +169,7 @@ limits:
     scope: closed execution
     kind: quota
     condition: {tier: standard}
-    breaks: what happened can no longer be looked up
+    breaks: the execution history is no longer available
     confidence: high
     source: *quotas
   - id: redrive_window
@@ -176,7 +177,7 @@ limits:
     unit: d
     scope: failed execution
     kind: hard
-    breaks: the execution cannot be resumed and starts again from its beginning
+    breaks: the execution can't be resumed and has to restart from the beginning
     confidence: high
     source: *quotas
   - id: http_task_timeout
@@ -193,6 +194,6 @@ limits:
     unit: "%"
     scope: region and month
     kind: sla
-    breaks: the provider pays service credits, nothing more
+    breaks: the provider only pays service credits
     confidence: medium
     source: *slalist

@@ -15,7 +15,7 @@ limits:
     unit: h
     scope: request
     kind: hard
-    breaks: a request that is sent again with the same key is done again
+    breaks: a retry with the same idempotency key is processed as a new request
     note: of API v1; a key may be removed once it is that old
     confidence: high
     source: *keys
@@ -25,7 +25,7 @@ limits:
     scope: account in live mode
     kind: quota
     measure: request_rate
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 Too Many Requests"
     note: a sandbox has 25; ask for a large increase 6 weeks ahead
     confidence: high
@@ -35,7 +35,7 @@ limits:
     unit: requests/s
     scope: endpoint
     kind: quota
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 Too Many Requests"
     not_compared: no field says which endpoint a call uses
     confidence: high
@@ -48,7 +48,7 @@ limits:
     measure: answer_time
     key: timeout
     key_unit: s
-    breaks: the client gives up on an answer that would have come
+    breaks: the client times out before the response arrives
     note: the SDK also retries twice, with an idempotency key of its own for each call
     confidence: high
     source: *client

@@ -47,6 +47,6 @@ limits:
     scope: database
     kind: recommended
     measure: database_size
-    breaks: queries get slow
+    breaks: queries slow down
     confidence: high
     source: *compute

@@ -15,7 +15,7 @@ limits:
     scope: argument of a workflow or activity
     kind: hard
     measure: request_size
-    breaks: the workflow does not start, or fails
+    breaks: the workflow fails or doesn't start
     error: Blob data size exceeds limit
     confidence: high
     source: *limits

@@ -4,7 +4,7 @@ kinds: [service, runtime, external, broker]
 machines: own
 dead_letters:
   to: history
-  advice: Mark errors that no retry can fix as non-retryable, set a schedule-to-close timeout, and add an alert on failed workflows
+  advice: Mark permanent errors as non-retryable, set a schedule-to-close timeout, and add an alert on failed workflows
 aliases: [temporalio]
 
 x-sources:
@@ -22,7 +22,7 @@ limits:
     kind: default
     measure: request_size
     key: limit.blobSize.error
-    breaks: the workflow does not start, or fails
+    breaks: the workflow fails or doesn't start
     error: Blob data size exceeds limit
     confidence: high
     source: *defaults
@@ -33,7 +33,7 @@ limits:
     kind: default
     measure: message_size
     key: limit.blobSize.error
-    breaks: the workflow does not start, or fails
+    breaks: the workflow fails or doesn't start
     error: Blob data size exceeds limit
     confidence: high
     source: *defaults
@@ -54,7 +54,7 @@ limits:
     scope: gRPC message
     kind: hard
     measure: request_size
-    breaks: the request is refused
+    breaks: the request is rejected
     confidence: high
     source: *defaults
   - id: history_events
@@ -82,7 +82,7 @@ limits:
     scope: workflow execution
     kind: default
     key: limit.numPendingActivities.error
-    breaks: further activities cannot be scheduled
+    breaks: no more activities can be scheduled
     not_compared: no field says how many activities are open at once
     confidence: high
     source: *defaults

@@ -11,7 +11,9 @@ behaviours:
 guarantees:
   - gives: SerializableTransaction
     to: writes
-    otherwise: "two transactions can act on what the other has just changed, and both commit; its strongest level is snapshot isolation"
+    otherwise: >-
+      the strongest level is snapshot isolation, so two concurrent transactions can miss each other's changes and both
+      commit
     source: {title: "TiDB documentation: Transaction isolation levels", url: "https://docs.pingcap.com/tidb/stable/transaction-isolation-levels/", year: 2025}
   - gives: ReadYourWrites
     to: reads
@@ -19,7 +21,7 @@ guarantees:
     default: "0"
     kept_by: ["0", ""]
     exception: true
-    otherwise: "a stale read returns an earlier state"
+    otherwise: stale reads return an earlier version of the data
     source: {title: "TiDB documentation: Read historical data using tidb_read_staleness", url: "https://docs.pingcap.com/tidbcloud/tidb-read-staleness", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads
@@ -27,7 +29,7 @@ guarantees:
     default: "0"
     kept_by: ["0", ""]
     exception: true
-    otherwise: "a stale read returns an earlier state"
+    otherwise: stale reads return an earlier version of the data
     source: {title: "TiDB documentation: Read historical data using tidb_read_staleness", url: "https://docs.pingcap.com/tidbcloud/tidb-read-staleness", year: 2026}
   - gives: LinearizableWrite
     to: replica-reads
@@ -35,15 +37,15 @@ guarantees:
     default: "0"
     kept_by: ["0", ""]
     exception: true
-    otherwise: "a stale read returns an earlier state"
+    otherwise: stale reads return an earlier version of the data
     source: {title: "TiDB documentation: Read historical data using tidb_read_staleness", url: "https://docs.pingcap.com/tidbcloud/tidb-read-staleness", year: 2026}
   - gives: LinearizableWrite
     to: writes
     given: true
-    otherwise: "the leader of each Raft group answers"
+    otherwise: each Raft group's leader serves reads
     source: {title: "TiDB documentation: Follower read", url: "https://docs.pingcap.com/tidbcloud/follower-read", year: 2026}
   - gives: LinearizableWrite
     to: replica-reads
     given: true
-    otherwise: "a follower first asks the leader for the last commit"
+    otherwise: a follower first asks the leader for the latest commit
     source: {title: "TiDB documentation: Follower read", url: "https://docs.pingcap.com/tidbcloud/follower-read", year: 2026}

@@ -10,10 +10,10 @@ guarantees:
   - gives: LinearizableWrite
     to: writes
     given: true
-    otherwise: "the leader of each Raft group answers"
+    otherwise: each Raft group's leader serves reads
     source: {title: "TiDB documentation: Follower read", url: "https://docs.pingcap.com/tidbcloud/follower-read", year: 2026}
   - gives: LinearizableWrite
     to: replica-reads
     given: true
-    otherwise: "a follower first asks the leader for the last commit"
+    otherwise: a follower first asks the leader for the latest commit
     source: {title: "TiDB documentation: Follower read", url: "https://docs.pingcap.com/tidbcloud/follower-read", year: 2026}

@@ -22,9 +22,11 @@ limits:
     measure: request_rate
     key: numbers
     per_key: 1
-    breaks: further messages wait in a queue, and fail after 10 hours
+    breaks: excess messages are queued, and fail after waiting 10 hours
     error: 30001 Queue overflow
-    advice: Send from a toll-free number, a short code or a 10DLC campaign; carriers filter texts that are spread over long codes
+    advice: >-
+      Send from a toll-free number, a short code or a 10DLC campaign, because carriers filter texts spread across long
+      codes
     note: each segment of a long text counts; state the rate of another kind of sender as `rate_limit`
     confidence: high
     source: *queue
@@ -34,7 +36,7 @@ limits:
     scope: sender
     kind: quota
     measure: request_rate
-    breaks: further messages wait in a queue, and fail after 10 hours
+    breaks: excess messages are queued, and fail after waiting 10 hours
     error: "30001 Queue overflow"
     confidence: high
     source: *queue
@@ -44,7 +46,7 @@ limits:
     scope: account with its subaccounts
     kind: quota
     measure: request_rate
-    breaks: further messages are refused
+    breaks: excess messages are rejected
     error: 63017 Rate limit exceeded
     confidence: high
     source: *account
@@ -53,7 +55,7 @@ limits:
     unit: s
     scope: message
     kind: hard
-    breaks: a message that still waits fails
+    breaks: messages that are still queued fail
     not_compared: no field says how long a peak lasts
     confidence: high
     source: *queue

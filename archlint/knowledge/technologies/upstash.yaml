@@ -26,7 +26,7 @@ limits:
     scope: database and month
     kind: hard
     measure: requests_per_month
-    breaks: further commands are refused
+    breaks: further commands are rejected
     error: ERR max requests limit exceeded
     confidence: high
     source: *billing
@@ -36,7 +36,7 @@ limits:
     scope: database
     kind: quota
     measure: request_rate
-    breaks: further commands are limited
+    breaks: excess commands are rate-limited
     confidence: high
     source: *billing
   - id: request_size
@@ -46,7 +46,7 @@ limits:
     scope: request
     kind: hard
     measure: request_size
-    breaks: the command is refused
+    breaks: the command is rejected
     error: ERR max request size exceeded
     confidence: high
     source: *billing
@@ -56,7 +56,7 @@ limits:
     scope: request
     kind: quota
     measure: request_size
-    breaks: the command is refused
+    breaks: the command is rejected
     error: ERR max request size exceeded
     note: only this plan can have it raised
     confidence: high
@@ -68,7 +68,7 @@ limits:
     scope: entry
     kind: quota
     measure: item_size
-    breaks: the write is refused
+    breaks: the write is rejected
     error: ERR max single record size exceeded
     confidence: high
     source: *billing
@@ -79,7 +79,7 @@ limits:
     scope: database
     kind: hard
     measure: data_size
-    breaks: writes are refused, unless eviction is on
+    breaks: writes are rejected unless eviction is enabled
     error: ERR DB capacity quota exceeded
     confidence: high
     source: *billing

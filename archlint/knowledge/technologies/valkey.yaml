@@ -23,7 +23,7 @@ limits:
     kind: default
     key: maxclients
     measure: connections
-    breaks: new clients are refused
+    breaks: new client connections are refused
     error: ERR max number of clients reached
     confidence: high
     source: *conf
@@ -34,7 +34,7 @@ limits:
     kind: default
     key: proto-max-bulk-len
     measure: item_size
-    breaks: the command is refused and the connection closed; much smaller values already hold up all other clients
+    breaks: the command is rejected and the connection is closed. Even much smaller values block all other clients
     error: "ERR Protocol error: invalid bulk length"
     confidence: high
     source: *conf
@@ -44,7 +44,7 @@ limits:
     scope: server
     kind: tested
     measure: keys_per_node
-    breaks: snapshots, restarts and full synchronisations take longer with each key
+    breaks: snapshots, restarts and full resyncs take longer as the key count grows
     note: as of Redis, from which it was forked
     confidence: medium
     source: *faq
@@ -55,7 +55,7 @@ limits:
     kind: hard
     measure: shards
     condition: {mode: cluster}
-    breaks: there is no slot left for another primary
+    breaks: there is no hash slot left for another primary
     confidence: high
     source: *billion
   - id: cluster_nodes
@@ -65,7 +65,7 @@ limits:
     kind: tested
     measure: members
     condition: {mode: cluster, versions: ">=9.0"}
-    breaks: the messages between nodes and the time to notice failures are unknown beyond it
+    breaks: the effect on gossip traffic and failure detection time is unknown
     note: "1,000 primaries with a replica each"
     confidence: high
     source: *billion
@@ -76,7 +76,7 @@ limits:
     kind: recommended
     measure: members
     condition: {mode: cluster, versions: "<9.0"}
-    breaks: the messages between nodes grow with their number, and failures are noticed later
+    breaks: gossip traffic grows with the node count, and failures take longer to detect
     note: as of Redis, from which it was forked
     confidence: medium
     source: *scaling
@@ -87,7 +87,7 @@ limits:
     kind: recommended
     direction: min
     condition: {mode: cluster}
-    breaks: fewer primaries have no majority to agree on a failover
+    breaks: with fewer primaries, there is no majority to agree on a failover
     confidence: high
     source: *scaling
   - id: failure_detection
@@ -101,7 +101,7 @@ limits:
     per_key: 1
     measure: failover_time
     condition: {mode: cluster}
-    breaks: a primary that is gone is not replaced before
+    breaks: replacing a failed primary takes at least this long
     note: the default for detection alone; election and clients add to it
     confidence: high
     source: *conf
@@ -116,7 +116,7 @@ limits:
     per_key: 1
     measure: failover_time
     condition: {mode: sentinel}
-    breaks: a primary that is gone is not replaced before
+    breaks: replacing a failed primary takes at least this long
     note: the value of the file that comes with it
     confidence: medium
     source: *conf
@@ -126,7 +126,7 @@ limits:
     scope: value
     kind: recommended
     measure: item_size
-    breaks: a command on it holds up all other clients, and its shard has more data than the others
+    breaks: commands on that key block all other clients, and its shard holds more data than the others
     note: all elements of a key together; for one string, the same page gives 10 kB
     confidence: medium
     source: {title: "Open Telekom Cloud, Distributed Cache Service: What are big keys and hot keys?", url: "https://docs.otc.t-systems.com/distributed-cache-service/umn/faqs/big_hot_key_analysis_and_expired_key_scan/what_are_big_keys_and_hot_keys.html", year: 2025}
@@ -136,7 +136,7 @@ limits:
     scope: key
     kind: recommended
     measure: hottest_key_rate
-    breaks: one thread serves the key, however many shards there are, and all clients of its shard wait
+    breaks: a single thread serves the hot key regardless of the shard count, so every client of that shard has to wait
     note: one server of version 7.2 in the project's own benchmark; a stated `capacity` replaces it
     confidence: medium
     source: *million
@@ -147,7 +147,7 @@ limits:
     kind: tested
     measure: request_rate_per_node
     condition: {versions: ">=8.0"}
-    breaks: the one thread that runs commands is busy, and all clients wait
+    breaks: the single command thread is saturated, so all clients have to wait
     note: with threads for input and output; 360,000/s with 7.2
     confidence: high
     source: *million
@@ -157,7 +157,7 @@ limits:
     scope: client
     kind: default
     key: client-output-buffer-limit pubsub
-    breaks: a subscriber that reads too slowly is disconnected and loses messages
+    breaks: slow subscribers are disconnected and lose messages
     note: or 8 MB for 60 seconds
     confidence: high
     source: *conf
@@ -167,7 +167,7 @@ limits:
     scope: replica
     kind: default
     key: client-output-buffer-limit replica
-    breaks: the replica is disconnected and begins a full synchronisation
+    breaks: the replica is disconnected and starts a full resync
     note: or 64 MB for 60 seconds
     confidence: high
     source: *conf
@@ -186,7 +186,7 @@ limits:
     scope: server
     kind: default
     key: repl-backlog-size
-    breaks: a replica that missed more than this synchronises in full
+    breaks: a replica that falls further behind needs a full resync
     note: "1 MiB in Redis"
     confidence: high
     source: *conf
@@ -284,29 +284,29 @@ guarantees:
   - gives: DurableWrite
     to: writes
     condition: {mode: cluster}
-    otherwise: "a failover can promote a replica that misses acknowledged writes"
+    otherwise: a failover can promote a replica that is missing acknowledged writes
     source: {title: "Redis documentation: Replication", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/", year: 2026}
   - gives: LinearizableWrite
     to: writes
     condition: {mode: cluster}
-    otherwise: "a failover can promote a replica that misses acknowledged writes"
+    otherwise: a failover can promote a replica that is missing acknowledged writes
     source: {title: "Redis documentation: Replication", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/", year: 2026}
   - gives: DurableWrite
     to: writes
     condition: {mode: sentinel}
-    otherwise: "a failover can promote a replica that misses acknowledged writes"
+    otherwise: a failover can promote a replica that is missing acknowledged writes
     source: {title: "Redis documentation: Replication", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/", year: 2026}
   - gives: LinearizableWrite
     to: writes
     condition: {mode: sentinel}
-    otherwise: "a failover can promote a replica that misses acknowledged writes"
+    otherwise: a failover can promote a replica that is missing acknowledged writes
     source: {title: "Redis documentation: Replication", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/", year: 2026}
   - gives: DurableWrite
     to: writes
     key: appendonly
     default: "no"
     kept_by: ["yes"]
-    otherwise: "a restart loses the writes since the last snapshot"
+    otherwise: a restart loses all writes since the last snapshot
     source: {title: "Valkey documentation: Persistence", url: "https://valkey.io/topics/persistence", year: 2026}
   - gives: DurableWrite
     to: writes
@@ -317,18 +317,18 @@ guarantees:
     source: {title: "Valkey documentation: Persistence", url: "https://valkey.io/topics/persistence", year: 2026}
   - gives: DurableWrite
     to: failovers
-    otherwise: "a failover can promote a replica that misses acknowledged writes, also after `WAIT`"
+    otherwise: a failover can promote a replica that is missing acknowledged writes, even with `WAIT`
     source: {title: "Redis documentation: Replication", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/", year: 2026}
   - gives: ReadYourWrites
     to: replica-reads
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "Redis documentation: Replication", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/", year: 2026}
   - gives: ReadYourWrites
     to: reads
     key: READONLY
     default: "false"
     kept_by: ["false"]
-    otherwise: "a read right after a write can return the old value"
+    otherwise: a read right after a write can return stale data
     source: {title: "Redis documentation: Replication", url: "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/", year: 2026}
 
 settings:

@@ -20,7 +20,7 @@ limits:
     scope: request
     kind: hard
     measure: request_size
-    breaks: the request is refused
+    breaks: the request is rejected
     error: 413 FUNCTION_PAYLOAD_TOO_LARGE
     confidence: high
     source: *limits
@@ -32,7 +32,7 @@ limits:
     key: stream
     lifted_by: "true"
     measure: response_size
-    breaks: the function has done its work and the caller gets an error
+    breaks: the caller gets an error even though the function has already run
     error: FUNCTION_RESPONSE_PAYLOAD_TOO_LARGE
     note: a streamed response has no limit
     confidence: high
@@ -45,7 +45,7 @@ limits:
     key: maxDuration
     key_unit: s
     measure: execution_time
-    breaks: the function is stopped, and the caller gets 504
+    breaks: the function is terminated and the caller gets a 504
     error: FUNCTION_INVOCATION_TIMEOUT
     note: with fluid compute; a project without it has a much shorter default
     confidence: high
@@ -56,7 +56,7 @@ limits:
     scope: invocation
     kind: hard
     measure: execution_time
-    breaks: the function is stopped, and the caller gets 504
+    breaks: the function is terminated and the caller gets a 504
     error: FUNCTION_INVOCATION_TIMEOUT
     note: with fluid compute; more than 800 s is in beta
     confidence: high
@@ -77,7 +77,7 @@ limits:
     scope: team
     kind: hard
     measure: concurrent_executions
-    breaks: further invocations are throttled
+    breaks: additional invocations are throttled
     confidence: high
     source: *limits
 

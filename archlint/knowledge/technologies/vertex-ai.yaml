@@ -14,7 +14,7 @@ limits:
     scope: project, region, model and minute
     kind: quota
     measure: requests_per_minute
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 RESOURCE_EXHAUSTED"
     confidence: medium
     source: *quotas
@@ -24,7 +24,7 @@ limits:
     scope: project, region, model and minute
     kind: quota
     measure: input_tokens_per_minute
-    breaks: further requests are refused
+    breaks: excess requests are rejected
     error: "429 RESOURCE_EXHAUSTED"
     note: newer Gemini models share their capacity among all customers; only Provisioned Throughput is certain
     confidence: medium

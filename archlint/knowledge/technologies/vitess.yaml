@@ -83,7 +83,7 @@ limits:
     scope: tablet
     kind: default
     key: queryserver-config-transaction-cap
-    breaks: further transactions wait for a place and then fail
+    breaks: additional transactions wait for a free connection and then fail
     confidence: high
     source: *vttablet
   - id: query_pool
@@ -111,7 +111,7 @@ limits:
     kind: default
     key: discovery_low_replication_lag
     measure: replication_lag
-    breaks: replicas that lag more get no reads while others are better
+    breaks: replicas with more lag get no reads as long as fresher ones are available
     confidence: high
     source: *vtgate
   - id: buffered_requests
@@ -120,7 +120,7 @@ limits:
     scope: gate
     kind: default
     key: buffer_size
-    breaks: during a failover further requests get errors
+    breaks: additional requests fail during a failover
     note: buffering itself is off by default
     confidence: high
     source: *vtgate
@@ -148,7 +148,7 @@ limits:
     scope: shard
     kind: tested
     not_compared: it is a benchmark of other queries; state yours as `capacity`
-    breaks: latency rises before the rate stops growing
+    breaks: latency rises, and then throughput stops growing
     note: about 420,000 mixed queries/s on 16 shards and over a million on 40, sysbench after TPC-C; not a write rate
     confidence: medium
     source: *planetscale
@@ -180,12 +180,12 @@ guarantees:
     key: transaction_isolation
     default: "REPEATABLE-READ"
     kept_by: ["SERIALIZABLE"]
-    otherwise: "two transactions can act on what the other has just changed, and both commit"
+    otherwise: two concurrent transactions can miss each other's changes and both commit
     source: {title: "Vitess 21 documentation: MySQL compatibility", url: "https://vitess.io/docs/archive/21.0/reference/compatibility/mysql-compatibility/", year: 2024}
   - gives: SerializableTransaction
     to: writes
     key: transaction_mode
     default: "MULTI"
     kept_by: ["SINGLE"]
-    otherwise: "a transaction over several shards is isolated as read committed"
+    otherwise: cross-shard transactions only get read committed isolation
     source: {title: "Vitess 21 documentation: MySQL compatibility", url: "https://vitess.io/docs/archive/21.0/reference/compatibility/mysql-compatibility/", year: 2024}

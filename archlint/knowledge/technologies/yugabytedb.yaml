@@ -14,19 +14,19 @@ guarantees:
     key: default_transaction_isolation
     default: "read committed"
     kept_by: ["serializable"]
-    otherwise: "two transactions can act on what the other has just changed, and both commit"
+    otherwise: two concurrent transactions can miss each other's changes and both commit
     source: {title: "YugabyteDB documentation: Isolation levels", url: "https://docs.yugabyte.com/stable/explore/transactions/isolation-levels/", year: 2026}
   - gives: ReadYourWrites
     to: reads
     key: yb_read_from_followers
     default: "false"
     kept_by: ["false"]
-    otherwise: "read-only transactions return a state that is seconds old"
+    otherwise: read-only transactions return data that is seconds old
     source: {title: "YugabyteDB documentation: Follower reads", url: "https://docs.yugabyte.com/stable/additional-features/follower-reads/", year: 2026}
   - gives: LinearizableWrite
     to: writes
     given: true
-    otherwise: "the leader of each tablet answers"
+    otherwise: each tablet's leader serves reads
     source: {title: "YugabyteDB documentation: Follower reads", url: "https://docs.yugabyte.com/stable/additional-features/follower-reads/", year: 2026}
   - gives: ReadYourWrites
     to: reads
@@ -34,7 +34,7 @@ guarantees:
     default: "QUORUM"
     kept_by: ["QUORUM", "LOCAL_QUORUM"]
     exception: true
-    otherwise: "a follower answers a read of YCQL, and is behind"
+    otherwise: YCQL reads go to a lagging follower
     source: {title: "YugabyteDB documentation: Follower reads in YCQL", url: "https://docs.yugabyte.com/stable/explore/going-beyond-sql/follower-reads-ycql/", year: 2026}
 
 settings:

@@ -38,7 +38,7 @@ limits:
     scope: ensemble
     kind: recommended
     measure: voters
-    breaks: every write waits for a larger majority; observers add readers without a vote
+    breaks: every write waits for a larger quorum. Observers add read capacity without voting
     note: as operators of Kafka ran it, with five or seven
     confidence: high
     source: *kafka
@@ -47,7 +47,7 @@ limits:
     unit: servers
     scope: ensemble
     kind: recommended
-    breaks: every write waits for a larger majority
+    breaks: every write waits for a larger quorum
     note: three are usually enough; five leave a server for maintenance; odd numbers
     confidence: high
     source: *deployment
@@ -58,7 +58,7 @@ limits:
     kind: recommended
     direction: min
     measure: voters
-    breaks: with fewer the loss of one server stops writes
+    breaks: with fewer servers, losing one blocks writes
     confidence: high
     source: *deployment
   - id: znode_size
@@ -69,7 +69,7 @@ limits:
     key: jute.maxbuffer
     also: [zookeeper.jute.maxbuffer]
     measure: request_size
-    breaks: the server closes the connection, and the client tries again and again
+    breaks: the server closes the connection and the client keeps retrying
     error: "java.io.IOException: Len error"
     note: >-
       must be the same on all servers and clients; not to be raised in production. Listing many children counts too:
@@ -81,7 +81,7 @@ limits:
     unit: kB
     scope: znode
     kind: recommended
-    breaks: large znodes slow all requests, and followers fall behind
+    breaks: large znodes slow down all requests, and followers fall behind
     note: the source says measured in kilobytes, and much less than 1 MB on average
     confidence: medium
     source: *model
@@ -91,7 +91,7 @@ limits:
     scope: ensemble
     kind: recommended
     measure: database_size
-    breaks: followers that restart take longer to get the snapshot than initLimit allows, and never rejoin
+    breaks: restarted followers can't fetch the snapshot within initLimit, so they never rejoin
     note: the source says hundreds of megabytes, sometimes several gigabytes; all of it is in memory
     confidence: medium
     source: *etcd
@@ -103,7 +103,7 @@ limits:
     key: maxClientCnxns
     zero: unlimited
     measure: connections_per_client
-    breaks: further connections from that address are refused
+    breaks: additional connections from that address are refused
     error: Too many connections from
     note: "0 switches it off; pods behind one address share it"
     confidence: high
@@ -124,7 +124,7 @@ limits:
     kind: default
     key: maxSessionTimeout
     key_unit: ms
-    breaks: a longer timeout is cut to this, and sessions end in long pauses
+    breaks: a longer timeout is capped at the limit, so sessions expire during long pauses
     note: "20 ticks, of 2 seconds in the sample configuration"
     confidence: medium
     source: *configuration
@@ -136,7 +136,7 @@ limits:
     direction: min
     key: minSessionTimeout
     key_unit: ms
-    breaks: a shorter timeout is raised to this, and the loss of a client is noticed later
+    breaks: a shorter timeout is raised to the minimum, so dead clients take longer to detect
     note: "2 ticks, of 2 seconds in the sample configuration"
     confidence: medium
     source: *configuration
@@ -146,7 +146,7 @@ limits:
     scope: server
     kind: default
     key: snapCount
-    breaks: a restart replays up to so many transactions
+    breaks: a restart replays up to this many transactions
     confidence: high
     source: *configuration
   - id: commit_log
@@ -155,7 +155,7 @@ limits:
     scope: server
     kind: default
     key: commitLogCount
-    breaks: a follower that missed more gets the whole snapshot
+    breaks: a follower that falls further behind needs a full snapshot
     confidence: high
     source: *configuration
   - id: large_requests
@@ -176,7 +176,7 @@ limits:
     kind: default
     key: fsync.warningthresholdms
     key_unit: ms
-    breaks: the log warns; the leader may lose its followers
+    breaks: a warning is logged, and the leader may lose its followers
     error: fsync-ing the write ahead log in SyncThread took
     confidence: high
     source: *configuration
@@ -204,19 +204,19 @@ guarantees:
   - gives: MonotonicReads
     to: reads
     given: true
-    otherwise: "a session never sees an older state, also on another server"
+    otherwise: a session never sees older data, even on another server
     source: {title: "ZooKeeper programmer's guide: Consistency guarantees", url: "https://zookeeper.apache.org/doc/r3.10.0/developer/programmers-guide/consistency-guarantees/", year: 2026}
   - gives: MonotonicReads
     to: replica-reads
     given: true
-    otherwise: "a session never sees an older state, also on another server"
+    otherwise: a session never sees older data, even on another server
     source: {title: "ZooKeeper programmer's guide: Consistency guarantees", url: "https://zookeeper.apache.org/doc/r3.10.0/developer/programmers-guide/consistency-guarantees/", year: 2026}
   - gives: LinearizableWrite
     to: writes
     key: sync
     default: "false"
     kept_by: ["true"]
-    otherwise: "another client can read the old value from its server"
+    otherwise: another client can read a stale value from its server
     remedy: "Call `sync()` before each read, and set `sync` to `true` in `settings`."
     source: {title: "ZooKeeper programmer's guide: Consistency guarantees", url: "https://zookeeper.apache.org/doc/r3.10.0/developer/programmers-guide/consistency-guarantees/", year: 2026}
   - gives: DurableWrite
