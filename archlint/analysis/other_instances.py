@@ -71,9 +71,9 @@ def _uncopied_state(broker: Broker, analyses: Analyses) -> Iterator[tuple[Shortf
     topics = broker.topics.values()
     used = {}
     if any(topic.consumers for topic in topics):
-        used["offsets.topic.replication.factor"] = "the offsets of its consumers"
+        used["offsets.topic.replication.factor"] = "the consumer offsets"
     if any(publish.spec.via == "transaction" for topic in topics for publish in topic.publishers):
-        used["transaction.state.log.replication.factor"] = "the state of its transactions"
+        used["transaction.state.log.replication.factor"] = "the transaction state"
     for key, state in used.items():
         copies = setting(broker, key, settings=analyses.measures)
         if copies is not None and str(copies.value) == "1":

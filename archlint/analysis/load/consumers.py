@@ -158,10 +158,10 @@ def parallelism(consume: Consume) -> Parallelism | None:
     elif any(switch_for("single-consumer", owner) for owner in (topic, consume.consumer)):
         limits.append(Parallelism(1, "settings", "a single active consumer"))
     elif topic.spec.ordering == "total" and (_is_fifo(topic, consume.consumer) or is_home_made(topic.broker)):
-        limits.append(Parallelism(1, "ordering", "one order for all messages"))
+        limits.append(Parallelism(1, "ordering", "total ordering"))
     keys = _key_count(topic)
     if keys >= 1 and (partitions is not None or keeps_order(topic, consume.consumer)):
-        limits.append(Parallelism(int(keys), "partition_key.cardinality", f"{keys:,.0f} values of its key"))
+        limits.append(Parallelism(int(keys), "partition_key.cardinality", f"{keys:,.0f} distinct keys"))
     return min(limits, key=lambda limit: limit.consumers, default=None)
 
 
@@ -394,7 +394,7 @@ def _stated_pace(consume: Consume) -> Pace | None:
     pace = _pace_from_capacity(consume) or _pace_from_service_time(consume)
     if pace is None:
         return None
-    assumes = f"a message costs {service.label} as much as its other work"
+    assumes = f"a message costs '{service.label}' as much to process as its other work"
     if pace.parallel is None:
         return Pace(pace.rate, is_exact=False, assumes=assumes)
     parallel = replace(pace.parallel, assumes=assumes)
@@ -493,15 +493,15 @@ def _pace_from_time(consume: Consume, time: float | None) -> Pace | None:
 def _pace_of_batches(consume: Consume, serial_rate: float) -> Pace:
     """Return both readings of a batch: its messages are handled in sequence, or all at once."""
     parallel = Pace(serial_rate * (stated_batch(consume) or math.inf), is_exact=False)
-    note = "set `per_instance` to the measured rate"
+    note = "If not, set `per_instance` to the measured rate"
     if parallel.rate < math.inf:
-        note = f"in parallel, up to {format_quantity(parallel.rate, 'rate')} per consumer; {note}"
-    assumes = f"{_serial_batch_assumption(consume)} ({note})"
+        note += f" (up to {format_quantity(parallel.rate, 'rate')} per consumer in parallel)"
+    assumes = f"{_serial_batch_assumption(consume)}. {note}"
     return Pace(serial_rate, is_exact=False, assumes=assumes, is_lower_bound=True, parallel=parallel)
 
 
 def _serial_batch_assumption(consume: Consume) -> str:
-    return f"{consume.consumer.label} handles a batch in sequence"
+    return f"'{consume.consumer.label}' processes each batch sequentially"
 
 
 def _pace_from_capacity(consume: Consume) -> Pace | None:
@@ -524,7 +524,7 @@ def _pace_from_service_time(consume: Consume) -> Pace | None:
         return None
     if consume.spec.batch:
         return pace.fastest  # the time of a run is that of its whole batch
-    return Pace(pace.rate, is_exact=False, assumes=f"a run of {service.label} takes one message")
+    return Pace(pace.rate, is_exact=False, assumes=f"each invocation of '{service.label}' handles one message")
 
 
 def _time_of_calls(consume: Consume) -> float:

@@ -140,7 +140,9 @@ def _with_skew_of_topics(hot: HotKey | None, key: Key, component: Component) -> 
         believed = believe(carried)
         if believed.shortfall is not None:
             hot = key.after_split(believed, "name")
-            hot = hot._replace(assumes=f"each message is written under its {name}", stated_share=stated_share)
+            hot = hot._replace(
+                assumes=f"each message is written with its '{name}' as the key", stated_share=stated_share
+            )
     return hot
 
 
@@ -210,7 +212,7 @@ def assumed_shards(component: Component) -> str:
     """Return in words how many shards a cluster is assumed to have, or "" if their number is no assumption."""
     is_stated = stated(component.spec, "shards") or stated(component.spec, "replication.factor")
     shards = None if is_stated else _shards_of_cluster(component)
-    return f"its nodes form {shards:,} shards (else state `shards`)" if shards else ""
+    return f"the nodes form {shards:,} shards. If not, set `shards`" if shards else ""
 
 
 def follows(component: Component, patterns: frozenset[str]) -> bool:

@@ -25,7 +25,7 @@ LONGEST_GROWTH = 365 * DAY
 
 _FEW_WRITES = 0.05
 """With a smaller part of writes among all accesses, `hottest` is a share of reads."""
-_AS_THE_LOAD = "its share of the data is that of the load (else state `largest`)"
+_AS_THE_LOAD = "the key's share of the data equals its share of the load. If not, set `largest`"
 
 
 class Inflow(NamedTuple):
@@ -182,7 +182,7 @@ def _inflow(store: Component, load: Load) -> Inflow | None:
         return Inflow(float(growth), 1.0, "")
     writes = load.access_at_least(store, "writes")
     at_peak = sum(_bytes_added(store, load))
-    assumes = "each write adds its `payload`"
+    assumes = "each write adds its `payload` to the stored data"
     if not at_peak and not any(call.writes and call.spec.payload for call in calls_to(store)):
         at_peak = writes * (stated(store.spec, "entry_size") or 0.0)
         assumes = "each write adds a record"
@@ -190,8 +190,8 @@ def _inflow(store: Component, load: Load) -> Inflow | None:
         return None
     mean = load.mean_part(store, "writes")
     if isinstance(mean, Known):
-        return Inflow(at_peak * mean.value / writes, 1.0, f"{assumes} (else state `growth`)")
-    return Inflow(at_peak, 1.0, f"{assumes}, always at the peak rate (else state `growth`)")
+        return Inflow(at_peak * mean.value / writes, 1.0, f"{assumes}. If not, set `growth`")
+    return Inflow(at_peak, 1.0, f"{assumes}, and writes stay at the peak rate. If not, set `growth`")
 
 
 def retention_of(store: Component) -> float:
@@ -233,7 +233,7 @@ def _by_share_of_load(store: Component, key: Key, load: Load) -> KeyData | None:
 def _mean(store: Component, key: Key) -> KeyData | None:
     if not key.count:
         return None
-    assumes = "`cardinality` counts the values of all periods (else state `growth`)"
+    assumes = "`cardinality` counts keys across all time periods. If not, set `growth`"
     return _share_of_all(store, "mean", 1 / key.count, assumes if key.grows == "each-period" else "")
 
 
@@ -270,8 +270,8 @@ def _unless_periodic(key: Key, assumes: str) -> str:
     """Return the assumption, and also that a time in the key's name starts no new partition."""
     if not key.may_rise:
         return assumes
-    unbounded = f"{key.name} has no new values with each period (else state `grows`)"
-    return f"{assumes}; {unbounded}" if assumes else unbounded
+    unbounded = f"'{key.name}' doesn't get new values each period. If it does, set `grows`"
+    return f"{assumes}. Also assumes {unbounded}" if assumes else unbounded
 
 
 def _most_records_of_value(store: Component) -> float | None:

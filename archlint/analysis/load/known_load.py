@@ -20,6 +20,7 @@ from archlint.analysis.requests.links import Link, is_dead_letter, link_of
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.values import Known, Unknown
 from archlint.system.elements import Call, Component, Publish, Service, System, Topic
+from archlint.system.naming import name_targets
 
 
 def open_publishes(load: Load) -> dict[Publish, float]:
@@ -185,24 +186,28 @@ class AssumedLoad(Load):
         """Yield in words each default whose sender has a load."""
         for forward in self.forwards:
             if has_load(forward.target if forward.paced_transactions else forward.source):
-                yield f"{forward.target.label} gets each {forward.unit} of {forward.source.label}"
+                yield f"'{forward.target.label}' receives every {forward.unit} from '{forward.source.label}'"
         for publish, share in self.shares.items():
             if has_load(publish.publisher):
                 messages = "1 message" if share == 1 else f"{share:.3g} messages"
-                yield f"each request of {publish.publisher.label} publishes {messages} to {publish.name}"
+                yield f"'{publish.publisher.label}' publishes {messages} per request to '{publish.name}'"
         yield from dict.fromkeys(self.even_splits(item for item in self.open_links if has_load(item.owner)))
         for call in calls_after_batches(self.systems):
             if has_load(call.caller):
                 unit = "message" if call in self.for_each_message else "batch"
-                yield f"{call.caller.label} calls {call.called} once for each {unit}"
+                yield f"'{call.caller.label}' calls {name_targets(call)} once per {unit}"
         for call in self.for_each_message:
             if call.is_periodic and has_load(call.caller):
-                yield f"{call.caller.label} calls {call.called} on its timer, and for a share of its requests"
+                yield (
+                    f"'{call.caller.label}' calls {name_targets(call)} both on a timer and for a share of its requests"
+                )
 
     def even_splits(self, items: Iterable[Call | Publish]) -> Iterator[str]:
         """Yield in words each share or rate before these calls and publishes that is split evenly among flows."""
         for link in (link for item in items for link in self.open_links[item] if not self.traffic.assumes(link)):
-            yield f"each flow has its proportional part of what {link.source.label} sends to {link.targets[0].label}"
+            yield (
+                f"traffic from '{link.source.label}' to '{link.targets[0].label}' is split proportionally across flows"
+            )
 
 
 class KnownLoad(AssumedLoad, LowerBoundLoad):

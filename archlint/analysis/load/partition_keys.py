@@ -139,7 +139,7 @@ class Key:
         """Return the hot key, as an assumption if its stated share would be true of an index that gets few writes."""
         if not self.may_be_sparse or self.hottest is None:
             return hot
-        return hot.resting_on("each write reaches the index (if it is sparse, state its `share`)", 0.0)
+        return hot.resting_on("every write updates the index. If the index is sparse, set its `share`", 0.0)
 
     @property
     def may_be_sparse(self) -> bool:

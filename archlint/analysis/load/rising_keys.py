@@ -47,13 +47,13 @@ def _newest_value(key: Key) -> HotKey | None:
     """Return the share of the newest value of a key that rises; None if another part spreads its writes."""
     all_writes = key.after_split(Believed(1.0), "grows")
     if may_be_hashed(key):
-        return all_writes.resting_on(f"{key.name} is kept in order (else state `hashed`)", 0.0)
+        return all_writes.resting_on(f"'{key.name}' is stored in sorted order. If not, set `hashed`", 0.0)
     if key.hottest is not None and key.states_hottest:
         is_spread = bool(key.spreading_parts) or (key.name is None and key.grows == "each-period")
         return None if is_spread else _despite_hottest(key, key.hottest)
     if part := unproven_part(key):
         field = "split" if part.kind == "salt" else "hottest"
-        return all_writes.resting_on(f"all writes have the same {part.name} (else state `{field}`)", 0.0)
+        return all_writes.resting_on(f"all writes have the same '{part.name}'. If not, set `{field}`", 0.0)
     others = [part for part in key.spreading_parts if part.kind != "salt" or key.split.figure == 1]
     return None if others else all_writes
 
@@ -71,15 +71,15 @@ def _despite_hottest(key: Key, hottest: Believed) -> HotKey | None:
     newest = believe(GrowingKey(hottest.figure, key.name or "the key"))
     if newest.shortfall is None:
         return None
-    whole = f"{key.name} is the whole key" if key.name else "the key has one field"
-    assumes = f"{whole} (else name its fields, as in `name: tenant + day`)"
+    whole = f"'{key.name}' is the whole key" if key.name else "the key has one field"
+    assumes = f"{whole}. If not, list the key's fields, as in `name: tenant + day`"
     return key.after_split(newest, "grows").resting_on(assumes, hottest.figure)
 
 
 def _last_range(key: Key) -> HotKey:
     """Return the share of the last range, for a key of several parts whose first part rises."""
     first = key.parts[0].name
-    assumes = f"{first} comes first in the key, and rises (else name the parts in their order)"
+    assumes = f"the key starts with '{first}', which keeps increasing. If not, list the key's fields in order"
     if key.has_salt_after_rising_part and key.split.figure > 1:
         shortfall = SPLIT_AFTER_RISING_PART.shortfall(first=first)
         return HotKey(1.0, key.field, "grows", shortfalls=(shortfall,)).resting_on(assumes, 0.0)

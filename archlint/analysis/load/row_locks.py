@@ -54,8 +54,9 @@ def lane_of_any_row(store: Component, load: Load) -> Lane | None:
     if any(lock.rate is not None for lock in locks):
         return None
     hold, origin = _hold(store, [lock.hold for lock in locks if lock.hold])
-    name = key_of(store).name or "value of the key"
-    assumes = f"each {name} is one row, and a write holds it for {format_duration(hold)} ({origin})"
+    name = key_of(store).name
+    key = f"'{name}'" if name else "key"
+    assumes = f"each {key} value is one row, and a write locks it for {format_duration(hold)} ({origin})"
     writes = load.access_at_least(store, "writes")
     return Lane("writes", writes, 1 / hold, "/s", "", assumes, is_of_key=True, access="writes")
 
@@ -63,9 +64,9 @@ def lane_of_any_row(store: Component, load: Load) -> Lane | None:
 def _hold(store: Component, of_locks: list[float]) -> tuple[float, str]:
     """Return the seconds for which a write holds its row, and where that figure is from."""
     if of_locks:
-        return max(of_locks), "`hold` of its lock"
+        return max(of_locks), "the lock's `hold`"
     holds = [stated(call.spec, "pool.hold") for call in calls_to(store) if call.writes]
     if known := [hold for hold in holds if isinstance(hold, int | float) and hold]:
-        return min(known), "`pool.hold`; else state it under `locks`"
+        return min(known), "from `pool.hold`; override it under `locks`"
     waits_for_copy = stated(served_at(store).spec, "replication.mode") in _WAITS_FOR_A_COPY
-    return (2 * COMMIT if waits_for_copy else COMMIT), "an estimate; else state it under `locks`"
+    return (2 * COMMIT if waits_for_copy else COMMIT), "estimated; set the real value under `locks`"

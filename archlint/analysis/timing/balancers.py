@@ -227,7 +227,7 @@ def assumed_of(network: Component, *fields: str) -> str:
         _first_stated(_balancer_specs(network), name) is not None or name not in defaults for name in fields
     ):
         return ""
-    return f"the defaults of {technology.name}"
+    return f"the {technology.name} defaults"
 
 
 def _balancer_specs(proxy: Component) -> tuple[object, ...]:

@@ -45,8 +45,8 @@ class LibraryDefault(NamedTuple):
             return ""
         value = self.default.value
         tries = value if isinstance(value, str) else f"{value:g}"
-        library = self.technology.name if self.default.of == "consume" else f"the SDK of {self.technology.name}"
-        return f"the default of {library} for `{self.default.key}` ({tries} tries in total)"
+        library = self.technology.name if self.default.of == "consume" else f"{self.technology.name} SDK"
+        return f"the {library} default for `{self.default.key}` ({tries} attempts in total)"
 
 
 def client_retries(call: Call) -> LibraryDefault | None:
