@@ -50,7 +50,7 @@ def _has_autoscaling(service: Service) -> bool:
     harm=2,
     when=4,
     traits=(Trait.MARGIN,),
-    purpose="So that requests do not pile up until new replicas start",
+    purpose="To keep requests from piling up while new replicas start",
 )
 def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """A surge fails requests before autoscaling has added the instances for it.
@@ -124,20 +124,19 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
         need(service, known_places, *delay_fields)
         return
     queue_text = (
-        f"the queues hold {show(total_places)}"
+        f"the queues hold only {show(total_places)}"
         if isinstance(known_places, Known)
-        else f"it serves {show(total_places)} per minute"
+        else f"it serves only {show(total_places)} per minute"
     )
     needed_replicas = math.ceil(load * factor / (rate + places / delay) - 1e-9)
     yield Finding(
         at=service,
         field="replicas.min",
-        summary=f"{service.label} scales {show(delay, 's')} too late for a surge",
+        summary=f"'{service.label}' scales {show(delay, 's')} too late for a surge",
         message=(
-            f"A surge of {show(factor, 'x')} brings {show(load * factor, '/s')} to {service.label}; its {count} "
-            f"replicas serve {show(count * rate, '/s')} until others start, {show(delay, 's')} later. "
-            f"{show(waiting, 'requests')} wait by then, and "
-            f"{queue_text if total_places else 'there is no queue'}"
+            f"A {show(factor, 'x')} surge sends {show(load * factor, '/s')} to '{service.label}', which serves "
+            f"{show(count * rate, '/s')} with {show(count, 'replicas')} and needs {show(delay, 's')} to scale up. By "
+            f"then {show(waiting, 'requests')} are waiting, but {queue_text if total_places else 'there is no queue'}"
         ),
         exposure=load * factor / (count * rate + total_places / delay),
         evidence=(
@@ -147,13 +146,13 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
             Evidence("time until new replicas serve", delay, "s"),
             Evidence("places in their queues", total_places),
         ),
-        formula="(peak load x surge - replicas x rate of one) x (reaction + startup) > replicas x queue depth",
+        formula="(peak load x surge - replicas x rate per replica) x (reaction + startup) > replicas x queue depth",
         clears=(Clear("replicas.min", needed_replicas, str(needed_replicas), WARNING),)
         if needed_replicas <= max_count
         else (),
         remedy=either(
-            "Set " + named_edit("replicas.min", needed_replicas) + " before events that you know of",
-            "Let instances start faster",
+            "Set " + named_edit("replicas.min", needed_replicas) + " ahead of planned events",
+            "Reduce instance startup time",
         ),
     )
 

@@ -24,6 +24,7 @@ from archlint.analysis.technology import reached_by, served_at
 from archlint.analysis.work_outages import arrival_rate, catch_up_after_outage, consumer_outage, tolerated_downtime
 from archlint.checks.alternatives import with_step_in_each
 from archlint.checks.replica_counts import add_consumers
+from archlint.checks.summaries import fitting
 from archlint.fix import in_lower_case
 from archlint.plugin import (
     INFO,
@@ -147,7 +148,7 @@ def _with_shorter_repair(finding: Finding, consume: Consume) -> Finding:
     if repair is None or not lag or not exceeds(repair, lag):
         return finding
     time = edit("own.repair", at_most(lag, "s").text, consumer)
-    step = f" For its `max_lag`, also restart {consumer.label} automatically within " + time + " (`own.repair`)."
+    step = f" To meet `max_lag`, also restart '{consumer.label}' automatically within " + time + " (`own.repair`)."
     return replace(finding, remedy=with_step_in_each(finding.remedy, step))
 
 
@@ -195,19 +196,20 @@ def _manual_repair_finding(consume: Consume, lag: float) -> Finding | None:
         at=consume,
         field="max_lag",
         severity=WARNING if needs_people else INFO,
-        summary=f"a manual repair of {name} exceeds its lag",
+        summary=fitting(
+            f"manual recovery of '{name}' exceeds its lag limit", "manual recovery exceeds the consumer's lag limit"
+        ),
         message=(
-            f"{name} may be {show(lag, 's')} behind on {consume.name}, but an outage that people must end lasts "
-            f"{show(time, 's')}: its first messages wait that long"
+            f"An outage of '{name}' that needs manual recovery delays messages from '{consume.name}' by "
+            f"{show(time, 's')}, but the allowed lag is {show(lag, 's')}"
         ),
         exposure=time / lag if lag else None,
         evidence=(Evidence("outage", time, "s"), Evidence("lag allowed", lag, "s")),
         formula="outage = detection + acknowledge + mitigate",
         remedy=either(
-            f"Let the platform restart {name}, and roll back a bad release automatically ("
-            + "`changes.code.rollback: automatic`"
-            + ")",
-            "Set `max_lag` to " + edit("max_lag", round_up(time, "s").text) + ", if messages may wait",
+            f"Restart '{name}' automatically, and enable automatic rollback of bad releases "
+            "(`changes.code.rollback: automatic`)",
+            "Set `max_lag` to " + edit("max_lag", round_up(time, "s").text) + ", if messages can wait that long",
         ),
         key="lag",
     )
@@ -216,21 +218,23 @@ def _manual_repair_finding(consume: Consume, lag: float) -> Finding | None:
 def _long_outage_finding(consume: Consume, stopped: Component, time: RecoveryTime, lag: float) -> Finding:
     """Return the finding that one outage of the `stopped` component lasts longer than the allowed lag."""
     name, repair = consume.consumer.label, time.seconds
-    whose = "" if stopped is consume.consumer else f" of {stopped.label}"
-    advice = f"Restart {name}" if not whose and time.by != "failover" else f"Let {stopped.label} fail over"
+    can_restart = stopped is consume.consumer and time.by != "failover"
+    advice = f"Restart '{name}'" if can_restart else f"Configure '{stopped.label}' to fail over"
     return Finding(
         at=consume,
         field="max_lag",
-        summary=f"each outage of {stopped.label} exceeds {'a' if whose else 'its'} lag",
+        summary=fitting(
+            f"an outage of '{stopped.label}' exceeds the lag limit", f"'{stopped.label}' outage exceeds the lag limit"
+        ),
         message=(
-            f"{name} may be {show(lag, 's')} behind on {consume.name}, but one outage{whose} lasts "
-            f"{show(repair, 's')}: its first messages wait that long"
+            f"An outage of '{stopped.label}' delays messages from '{consume.name}' by {show(repair, 's')}, but the "
+            f"allowed lag for '{name}' is {show(lag, 's')}"
         ),
         exposure=repair / lag if lag else None,
         evidence=(Evidence("outage", repair, "s"), Evidence("lag allowed", lag, "s")),
-        formula="longest wait of a message = outage",
-        remedy=either(f"{advice} automatically, within {show(lag, 's')}", "Allow a longer `max_lag`"),
-        related=(Related(stopped, "takes this long to repair", time.field),),
+        formula="longest message delay = outage duration",
+        remedy=either(f"{advice} automatically within {show(lag, 's')}", "Raise `max_lag`"),
+        related=(Related(stopped, "takes this long to recover", time.field),),
         key="lag",
     )
 
@@ -294,12 +298,11 @@ class _Outage:
     def sentence(self) -> str:
         """Return the sentence that says how long the consumers take to catch up."""
         catch_up = self.found
-        where = "" if self.brake is None else f" at {self.brake.component.label}"
+        where = "" if self.brake is None else f" at '{self.brake.component.label}'"
         return (
-            f"After an outage of {self.lasting}, {self.consume.consumer.label} "
-            f"takes {show(catch_up.time, 's')} to catch "
-            f"up on {self.topic.label} ({show(catch_up.backlog, 'messages')}, "
-            f"{show(catch_up.rate - catch_up.arriving, '/s')} spare capacity{where})"
+            f"After an outage of {self.lasting}, '{self.consume.consumer.label}' takes {show(catch_up.time, 's')} to "
+            f"catch up on '{self.topic.label}' (a backlog of {show(catch_up.backlog, 'messages')}, with "
+            f"{show(catch_up.rate - catch_up.arriving, '/s')} of spare capacity{where})"
         )
 
     @property
@@ -313,7 +316,7 @@ class _Outage:
         )
 
 
-FORMULA = "time to catch up = messages arriving x outage / (rate out - messages arriving)"
+FORMULA = "catch-up time = arrival rate x outage / (processing rate - arrival rate)"
 
 
 def _slow_catch_up_finding(outage: _Outage, group: Group, flow: Flow | None) -> Finding:
@@ -330,10 +333,10 @@ def _slow_catch_up_finding(outage: _Outage, group: Group, flow: Flow | None) -> 
     return Finding(
         at=consume,
         field="instances" if more_instances_help else "per_instance",
-        summary=f"after an outage {consume.consumer.label} is late for {show(catch_up.time, 's')}",
+        summary=f"'{consume.consumer.label}' lags for {show(catch_up.time, 's')} after an outage",
         message=(
-            f"{outage.sentence}; that is {show(catch_up.time / catch_up.outage)} times the outage, "
-            "because the consumers are more than 80% busy without one"
+            f"{outage.sentence}. That is {show(catch_up.time / catch_up.outage)} times as long as the outage, because "
+            "the consumers normally run above 80% utilisation"
         ),
         exposure=catch_up.time / catch_up.outage / MAX_CATCH_UP_MULTIPLE,
         evidence=outage.figures,
@@ -352,11 +355,11 @@ def _slow_catch_up_finding(outage: _Outage, group: Group, flow: Flow | None) -> 
         ),
         remedy=either(
             add_consumers(consume, int(needed_consumers.value)),
-            "Make each consumer faster, so that it handles "
+            "Speed up each consumer to "
             + edit("per_instance", round_up(rate_per_consumer.value, "/s").text)
             + " (`per_instance`)",
         ),
-        related=() if flow is None else (Related(flow, "promises a completion", "slo.completion"),),
+        related=() if flow is None else (Related(flow, "sets the completion SLO", "slo.completion"),),
     )
 
 
@@ -366,9 +369,11 @@ def _with_brake(finding: Finding, outage: _Outage, brake: Brake) -> Finding:
     name = brake.component.label
     return replace(
         finding,
-        message=f"{outage.sentence}; that is {show(outage.found.time / outage.found.outage)} times the outage",
+        message=(
+            f"{outage.sentence}. That is {show(outage.found.time / outage.found.outage)} times as long as the outage"
+        ),
         clears=(),
-        remedy=f"Raise the limit of {name}, or call it less often, until it has room for messages at {needed}.",
+        remedy=f"Raise the limit on '{name}' or call it less often, so consumers can process messages at {needed}.",
     )
 
 
@@ -382,16 +387,16 @@ def _late_completion_finding(outage: _Outage, promise: Promise, slow_group: Grou
     return Finding(
         at=promise.flow,
         field="slo.completion",
-        summary=f"an outage delays {consume.consumer.label} by {show(catch_up.outage, 's')}",
+        summary=f"an outage delays '{consume.consumer.label}' by {show(catch_up.outage, 's')}",
         message=(
-            f"{outage.sentence}; the first messages wait {outage.lasting}, and {promise.flow.name} promises completion "
-            f"within {show(promise.value, 's')}"
+            f"{outage.sentence}. The oldest messages wait {outage.lasting}, but the '{promise.flow.name}' flow has a "
+            f"completion SLO of {show(promise.value, 's')}"
         ),
         exposure=catch_up.outage / promise.value if promise.value else None,
         evidence=(*outage.figures, Evidence("promised completion", promise.value, "s")),
-        formula=f"{FORMULA}; longest wait of a message = outage",
-        remedy=either(f"Restart {consume.consumer.label} automatically, and alert on its lag", promise_less),
-        related=(Related(consume, "handles its messages"),),
+        formula=f"{FORMULA}; longest message delay = outage duration",
+        remedy=either(f"Restart '{consume.consumer.label}' automatically, and alert on its lag", promise_less),
+        related=(Related(consume, "processes the flow's messages"),),
         key=consume.name,
     )
 
@@ -405,16 +410,18 @@ def _expired_messages_finding(
     return Finding(
         at=topic,
         field=field,
-        summary=f"an outage loses messages of {topic.label}",
+        summary=fitting(
+            f"'{topic.label}' messages expire during an outage", "messages expire during a consumer outage"
+        ),
         message=(
-            f"{topic.label} keeps messages for {show(retention, 's')}; an outage of "
-            f"{consume.consumer.label} lasts {outage_text}, so the oldest are lost unread"
+            f"'{topic.label}' keeps messages for {show(retention, 's')}, but an outage of '{consume.consumer.label}' "
+            f"lasts {outage_text}, so the oldest messages expire unread"
         ),
         exposure=seconds / retention if retention else None,
         evidence=(*figures, Evidence("messages are kept for", retention, "s")),
-        formula="longest wait of a message = outage",
-        remedy=f"Raise `{field}` to " + edit(field, longer_retention.text) + " or more, as far as the disk allows.",
-        related=(Related(consume, "reads them"),),
+        formula="longest message delay = outage duration",
+        remedy=f"Raise `{field}` to " + edit(field, longer_retention.text) + " or more, if disk space allows.",
+        related=(Related(consume, "consumes these messages"),),
         key=consume.consumer.name,
     )
 
@@ -424,17 +431,19 @@ def _full_topic_finding(outage: _Outage, max_length: float) -> Finding:
     return Finding(
         at=topic,
         field="max_length",
-        summary=f"an outage of {consumer.label} fills {topic.label}",
+        summary=fitting(
+            f"an outage of '{consumer.label}' fills '{topic.label}'", f"a consumer outage fills '{topic.label}'"
+        ),
         message=(
-            f"{topic.label} holds {show(max_length, 'messages')}; "
-            f"an outage of {consumer.label} lasts {outage.lasting} and "
-            f"leaves {show(backlog)}, so the rest is dropped or refused"
+            f"An outage of '{consumer.label}' lasts {outage.lasting} and builds a backlog of "
+            f"{show(backlog, 'messages')}. '{topic.label}' holds only {show(max_length)}, so the rest are dropped or "
+            "rejected"
         ),
         exposure=backlog / max_length if max_length else None,
         evidence=(*outage.figures, Evidence("messages that fit", max_length)),
-        formula="messages arriving x outage <= max_length",
+        formula="arrival rate x outage <= max_length",
         remedy=(
-            "Set `max_length` to " + edit("max_length", round_up(backlog).text) + " or more, as far as the disk allows."
+            "Set `max_length` to " + edit("max_length", round_up(backlog).text) + " or more, if disk space allows."
         ),
         key=consumer.name,
     )

@@ -28,7 +28,7 @@ from archlint.plugin import (
 )
 
 _UNITS = {"capacity.rate": "/s", "capacity.throughput": "B/s"}
-_LESS_LOAD = {"capacity.rate": "send several events in one message", "capacity.throughput": "compress the messages"}
+_LESS_LOAD = {"capacity.rate": "batch several events into one message", "capacity.throughput": "compress the messages"}
 
 
 def states_capacity(broker: Broker | Network) -> bool:
@@ -76,7 +76,7 @@ def busy_connections(network: Network, analyses: Analyses) -> Iterator[Finding]:
     from archlint.analysis.load.network_use import in_flight, new_connections
 
     for field, usage_of, unit, resource, alternative in (
-        ("capacity.concurrency", in_flight, "", "requests in flight", "make the targets answer faster"),
+        ("capacity.concurrency", in_flight, "", "requests in flight", "reduce backend latency"),
         ("capacity.new_connections", new_connections, "/s", "new connections", "reuse connections"),
     ):
         capacity = stated(network.spec, field)
@@ -86,10 +86,10 @@ def busy_connections(network: Network, analyses: Analyses) -> Iterator[Finding]:
             at=network,
             field=field,
             severity=ERROR if used >= capacity else WARNING,
-            summary=f"{network.label} is {show(used / capacity, 'fraction')} busy at peak",
+            summary=f"'{network.label}' peaks at {show(used / capacity, 'fraction')} of capacity",
             message=(
-                f"{network.label} has at least {show(used, unit)} {resource} at peak, and can take "
-                f"{show(capacity, unit)}{'' if used >= capacity else '; above 70% bursts have to wait'}"
+                f"'{network.label}' has at least {show(used, unit)} {resource} at peak, against a limit of "
+                f"{show(capacity, unit)}{'' if used >= capacity else '. Above 70% utilisation, bursts cause queueing'}"
             ),
             exposure=used / capacity,
             evidence=(Evidence(resource, used, unit), Evidence(field, capacity, unit)),
@@ -104,15 +104,15 @@ def _busy_finding(component: Component, field: str, utilisation: float, missing:
     """Return the finding that the component is near or above its capacity. `parts` is "topics" or "calls"."""
     unit, capacity = _UNITS[field], float(stated(component.spec, field))
     load, enough = utilisation * capacity, at_least(utilisation * capacity / BUSY, unit)
+    risk = "" if utilisation >= 1 else ". Above 70% utilisation, losing one node overloads the others"
     return Finding(
         at=component,
         field=field,
         severity=ERROR if utilisation >= 1 else WARNING,
-        summary=f"{component.label} is {show(utilisation, 'fraction')} busy at peak",
+        summary=f"'{component.label}' peaks at {show(utilisation, 'fraction')} of capacity",
         message=(
-            f"{component.label} gets {'at least ' if missing else ''}{show(load, unit)} at peak, and can take "
-            f"{show(capacity, unit)}"
-            f"{'' if utilisation >= 1 else '; above 70% the loss of a node is too much for the others'}"
+            f"'{component.label}' receives {'at least ' if missing else ''}{show(load, unit)} at peak, against a "
+            f"capacity of {show(capacity, unit)}{risk}"
         ),
         exposure=utilisation,
         evidence=(
@@ -134,8 +134,8 @@ def serves_nothing(component: Component, field: str, load: Evidence) -> Finding:
     return Finding(
         at=component,
         field=field,
-        summary=f"{component.label} gets {load.text} and can serve nothing",
-        message=f"{component.label} gets {load.text} at peak, but its `{field}` is 0",
+        summary=f"'{component.label}' gets {load.text} but has no capacity",
+        message=f"'{component.label}' receives {load.text} at peak, but its `{field}` is 0",
         evidence=(load, Evidence(field, 0.0, load.unit)),
         formula="utilisation = sum of load / capacity",
         remedy=either(f"Set `{field}` above 0", "Send this load elsewhere"),

@@ -21,6 +21,8 @@ from archlint.analysis.replication.counts import UNSHARDED_MODES, replication_of
 from archlint.analysis.settings.configuration import size as size_in
 from archlint.analysis.technology import mode_of, runs, with_capacity
 from archlint.checks.split_keys import copies_of_entry
+from archlint.checks.summaries import fitting
+from archlint.fix import capitalised
 from archlint.plugin import (
     INFO,
     NONE,
@@ -48,7 +50,7 @@ _CDNS = ("cloudflare", "cloudfront", "fastly")
 _MODES_WITHOUT_SHARDS = (*UNSHARDED_MODES, "standalone", "single", "serverless")
 _FEWEST_NODES_WITH_SHARDS = 4
 """Two shards with two copies each."""
-_EACH_NODE_IS_A_SHARD = "the keys are sharded over all nodes (else state `shards`, or a `mode` such as `sentinel`)"
+_EACH_NODE_IS_A_SHARD = "keys are sharded across all nodes. If not, set `shards`, or a `mode` such as `sentinel`"
 
 ACCURACY = 0.01
 """Error of Che's approximation, as a hit ratio."""
@@ -131,10 +133,13 @@ def _hit_ratio_by_memory(
     return reached, Finding(
         at=cache,
         field="memory.size",
-        summary=f"{cache.label} can answer {show(reached, 'fraction')} of reads, not {show(claimed, 'fraction')}",
+        summary=fitting(
+            f"memory caps the '{cache.label}' hit ratio at {show(reached, 'fraction')}",
+            f"memory caps the hit ratio at {show(reached, 'fraction')}, not {show(claimed, 'fraction')}",
+        ),
         message=(
-            f"{cache.label} holds {show(entries, 'entries')} of {show(keys, 'keys')}; they answer "
-            f"{show(reached, 'fraction')} of reads, not the stated {show(claimed, 'fraction')}"
+            f"'{cache.label}' has room for {show(entries)} of its {show(keys, 'keys')}, so its hit ratio can only "
+            f"reach {show(reached, 'fraction')}, not the declared {show(claimed, 'fraction')}"
         ),
         exposure=(1 - reached) / (1 - claimed) if claimed < 1 else None,
         evidence=(
@@ -151,7 +156,7 @@ def _hit_ratio_by_memory(
         ),
         remedy=either(
             "Raise `memory.size` to " + edit("memory.size", round_up(needed_entries * size, "B").text),
-            "Size the store behind it for a hit ratio of "
+            "Size the backing datastore for a hit ratio of "
             + edit("hit_ratio", show(reached, "fraction"))
             + " (`hit_ratio`)",
         ),
@@ -206,11 +211,14 @@ def _short_ttl_finding(
     return Finding(
         at=cache,
         field="ttl",
-        summary=f"{cache.label} can answer {show(reached, 'fraction')} of reads, not {show(claimed, 'fraction')}",
+        summary=fitting(
+            f"the TTL caps the '{cache.label}' hit ratio at {show(reached, 'fraction')}",
+            f"the TTL caps the hit ratio at {show(reached, 'fraction')}, not {show(claimed, 'fraction')}",
+        ),
         message=(
-            f"{cache.label} drops entries after {show(ttl, 's')}, in which {show(reads * ttl, 'reads')} of "
-            f"{show(keys, 'keys')} arrive; it can answer {show(reached, 'fraction')} of reads, not the stated "
-            f"{show(claimed, 'fraction')}"
+            f"Entries in '{cache.label}' expire after {show(ttl, 's')}. With {show(reads * ttl, 'reads')} across "
+            f"{show(keys, 'keys')} in that time, the hit ratio can only reach {show(reached, 'fraction')}, not the "
+            f"declared {show(claimed, 'fraction')}"
         ),
         exposure=(1 - reached) / (1 - claimed) if claimed < 1 else None,
         evidence=(
@@ -220,14 +228,14 @@ def _short_ttl_finding(
             Evidence("hit ratio that it can reach", reached, "fraction"),
             Evidence("hit ratio stated", claimed, "fraction"),
         ),
-        formula="hit ratio = sum(p x / (1 + x)), x = p x reads in the time to live, p by Zipf",
+        formula="hit ratio = sum(p x / (1 + x)), x = p x reads per TTL, p by Zipf",
         clears=(
             *((Clear("ttl", longer_ttl.value, longer_ttl.text, WARNING),) if longer_ttl is not None else ()),
             Clear("hit_ratio", ratio.value, ratio.text, WARNING),
         ),
         remedy=either(
-            keep_longer + ". To keep entries fresh, remove them when their data changes (`invalidation`)",
-            "Size the store behind it for a hit ratio of "
+            keep_longer + ". To keep entries fresh, invalidate them when the data changes (`invalidation`)",
+            "Size the backing datastore for a hit ratio of "
             + edit("hit_ratio", show(reached, "fraction"))
             + " (`hit_ratio`)",
         ),
@@ -315,16 +323,19 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
         raise Unknown("hottest_key")  # the distribution is that of the readers, before the pattern spreads it
     needed_capacity = at_least(hottest * surge * nodes, "/s")
     shortfall = NEAR_CACHE_LEAVES_TOO_MUCH.shortfall() if is_spread else believed.shortfall
-    reason = "" if shortfall is None else f"; {shortfall.reason}"
+    reason = "" if shortfall is None else f". {capitalised(shortfall.reason)}"
     hottest, surge_note = (hottest, "") if exceeds(hottest, limit) else (hottest * surge, f" in a {rise}")
-    place = f"it is on one of {show(nodes, 'nodes')}, and that node" if nodes > 1 else "the whole cache"
+    place = f"it lives on 1 of {show(nodes, 'nodes')}, and that node" if nodes > 1 else "the whole cache"
     yield Finding(
         at=cache,
         field="hottest_key",
-        summary=f"one key of {cache.label} overloads its node ({show(hottest, '/s')})",
+        summary=fitting(
+            f"a hot key overloads one '{cache.label}' node ({show(hottest, '/s')})",
+            f"a hot key overloads one '{cache.label}' node",
+        ),
         message=(
-            f"The hottest key of {cache.label} is read {show(hottest, '/s')}{surge_note}; "
-            f"{place} answers {show(limit, '/s')}{reason}"
+            f"The hottest key in '{cache.label}' is read at {show(hottest, '/s')}{surge_note}, but {place} can serve "
+            f"only {show(limit, '/s')}{reason}"
         ),
         exposure=hottest / limit if limit else None,
         evidence=(
@@ -332,7 +343,7 @@ def hot_key_on_one_node(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
             Evidence("nodes", nodes),
             Evidence("reads that one node answers", limit, "/s"),
         ),
-        formula="reads of the hottest key, against capacity.reads / nodes",
+        formula="hottest key read rate <= capacity.reads / nodes",
         assumes=_EACH_NODE_IS_A_SHARD if _nodes_that_may_be_shards(cache) else "",
         clears=(Clear("capacity.reads", needed_capacity.value, needed_capacity.text, WARNING),)
         if server is cache

@@ -13,6 +13,7 @@ from archlint.analysis.technology import does
 from archlint.analysis.timing.balancers import as_balancer
 from archlint.analysis.timing.proxies import idle_timeout
 from archlint.analysis.timing.retry_policy import is_retried, retried_on
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -40,6 +41,7 @@ from archlint.plugin import (
 )
 from archlint.records import dataclass
 from archlint.system.implied_calls import way_in
+from archlint.system.naming import name_element, name_targets
 
 IDLE = "connections.idle_timeout"
 
@@ -154,12 +156,11 @@ def _port_exhaustion_findings(call: Call, analyses: Analyses, options: Ports) ->
     yield Finding(
         at=call,
         field="connections.reuse",
-        summary=f"{call.caller.label} needs {show(ports_taken)} ports, has {show(options.ephemeral_ports)}",
+        summary=f"'{call.caller.label}' runs out of ephemeral ports",
         message=(
-            f"Each instance of {call.caller.label} opens a new connection for each of "
-            f"its {show(rate_per_instance, '/s')} calls to "
-            f"{call.called}; that takes {show(ports_taken, 'ports')} at once, "
-            f"and it has {show(options.ephemeral_ports)}"
+            f"Each '{call.caller.label}' instance calls {name_targets(call)} at {show(rate_per_instance, '/s')} with a "
+            f"new connection per call. That ties up {show(ports_taken, 'ephemeral ports')}, but only "
+            f"{show(options.ephemeral_ports)} are available"
         ),
         exposure=ports_taken / options.ephemeral_ports,
         evidence=(
@@ -168,7 +169,7 @@ def _port_exhaustion_findings(call: Call, analyses: Analyses, options: Ports) ->
             Evidence("ports taken", ports_taken),
             Evidence("ephemeral ports", options.ephemeral_ports),
         ),
-        formula="ports taken = new connections of an instance x time that a port is taken",
+        formula="ports in use = new connections per second per instance x TIME_WAIT duration",
         clears=(Clear("connections.reuse", 1, "true", WARNING),),
         remedy="Reuse connections (" + quoted_edit("connections.reuse: true") + ").",
     )
@@ -243,16 +244,18 @@ def _idle_timeout_findings(call: Call) -> Iterator[Finding]:
             continue
         name = call.caller.label if client is call else client.name
         client_text = (
-            "never closes them" if client_timeout == math.inf else f"keeps them for {show(client_timeout, 's')}"
+            "never closes them" if client_timeout == math.inf else f"keeps them open for {show(client_timeout, 's')}"
         )
         yield Finding(
             at=server,
             field="idle_timeout",
             severity=INFO if server_timeout == client_timeout and _balancer_retries_resets(client) else None,
-            summary=f"{server.name} closes connections {name} still uses",
+            summary=fitting(
+                f"'{server.name}' closes connections '{name}' still uses", f"'{server.name}' idle timeout is too short"
+            ),
             message=(
-                f"{server.name} closes idle connections after {show(server_timeout, 's')}, {name} {client_text}; "
-                "some requests fail on a closing connection"
+                f"'{server.name}' closes idle connections after {show(server_timeout, 's')}, but '{name}' "
+                f"{client_text}. Some requests fail because they reuse a connection just as it closes"
             ),
             exposure=client_timeout / server_timeout if server_timeout and client_timeout < math.inf else None,
             evidence=(
@@ -282,15 +285,15 @@ def _idle_timeout_field(call: Call, client: Element) -> str:
 
 def _idle_remedy(call: Call, client: Element, client_timeout: float, server: Element, server_timeout: float) -> Remedy:
     """Return the advice that lets the client close an idle connection before the server does."""
-    client_name = call.label if client is call else client.name
+    client_name = name_element(call) if client is call else f"'{client.name}'"
     limit = round_down(server_timeout * NEAR, "s").text
-    shorter = f"Set `{_idle_timeout_field(call, client)}` of {client_name} to " + edit(
+    shorter = f"Set `{_idle_timeout_field(call, client)}` on {client_name} to " + edit(
         _idle_timeout_field(call, client), limit, client
     )
     # The timeout of a network is often fixed, and affects all that passes it.
     if client_timeout == math.inf or not isinstance(server, Service):
         return either(shorter)
-    longer = f"Set `idle_timeout` of {server.name} to " + edit(
+    longer = f"Set `idle_timeout` on '{server.name}' to " + edit(
         "idle_timeout", at_least(client_timeout / NEAR, "s").text, server
     )
     if not isinstance(client, Network):

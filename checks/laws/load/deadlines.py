@@ -25,6 +25,7 @@ from archlint.analysis.timing.retry_policy import (
 from archlint.analysis.timing.slow_targets import TooLong, Work, rounds, time_held
 from archlint.checks.alternatives import passed_deadline
 from archlint.checks.harms import NARROW
+from archlint.checks.summaries import fitting
 from archlint.checks.timeouts import timeout_advice
 from archlint.plugin import (
     ERROR,
@@ -53,6 +54,7 @@ from archlint.plugin import (
 )
 from archlint.records import replace
 from archlint.system.implied_calls import way_in, ways_in
+from archlint.system.naming import name_targets
 
 RARE_SHARE = 0.01
 """The share of requests up to which the wasted work of an optional call is information."""
@@ -145,15 +147,15 @@ def queue_outlives_deadline(service: Service, analyses: Analyses) -> Iterator[Fi
     if deadline <= (service_time or 0.0):
         raise NotApplicable  # no queue is short enough: the timeout is the cause
     total, waiter = longest + (service_time or 0.0), first_to_stop.label
-    service_note = f" and takes {show(service_time, 's')} to serve" if service_time else ""
+    service_note = f" and then takes {show(service_time, 's')} to serve" if service_time else ""
     on_calls = passed_deadline(tuple(callers))
     yield Finding(
         at=service,
         field="queue.timeout" if longest == limit else "queue.depth",
-        summary=f"{service.label} needs up to {show(total, 's')}, {waiter} waits {show(deadline, 's')}",
+        summary=f"'{service.label}' queue wait outlasts a {show(deadline, 's')} timeout",
         message=(
-            f"A request to {service.label} waits up to {show(longest, 's')} in the queue{service_note}; "
-            f"{waiter} gives up after {show(deadline, 's')}"
+            f"A request to '{service.label}' can wait up to {show(longest, 's')} in the queue{service_note}, but "
+            f"'{waiter}' times out after {show(deadline, 's')}"
         ),
         exposure=total / deadline,
         evidence=(
@@ -163,7 +165,7 @@ def queue_outlives_deadline(service: Service, analyses: Analyses) -> Iterator[Fi
             *((Evidence("service time", service_time, "s"),) if service_time else ()),
             Evidence("callers' timeout", deadline, "s"),
         ),
-        formula="longest wait = min(time limit of the queue, depth / rate of one); + service time > callers' timeout",
+        formula="min(queue timeout, depth / rate per replica) + service time > caller timeout",
         clears=tuple(
             _clears_of_queue(deadline - (service_time or 0.0), rate.value if isinstance(rate, Known) else 0.0)
         ),
@@ -171,9 +173,9 @@ def queue_outlives_deadline(service: Service, analyses: Analyses) -> Iterator[Fi
             "Reject requests that have waited too long ("
             + quoted_edit(f"queue.timeout: {round_down((deadline - (service_time or 0.0)) / 2, 's').text}")
             + ")",
-            "Let callers pass their deadline on (" + on_calls + " on the call)" if on_calls else "",
+            "Propagate the caller's deadline (" + on_calls + " on the call)" if on_calls else "",
         ),
-        related=(Related(impatient_call, f"gives up after {show(deadline, 's')}", "timeout"),),
+        related=(Related(impatient_call, f"times out after {show(deadline, 's')}", "timeout"),),
     )
 
 
@@ -325,10 +327,12 @@ def _inversion_findings(call: Call, outer_timeout: float, overrun: TooLong, anal
         return  # a second of 10 minutes
     retries = retries_timeouts(call)
     worker, waiter = slowest.caller.label, first_to_give_up(call).label
-    targets = (
-        " and ".join(slow_call.called for slow_call in overrun.slow.calls[:2]) if count < 3 else f"all {count} targets"
-    )
-    subject = slowest.label if count == 1 else f"If {targets} are slow, {worker}"
+    if count == 1:
+        wait = f"'{worker}' can wait up to {show(longest, 's')} for {name_targets(slowest)}{_repetition_note(slowest)}"
+    else:
+        targets = " and ".join(map(name_targets, overrun.slow.calls)) if count < 3 else f"all {count} dependencies"
+        wait = f"If {targets} are slow, '{worker}' can take up to {show(longest, 's')}"
+    effect = " and retries while the first attempt is still running" if retries else ". Any work after that is wasted"
     is_long = exceeds(longest, NARROW * outer_timeout)
     if count == 1 and not _overruns_only_with_late_answers(slowest, outer_timeout, analyses):
         severity = ERROR if retries and is_long else WARNING if retries or is_long else INFO
@@ -345,25 +349,24 @@ def _inversion_findings(call: Call, outer_timeout: float, overrun: TooLong, anal
         at=slowest,
         field=slowest.timeout_field,
         severity=severity,
-        summary=f"{worker} works up to {show(longest, 's')}, {waiter} waits {show(outer_timeout, 's')}",
-        message=(
-            f"{subject} takes up to {show(longest, 's')}{_repetition_note(slowest) if count == 1 else ''}, "
-            f"but {waiter} gives up "
-            f"after {show(outer_timeout, 's')}"
-            f"{' and retries while the first try still runs' if retries else '; the rest of the work is wasted'}"
+        summary=fitting(
+            f"'{worker}' can take {show(longest, 's')} but '{waiter}' waits {show(outer_timeout, 's')}",
+            f"'{worker}' can take {show(longest, 's')}, caller waits {show(outer_timeout, 's')}",
+            f"'{worker}' outlasts its caller's timeout",
         ),
+        message=f"{wait}, but '{waiter}' times out after {show(outer_timeout, 's')}{effect}",
         exposure=longest / outer_timeout if outer_timeout else None,
         evidence=(
             Evidence("longest inner wait", longest, "s"),
             Evidence("outer timeout", outer_timeout, "s"),
             *((Evidence("targets that are slow", count),) if count > 1 else ()),
         ),
-        formula="longest inner wait = sum over calls in sequence of tries x time limit of a try + waits",
+        formula="longest inner wait = sum over sequential calls of (attempts x timeout + backoff)",
         clears=tuple(_clears_of_inversion(overrun, outer_timeout, call, min(severity, WARNING))),
         remedy=_remedy_for_inversion(call, overrun, outer_timeout, analyses),
         related=(
-            Related(call, f"gives up after {show(outer_timeout, 's')}", "timeout"),
-            *(Related(other, "runs in sequence with it", "timeout") for other in overrun.slow.calls[1:MAX_NAMED]),
+            Related(call, f"times out after {show(outer_timeout, 's')}", "timeout"),
+            *(Related(other, "adds to the total wait", "timeout") for other in overrun.slow.calls[1:MAX_NAMED]),
         ),
         concerns=(slowest,),
         key=call.caller.name,
@@ -373,15 +376,15 @@ def _inversion_findings(call: Call, outer_timeout: float, overrun: TooLong, anal
 def _remedy_for_inversion(call: Call, overrun: TooLong, outer_timeout: float, analyses: Analyses) -> Remedy:
     """Return shorter inner timeouts or, if their targets need more time, a longer outer timeout."""
     advice = timeout_advice(analyses)
-    propagate = "Pass the deadline of the caller on (" + passed_deadline(overrun.calls) + ")"
+    propagate = "Propagate the caller's deadline (" + passed_deadline(overrun.calls) + ")"
     # Another Fix on the screen may shorten the outer timeout.
     if shorter := advice.shorten(overrun.calls, advice.planned(call)) or advice.shorten(overrun.calls, outer_timeout):
-        note = ", so that all tries end in time" if _any_retries_timeouts(overrun.calls) else ""
+        note = ", so all attempts finish in time" if _any_retries_timeouts(overrun.calls) else ""
         raise_outer = advice.raise_outer([call], overrun.calls[0].caller, overrun.steps[-1].seconds)
         return either(shorter.explained(note, raise_outer), propagate)
     if longer := advice.lengthen([call], overrun.calls):
         slowest = advice.slowest(overrun.calls)
-        return either(longer.explained(f". A shorter wait would abort good answers of {slowest.called}"))
+        return either(longer.explained(f". A shorter timeout would cut off healthy calls to {name_targets(slowest)}"))
     return either(propagate)
 
 

@@ -15,6 +15,7 @@ from archlint.analysis.orchestration import is_scheduled
 from archlint.checks.alternatives import quoted_on_each
 from archlint.checks.laws.load.unused_fallbacks import is_only_fallback_of, removal_of
 from archlint.checks.replica_counts import scale_to
+from archlint.checks.summaries import fitting
 from archlint.checks.timeouts import with_margin
 from archlint.fix import joined, manual_step
 from archlint.plugin import (
@@ -115,7 +116,7 @@ def failure_state_overload(component: Component, analyses: Analyses) -> Iterator
     """
     if (indirect_overload := analyses.further_overloads.get(component)) is not None:
         yield _overload_finding(
-            component, indirect_overload, f"{component.label} is overloaded if {indirect_overload.lost.label} fails"
+            component, indirect_overload, f"'{component.label}' is overloaded if '{indirect_overload.lost.label}' fails"
         )
         return
     if not _may_take_over(component):
@@ -126,7 +127,7 @@ def failure_state_overload(component: Component, analyses: Analyses) -> Iterator
         raise NotApplicable
     if takeovers[0].overloads:
         yield _overload_finding(
-            component, takeovers[0], f"{component.label} cannot take over for {takeovers[0].lost.label}"
+            component, takeovers[0], f"'{component.label}' can't absorb the load of '{takeovers[0].lost.label}'"
         )
     elif not analyses.load.solution.handled[component].total.complete:
         need(component, analyses.load.requests(component))
@@ -141,26 +142,30 @@ def _is_harmless(component: Component, takeover: TakenOver) -> bool:
 def _overload_finding(component: Component, takeover: TakenOver, summary: str) -> Finding:
     name, lost, use = component.label, takeover.lost.label, takeover.use
     load, capacity, usual_load = (show(rate, "/s") for rate in (use.load, use.capacity, takeover.before))
-    effect = "it refuses the rest" if takeover.refuses else "it fails too"
+    effect = "it rejects the rest" if takeover.refuses else "it fails too"
     severity = WARNING if takeover.refuses or is_estimated(component) else ERROR
     if not takeover.before:  # it only replaces the other one, so its overload is no worse than that one alone
         severity = INFO if isinstance(takeover.lost, External) else WARNING
     alternative = _advise_default_answer(component, takeover.lost)
     if _is_harmless(component, takeover):
-        severity, effect, alternative = INFO, f"{effect}, and its callers answer without it", "Accept these answers"
+        severity, alternative = INFO, "Accept the degraded responses"
+        effect += ", and its callers respond without it"
     return Finding(
         at=component,
         field=_capacity_field(component),
         severity=severity,
-        message=f"If {lost} fails, {name} gets {load} instead of {usual_load}, and can serve {capacity}: {effect}",
-        summary=summary,
+        message=(
+            f"If '{lost}' fails, the load on '{name}' rises from {usual_load} to {load}. It can serve only {capacity}, "
+            f"so {effect}"
+        ),
+        summary=fitting(summary, f"failover traffic overloads '{name}'"),
         exposure=use.load / use.capacity if use.capacity else None,
         evidence=(
             Evidence("load at peak", takeover.before, "/s"),
             Evidence("load after the failure", use.load, "/s"),
             Evidence("capacity", use.capacity, "/s"),
         ),
-        formula="load after the failure = load at peak + calls that come from the failed component",
+        formula="load after the failure = peak load + load moved from the failed component",
         remedy=either(_advise_more_capacity(component, use.load, use.capacity), alternative),
         related=tuple(
             Related(call, "sends its load here after the failure", "fallback") for call in takeover.calls[:3]
@@ -171,13 +176,13 @@ def _overload_finding(component: Component, takeover: TakenOver, summary: str) -
 def _advise_more_capacity(component: Component, load: float, capacity: float) -> Remedy:
     """Return the instruction to let the component serve this load, with the new values where its fields give them."""
     field, rate = _capacity_field(component), round_up(load, "/s")
-    advice = f"Raise {f'`{field}`' if field else 'the capacity'} of {component.short_label} until it serves "
+    advice = f"Raise {f'`{field}` on' if field else 'the capacity of'} '{component.short_label}' to handle "
     if isinstance(component, External) and isinstance(stated(component.spec, field), float):
         return advice + edit(field, rate.text)
     multiple = rate.value / capacity if capacity else 0.0
     count = greatest(component) if isinstance(component, Service) else None
     if multiple and isinstance(count, Known):
-        return scale_to(component, math.ceil(count.value * multiple)) + f", so that it serves {rate.text}"
+        return scale_to(component, math.ceil(count.value * multiple)) + f", so it can serve {rate.text}"
     owner = component.host if isinstance(component, Topic) else component
     # Reads and writes share a store, so both capacities grow alike.
     fields = ["capacity.reads", "capacity.writes"]
@@ -187,7 +192,7 @@ def _advise_more_capacity(component: Component, load: float, capacity: float) ->
     values = [quoted_edit(f"{name}: {round_up(new, '/s').text}", owner) for name, new in needed.items() if new]
     if not values:
         return advice + manual_step(rate.text)
-    place = "" if owner is component else f" on {owner.label}"
+    place = "" if owner is component else f" on '{owner.label}'"
     return advice + f"{rate.text} (" + joined(", ", values) + f"{place})"
 
 
@@ -197,7 +202,7 @@ def _advise_default_answer(component: Component, lost: Component) -> Remedy:
     if not calls:
         return ""
     degrade = quoted_on_each("fallback: {use: degrade}", calls, replaces=True)
-    advice = "Let the callers answer with a default (" + degrade + f" on the call to {lost.label})"
+    advice = "Fall back to a default response instead (" + degrade + f" on the call to '{lost.label}')"
     # A load of its own shows that it has users which the manifest does not name.
     if stated(component.spec, "load") is not None or not is_only_fallback_of(component, set(calls)):
         return advice
@@ -284,17 +289,17 @@ def _short_drain_findings(service: Service) -> Iterator[Finding]:
         field="deploy.drain",
         severity=WARNING,
         message=(
-            f"A deploy stops an old instance of {service.label} after {show(allowed, 's')}, "
-            f"but requests take up to {show(longest, 's')}: those in flight fail"
+            f"A deploy stops old '{service.label}' instances after {show(allowed, 's')} of draining, but requests take "
+            f"up to {show(longest, 's')}, so in-flight requests fail"
         ),
-        summary=f"a deploy ends running requests of {service.label}",
+        summary=f"'{service.label}' deploys drop in-flight requests",
         exposure=longest / allowed if allowed else None,
         evidence=(Evidence("drain", allowed, "s"), Evidence("slow request", longest, "s")),
         formula="drain >= latency of the slowest operation, up to its p99",
         clears=(Clear("deploy.drain", needed_drain.value, needed_drain.text, WARNING),),
         remedy=either(
             "Set `deploy.drain` to " + edit("deploy.drain", at_least(with_margin(longest), "s").text),
-            "Move long work to a queue",
+            "Move long-running work to a queue",
         ),
     )
 
@@ -328,12 +333,12 @@ def _deploy_capacity_findings(service: Service, analyses: Analyses) -> Iterator[
         field=f"deploy.{field}",
         severity=ERROR if exceeds_mean and not is_estimated(service) else WARNING,
         message=(
-            f"During a deploy {service.label} has {replicas_left} of {show(count, 'replicas')}, which serve "
-            f"{show(replicas_left * rate, '/s')}; "
-            f"{'' if isinstance(peak, Known) else 'at least '}{show(load, '/s')} arrive at peak"
-            + (f", and {show(mean.value, '/s')} on average" if exceeds_mean and isinstance(mean, Known) else "")
+            f"During a deploy, '{service.label}' is down to {replicas_left} of {show(count, 'replicas')} and can serve "
+            f"{show(replicas_left * rate, '/s')}, but it receives "
+            f"{'' if isinstance(peak, Known) else 'at least '}{show(load, '/s')} at peak"
+            + (f" and {show(mean.value, '/s')} on average" if exceeds_mean and isinstance(mean, Known) else "")
         ),
-        summary=f"a deploy leaves {service.label} too few replicas",
+        summary=f"'{service.label}' lacks capacity during deploys",
         exposure=load / (replicas_left * rate) if replicas_left else None,
         evidence=(
             Evidence("peak load", load, "/s"),
@@ -341,7 +346,7 @@ def _deploy_capacity_findings(service: Service, analyses: Analyses) -> Iterator[
             Evidence("replicas during a deploy", replicas_left),
             Evidence("rate of one replica", rate, "/s"),
         ),
-        formula="capacity = (replicas at peak - max_unavailable) x rate of one replica",
+        formula="capacity = (replicas at peak - max_unavailable) x rate per replica",
         clears=(Clear("replicas", needed_replicas, str(needed_replicas), WARNING),)
         if is_fixed and needed_replicas is not None
         else (),

@@ -32,11 +32,12 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import dataclass
+from archlint.system.naming import name_targets
 
 NAMED = 4
 """How many further transfers a finding lists as related places."""
 
-FORMULA = "sum of mean rate x (payload + response) x share that crosses x price x 2,629,800 s a month"
+FORMULA = "sum of mean rate x (payload + response) x crossing share x price x 2,629,800 s per month"
 
 
 @dataclass(frozen=True, slots=True)
@@ -164,9 +165,9 @@ def _transfer_cost_findings(
     costliest, *others = traffic.by_cause
     share = traffic.cost / budget if budget else 1.0
     cause_text = (
-        f"{costliest.what} costs the most, {show(costliest.cost, 'USD/month')}"
+        f"The largest item is {costliest.what}, at {show(costliest.cost, 'USD/month')}"
         if others
-        else f"all of it is {costliest.what}"
+        else f"All of it comes from {costliest.what}"
     )
     yield Finding(
         at=costliest.at,
@@ -175,8 +176,8 @@ def _transfer_cost_findings(
         severity=severity,
         summary=f"cross-{kind} traffic costs {show(share, 'fraction')} of the budget",
         message=(
-            f"Traffic between {kind}s costs {'at least ' if traffic.missing else ''}{show(traffic.cost, 'USD/month')}, "
-            f"{show(share, 'fraction')} of the budget; {cause_text}"
+            f"Cross-{kind} traffic costs {'at least ' if traffic.missing else ''}{show(traffic.cost, 'USD/month')}, "
+            f"which is {show(share, 'fraction')} of the budget. {cause_text}"
         ),
         exposure=traffic.cost / (max_share * budget) if max_share * budget else None,
         evidence=(
@@ -191,7 +192,7 @@ def _transfer_cost_findings(
         ),
         formula=FORMULA,
         clears=tuple(_smaller_size_clears(traffic, costliest, max_share * budget, severity)),
-        remedy=either(f"Answer requests in their own {kind}, from a replica or a cache", "Send a smaller `payload`"),
+        remedy=either(f"Serve requests from a replica or cache in the same {kind}", "Send a smaller `payload`"),
         related=tuple(
             Related(other.at, f"{other.what}: {show(other.cost, 'USD/month')}", other.field) for other in others[:NAMED]
         ),
@@ -298,25 +299,31 @@ def _slow_chain_finding(service: Service, analyses: Analyses) -> Finding | None:
     return Finding(
         at=first.call,
         field="per_request" if first.call.spec.per_request > 1 else "locality",
-        summary=f"{service.label}: {show(request.seconds, 's')} between regions, {show(request.limit, 's')} allowed",
-        message=f"{_describe_network_time(service, request)}; {path} takes {show(first.time, 's')} of that time",
+        summary=_summarise_network_time(service, request),
+        message=(
+            f"{_describe_network_time(service, request)}. The call chain {path} accounts for {show(first.time, 's')}"
+        ),
         exposure=request.exposure or None,
         evidence=(
             Evidence("time between regions", request.seconds, "s"),
             Evidence(f"{request.name} objective", request.limit, "s"),
         ),
-        formula="sum over stages of ceil(calls per request / in parallel) x (RTT + the same sum of the target)",
-        remedy=either("Make fewer calls in sequence", f"Keep a copy of the data in {first.origin}"),
+        formula="sum over stages of ceil(calls per request / parallelism) x (RTT + the target's own cross-region time)",
+        remedy=either("Make fewer sequential calls", f"Replicate the data to '{first.origin}'"),
         related=tuple(
             Related(trip.call, f"takes {show(trip.time, 's')}", "per_request") for trip in later_trips[:NAMED]
         ),
     )
 
 
+def _summarise_network_time(service: Service, request: Request) -> str:
+    return f"cross-region calls add {show(request.seconds, 's')} to '{service.label}'"
+
+
 def _describe_network_time(service: Service, request: Request) -> str:
     return (
-        f"A request to {service.label} spends {show(request.seconds, 's')} on the network between regions, and "
-        f"{request.by.name} promises a {request.name} of {show(request.limit, 's')}"
+        f"A request to '{service.label}' spends {show(request.seconds, 's')} on cross-region round trips, but the "
+        f"{request.name} SLO for '{request.by.name}' is {show(request.limit, 's')}"
     )
 
 
@@ -333,15 +340,15 @@ def _chatty_finding(service: Service, request: Request) -> Finding:
             Clear("per_request", fewer_calls.value, fewer_calls.text, ERROR),
             Clear("parallel", more_parallel.value, more_parallel.text, ERROR),
         )
-    one_call = f"Ask {worst.call.called} for everything in one call (" + quoted_edit("per_request: 1") + ")"
-    run_nearby = f"Run {worst.call.called} in {worst.origin} too (`zones`)"
+    one_call = f"Batch the calls to {name_targets(worst.call)} into one (" + quoted_edit("per_request: 1") + ")"
+    run_nearby = f"Run {name_targets(worst.call)} in '{worst.origin}' too (`zones`)"
     return Finding(
         at=worst.call,
         field="per_request" if count > 1 else "locality",
-        summary=f"{service.label}: {show(request.seconds, 's')} between regions, {show(request.limit, 's')} allowed",
+        summary=_summarise_network_time(service, request),
         message=(
-            f"{_describe_network_time(service, request)}; {worst.call.label} alone "
-            f"makes {show(count, 'round trips')} of {show(worst.rtt, 's')} from {worst.origin}"
+            f"{_describe_network_time(service, request)}. Calling {name_targets(worst.call)} from '{worst.origin}' "
+            f"takes {show(count, 'round trips')} of {show(worst.rtt, 's')}"
         ),
         exposure=request.exposure or None,
         evidence=(
@@ -350,11 +357,11 @@ def _chatty_finding(service: Service, request: Request) -> Finding:
             Evidence("time between regions", request.seconds, "s"),
             Evidence(f"{request.name} objective", request.limit, "s"),
         ),
-        formula="sum over stages of ceil(calls per request / in parallel) x RTT",
+        formula="sum over stages of ceil(calls per request / parallelism) x RTT",
         clears=clears,
         remedy=either(one_call, run_nearby) if clears else either(run_nearby),
         related=(
-            *((Related(request.by, f"promises {show(request.limit, 's')}"),) if request.by is not service else ()),
+            *((Related(request.by, f"has an SLO of {show(request.limit, 's')}"),) if request.by is not service else ()),
             *(
                 Related(trip.call, f"adds {show(trip.time, 's')}", "per_request")
                 for trip in request.trips[:NAMED]

@@ -177,7 +177,7 @@ def _herd_finding(caller: Component, herds: dict[Call, Herd], worst: Reached) ->
     needed_spread = round_up(largest_herd.spread * (worst.rate - mean) / (worst.now - mean), "s")
     field = "reconnect.jitter" if is_client else "jitter"
     spread = edit(field, needed_spread.text) if is_call else manual_step(needed_spread.text)
-    callers = f"clients of {caller.label}" if is_client else f"instances of {caller.label}"
+    callers = f"'{caller.label}' {'clients' if is_client else 'instances'}"
     served = show(worst.most if exceeds_max_capacity else worst.now, "/s") + (
         "" if exceeds_max_capacity else " until autoscaling adds replicas"
     )
@@ -186,11 +186,11 @@ def _herd_finding(caller: Component, herds: dict[Call, Herd], worst: Reached) ->
         at=caller if is_client else largest_herd.call,
         field=field if is_call else "",
         severity=ERROR if exceeds_max_capacity and not is_estimated(target) and not is_temporary else WARNING,
-        summary=f"{show(worst.rate, '/s')} come at once, {target.label} serves {show(worst.now, '/s')}",
+        summary=f"a thundering herd overloads '{target.label}'",
         message=(
-            f"After an outage, {show(members)} {callers} start within "
-            f"{show(largest_herd.spread, 's')} and make {show(rate, '/s')}"
-            f"; {target.label} gets {show(worst.rate, '/s')} with its mean load, and can serve {served}"
+            f"After an outage, {show(members)} {callers} come back within {show(largest_herd.spread, 's')} and send "
+            f"{show(rate, '/s')} (a thundering herd). Including its average load, '{target.label}' then receives "
+            f"{show(worst.rate, '/s')} but can serve only {served}"
         ),
         exposure=worst.rate / worst.now if worst.now else None,
         evidence=(
@@ -201,11 +201,11 @@ def _herd_finding(caller: Component, herds: dict[Call, Herd], worst: Reached) ->
             Evidence("capacity before autoscaling", worst.now, "/s"),
             Evidence("capacity with all replicas", worst.most, "/s"),
         ),
-        formula="load = callers x requests of each / time over which they spread + mean load",
+        formula="load = callers x requests per caller / jitter window + mean load",
         remedy=(
-            "Let each caller wait a random time of up to "
+            "Add a random delay of up to "
             + spread
-            + f" (`{field}`{'' if is_call else ' of a call'}) before its first request."
+            + f" before each caller's first request (`{field}`{'' if is_call else ' on the call'})."
         ),
         related=(Related(target, f"serves {show(worst.now, '/s')}", "capacity"),),
     )

@@ -15,6 +15,7 @@ from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.timing.retry_policy import first_to_give_up, retries_timeouts, try_limit
 from archlint.analysis.timing.slow_targets import tries_of_slow
 from archlint.analysis.values import Known
+from archlint.checks.summaries import fitting
 from archlint.checks.timeouts import timeout_advice, with_margin
 from archlint.plugin import (
     WARNING,
@@ -37,6 +38,7 @@ from archlint.plugin import (
 from archlint.records import dataclass
 from archlint.system.elements import Flow
 from archlint.system.implied_calls import way_in
+from archlint.system.naming import name_element, name_targets
 
 
 def _can_time_out(call: Call | Flow) -> bool:
@@ -124,14 +126,11 @@ def timeout_cuts_into_slo(waiter: Call | Flow, analyses: Analyses) -> Iterator[F
     yield Finding(
         at=call,
         field=call.timeout_field,
-        summary=(
-            f"{call.caller.label} times out on {show(failed_share, 'fraction')}, "
-            f"{show(promise.budget, 'fraction')} allowed"
-        ),
+        summary=f"'{call.caller.label}' timeout fails {show(failed_share, 'fraction')} of requests",
         message=(
-            f"{call.caller.label} stops waiting for {call.called} after {show(limit, 's')} and loses "
-            f"{show(latency.exceeding(limit), 'fraction')} of the answers or more; {show(failed_share, 'fraction')} of "
-            f"requests fail, and {promise.by} allows {show(promise.budget, 'fraction')}"
+            f"The {show(limit, 's')} timeout on {name_element(call)} cuts off at least "
+            f"{show(latency.exceeding(limit), 'fraction')} of responses. As a result {show(failed_share, 'fraction')} "
+            f"of requests fail, but the SLO for {promise.by} allows only {show(promise.budget, 'fraction')}"
         ),
         exposure=failed_share / promise.budget if promise.budget else None,
         evidence=(
@@ -142,13 +141,13 @@ def timeout_cuts_into_slo(waiter: Call | Flow, analyses: Analyses) -> Iterator[F
             Evidence("requests that fail", failed_share, "fraction"),
             Evidence("allowed by the objective", promise.budget, "fraction"),
         ),
-        formula="requests that fail >= answers that come later ^ tries x requests that make the call",
+        formula="failed share >= late response share ^ attempts x share of requests making the call",
         clears=(longer,),
         remedy=either(
             _advise_longer_timeout(call, quantity(longer.text), analyses),
-            f"Make the slowest answers of {call.called} faster",
+            f"Reduce the tail latency of {name_targets(call)}",
         ),
-        related=tuple(Related(target, "its latency", "latency") for target in call.targets),
+        related=tuple(Related(target, "declares this latency", "latency") for target in call.targets),
     )
 
 
@@ -159,7 +158,7 @@ def _advise_longer_timeout(call: Call, seconds: float, analyses: Analyses) -> Re
     seconds = with_margin(seconds)
     longer = f"Set `{call.timeout_field}` to " + edit(call.timeout_field, at_least(seconds, "s").text, call)
     of_callers = timeout_advice(analyses).lengthen_callers(call, seconds)
-    return longer + ". " + of_callers + ", so that callers wait for it" if of_callers else longer
+    return longer + ". " + of_callers + ", so callers wait long enough" if of_callers else longer
 
 
 def _short_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
@@ -180,23 +179,24 @@ def _short_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
     late_share = latency.exceeding(limit.value)
     field = call.timeout_field
     waiter = first_to_give_up(call)
-    loss_note = f" and loses {show(late_share, 'fraction')} of the answers or more" if late_share else ""
+    loss_note = f", so {show(late_share, 'fraction')} or more of calls time out" if late_share else ""
     yield Finding(
         at=call if waiter is call.caller else waiter,
         field=field if waiter is call.caller else "timeout",
         key="" if waiter is call.caller else call.label,
         concerns=(call,),
-        summary=f"the timeout is below the {quantile} of {call.called}",
+        summary=fitting(
+            f"timeout is below the {quantile} of {name_targets(call)}", f"timeout is too short for {name_targets(call)}"
+        ),
         message=(
-            f"{waiter.label} stops waiting for {call.called} after {show(limit.value, 's')}{loss_note}; "
-            f"the {quantile} of {call.called} is at least "
-            f"{show(slow_latency, 's')}"
+            f"'{waiter.label}' waits only {show(limit.value, 's')} for {name_targets(call)}, whose {quantile} is at "
+            f"least {show(slow_latency, 's')}{loss_note}"
         ),
         exposure=slow_latency / limit.value if limit.value else None,
         evidence=(Evidence("timeout", limit.value, "s"), Evidence(quantile, slow_latency, "s")),
         formula=f"timeout >= {quantile} of the target",
-        remedy=either(_advise_longer_timeout(call, slow_latency, analyses), f"Make {call.called} faster"),
-        related=tuple(Related(target, "its latency", "latency") for target in call.targets),
+        remedy=either(_advise_longer_timeout(call, slow_latency, analyses), f"Speed up {name_targets(call)}"),
+        related=tuple(Related(target, "declares this latency", "latency") for target in call.targets),
     )
 
 
@@ -220,11 +220,13 @@ def _objective_for_call(call: Call, analyses: Analyses) -> _Promise | None:
     if restriction_of(call):
         return _strictest_flow_objective(call)
     if isinstance(caller_objective, float):
-        return _Promise(1 - caller_objective, f"the objective of {call.caller.label}", min(1.0, call.spec.share))
+        return _Promise(1 - caller_objective, f"'{call.caller.label}'", min(1.0, call.spec.share))
     objective = analyses.objectives.availability(call.caller)
     if objective is None:
         return None
-    return _Promise(1 - objective.value, f"flow {objective.flow.name}", objective.share * min(1.0, call.spec.share))
+    return _Promise(
+        1 - objective.value, f"the '{objective.flow.name}' flow", objective.share * min(1.0, call.spec.share)
+    )
 
 
 def _strictest_flow_objective(call: Call) -> _Promise | None:
@@ -235,7 +237,7 @@ def _strictest_flow_objective(call: Call) -> _Promise | None:
         if objective is None:
             continue
         if strictest is None or 1 - objective < strictest.budget:
-            strictest = _Promise(1 - objective, f"flow {flow.name}", min(1.0, call.spec.share))
+            strictest = _Promise(1 - objective, f"the '{flow.name}' flow", min(1.0, call.spec.share))
     return strictest
 
 

@@ -21,6 +21,7 @@ from archlint.analysis.timing.critical_path import Path
 from archlint.analysis.timing.proxies import sidecars
 from archlint.checks.default_round_trips import with_default_round_trips
 from archlint.checks.later_calls import answer_is_needed
+from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -47,8 +48,9 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import replace
+from archlint.system.naming import name_element, name_targets
 
-IN_PARALLEL = "Make calls that do not need each other in parallel: give them the same `stage` number"
+IN_PARALLEL = "Run independent calls in parallel (give them the same `stage` number)"
 
 
 def _is_single_request_call(call: Call) -> bool:
@@ -137,6 +139,10 @@ def slo_tighter_than_dependency(call: Call, analyses: Analyses) -> Iterator[Find
         raise Unknown(*missing)
 
 
+def _describe_slo(name: str, limit: LatencyLimit) -> str:
+    return f"'{name}' has a {limit.name} SLO of {show(limit.seconds, 's')}"
+
+
 def _promised_latency_finding(call: Call, limit: LatencyLimit, analyses: Analyses) -> Finding | None:
     """Return a warning if the target has no measured latency, and its SLA or objective allows more than the limit."""
     target = call.target
@@ -150,8 +156,8 @@ def _promised_latency_finding(call: Call, limit: LatencyLimit, analyses: Analyse
         _slow_call_finding(call, limit, share_quantile(limit.q, limit.share), slowest),
         severity=WARNING,
         message=(
-            f"{limit.at.name} promises a {limit.name} of {show(limit.seconds, 's')}, but {call.label} can take "
-            f"{show(slowest, 's')} while {target.label} keeps its own promise"
+            f"{_describe_slo(limit.at.name, limit)}, but {name_element(call)} can take {show(slowest, 's')} even when "
+            f"'{target.label}' meets its own latency target"
         ),
         clears=looser_objective_clears(limit, slowest, WARNING),
     )
@@ -173,31 +179,39 @@ def _cache_miss_finding(call: Call, limit: LatencyLimit, analyses: Analyses) -> 
     if not exceeds(slowest, limit.seconds):
         return None
     return _slow_call_finding(
-        call, limit, share_quantile(limit.q, limit.share), slowest, f" -> {cache.backed_by.label}"
+        call,
+        limit,
+        share_quantile(limit.q, limit.share),
+        slowest,
+        f" when a cache miss goes to '{cache.backed_by.label}'",
     )
 
 
 def _advise_on_slow_call(call: Call) -> Remedy:
     """Return the instruction that takes the call's time out of a request, without a period."""
     if call.writes and not answer_is_needed(call):
-        return "Answer first, and make this write afterwards from a queue (" + quoted_edit("async: true", call) + ")"
+        return (
+            "Respond first, and do this write asynchronously through a queue (" + quoted_edit("async: true", call) + ")"
+        )
     if call.writes:
-        return f"Make {call.called} faster, and state its new `latency`"
-    return f"Make {call.called} faster or cache its answers, and state its new `latency`"
+        return f"Speed up {name_targets(call)}, then update its `latency`"
+    return f"Speed up {name_targets(call)} or cache its responses, then update its `latency`"
 
 
 def _slow_call_finding(
-    call: Call, limit: LatencyLimit, call_quantile: float, slowest: float, path_suffix: str = ""
+    call: Call, limit: LatencyLimit, call_quantile: float, slowest: float, condition: str = ""
 ) -> Finding:
     """Return the finding that one call alone takes longer than the latency limit."""
     return Finding(
         at=limit.at,
         field=limit.field,
-        summary=f"{limit.at.name} promises {show(limit.seconds, 's')}, {call.called} takes {show(slowest, 's')}",
+        summary=fitting(
+            f"{name_targets(call)} takes {show(slowest, 's')} but '{limit.at.name}' SLO is {show(limit.seconds, 's')}",
+            f"{name_targets(call)} takes {show(slowest, 's')}, over a {show(limit.seconds, 's')} SLO",
+        ),
         message=(
-            f"{limit.at.name} promises a {limit.name} of {show(limit.seconds, 's')}, "
-            f"but {call.label}{path_suffix} alone "
-            f"takes {show(slowest, 's')} or more (p{100 * call_quantile:.4g} of that call)"
+            f"{_describe_slo(limit.at.name, limit)}, but {name_element(call)} alone takes at least "
+            f"{show(slowest, 's')} (its p{100 * call_quantile:.4g}){condition}"
         ),
         exposure=slowest / limit.seconds if limit.seconds else None,
         evidence=(
@@ -210,11 +224,9 @@ def _slow_call_finding(
         clears=looser_objective_clears(limit, slowest, ERROR),
         remedy=either(
             _advise_on_slow_call(call),
-            "Raise the objective to "
-            + edit(limit.field, round_up(slowest, "s").text, limit.at)
-            + f" (`{limit.field}`)",
+            "Relax the SLO to " + edit(limit.field, round_up(slowest, "s").text, limit.at) + f" (`{limit.field}`)",
         ),
-        related=(Related(call, "takes longer", "timeout"),),
+        related=(Related(call, "takes longer than the SLO", "timeout"),),
         concerns=(call, limit.at),
         key=call.name,
     )
@@ -355,10 +367,7 @@ def _slow_entry_finding(promiser: Flow | Component, limit: LatencyLimit, entry: 
     return replace(
         _over_budget_finding(promiser, limit, mean, math.inf, None),
         severity=WARNING,
-        message=(
-            f"{promiser.name} promises a {limit.name} of {show(limit.seconds, 's')}, but {entry.label} takes "
-            f"{show(mean, 's')} on average"
-        ),
+        message=f"{_describe_slo(promiser.name, limit)}, but '{entry.label}' takes {show(mean, 's')} on average",
         clears=(),
     )
 
@@ -377,19 +386,19 @@ def _known_calls_finding(promiser: Flow | Component, limit: LatencyLimit, analys
     This is for paths on which not every call states the quantile.
     """
     for latencies, condition in (
-        (analyses.latencies, f"each is at its {limit.name}"),
-        (analyses.latencies.as_promised, "their targets are as slow as their `slo` or `sla` allows"),
+        (analyses.latencies, f"each one hits its {limit.name}"),
+        (analyses.latencies.as_promised, "the dependencies are as slow as their `slo` or `sla` allows"),
     ):
         path = latencies.path(promiser) if isinstance(promiser, Flow) else latencies.path_of(promiser)
         if path is not None and exceeds(total := path.if_known_are_slow(limit.q), limit.seconds):
             return replace(
                 _possibly_over_budget_finding(promiser, limit, 0.0, total, path.leaves),
                 message=(
-                    f"{promiser.name} promises a {limit.name} of {show(limit.seconds, 's')}, but its calls take "
-                    f"{show(total, 's')} or more if {condition}"
+                    f"{_describe_slo(promiser.name, limit)}, but its calls add up to at least {show(total, 's')} if "
+                    f"{condition}"
                 ),
                 evidence=(Evidence("budget", limit.seconds, "s"), Evidence("sum of the calls", total, "s")),
-                formula="sum over stages of the calls whose latency is stated or promised",
+                formula="sum over stages of the calls with a declared latency, SLO or SLA",
                 clears=(),
             )
     return None
@@ -405,28 +414,26 @@ def _over_budget_finding(
 ) -> Finding:
     """Return the finding that one part of the path alone exceeds the limit. `low` and `high` bound its latency."""
     entry = network or (promiser.entry if isinstance(promiser, Flow) else promiser)
-    part = slowest.label if slowest is not None else promiser.name if entry is None else entry.label
+    element = slowest or entry
+    part = f"'{promiser.name}'" if element is None else name_element(element)
     return Finding(
         at=promiser,
         field=limit.field,
-        summary=f"{promiser.name} promises {show(limit.seconds, 's')}, can take {show(low, 's')}",
-        message=(
-            f"{promiser.name} promises a {limit.name} of {show(limit.seconds, 's')}, but {part} alone takes "
-            f"{show(low, 's')} or more"
-        ),
+        summary=f"'{promiser.name}' can take {show(low, 's')}, over its {show(limit.seconds, 's')} SLO",
+        message=f"{_describe_slo(promiser.name, limit)}, but {part} alone takes at least {show(low, 's')}",
         exposure=low / limit.seconds if limit.seconds else None,
         evidence=(
             Evidence("budget", limit.seconds, "s"),
             Evidence("largest part, at least", low, "s"),
             Evidence("at most", high if high < math.inf else "not known", "s"),
         ),
-        formula="latency of the flow >= largest part alone",
+        formula="flow latency >= latency of its slowest step",
         clears=looser_objective_clears(limit, low, ERROR),
         remedy=either(
-            f"Make {part} faster, and state its new `latency`",
-            "Raise the objective to " + edit(limit.field, round_up(low, "s").text, limit.at) + f" (`{limit.field}`)",
+            f"Speed up {part}, then update its `latency`",
+            "Relax the SLO to " + edit(limit.field, round_up(low, "s").text, limit.at) + f" (`{limit.field}`)",
         ),
-        related=(Related(slowest, "the largest part", "timeout"),) if slowest is not None else (),
+        related=(Related(slowest, "the slowest step", "timeout"),) if slowest is not None else (),
     )
 
 
@@ -438,10 +445,10 @@ def _mean_over_budget_finding(promiser: Flow | Component, limit: LatencyLimit, p
         at=promiser,
         field=limit.field,
         severity=ERROR if certain else WARNING,
-        summary=f"{promiser.name} promises {show(limit.seconds, 's')}, takes {show(mean, 's')} on average",
+        summary=f"'{promiser.name}' averages {show(mean, 's')}, over its {show(limit.seconds, 's')} SLO",
         message=(
-            f"{promiser.name} promises a {limit.name} of {show(limit.seconds, 's')}, but its "
-            f"{show(path.leaves, 'calls')} take {show(mean, 's')} on average"
+            f"{_describe_slo(promiser.name, limit)}, but it spends an average of {show(mean, 's')} on "
+            f"{show(path.leaves, 'calls')}"
         ),
         exposure=mean / limit.seconds if limit.seconds else None,
         evidence=(
@@ -451,7 +458,7 @@ def _mean_over_budget_finding(promiser: Flow | Component, limit: LatencyLimit, p
         ),
         formula="mean time = sum over stages of share x calls in sequence x mean latency",
         remedy=either(
-            IN_PARALLEL, manual_step("Make a write whose result no user needs later, from a queue (`async: true`)")
+            IN_PARALLEL, manual_step("Move writes to a queue if users don't need their result (`async: true`)")
         ),
     )
 
@@ -464,11 +471,10 @@ def _possibly_over_budget_finding(
         at=promiser,
         field=limit.field,
         severity=WARNING,
-        summary=f"{promiser.name} promises {show(limit.seconds, 's')}, can take {show(high, 's')}",
+        summary=f"'{promiser.name}' can take {show(high, 's')}, over its {show(limit.seconds, 's')} SLO",
         message=(
-            f"{promiser.name} promises a {limit.name} of {show(limit.seconds, 's')}, "
-            f"but its {show(call_count, 'calls')} "
-            f"take between {show(low, 's')} (only the slowest) and {show(high, 's')} (each at its {limit.name})"
+            f"{_describe_slo(promiser.name, limit)}, but its {show(call_count, 'calls')} can add up to "
+            f"{show(high, 's')} if each one hits its {limit.name}. The slowest call alone takes {show(low, 's')}"
         ),
         exposure=high / limit.seconds if limit.seconds else None,
         evidence=(
@@ -479,5 +485,5 @@ def _possibly_over_budget_finding(
         ),
         formula="at least: the slowest call at the quantile; at most: the sum of all calls at their own quantile",
         clears=looser_objective_clears(limit, high, WARNING),
-        remedy=either(IN_PARALLEL, "Measure the `latency` of the whole request, and state it"),
+        remedy=either(IN_PARALLEL, "Measure the end-to-end latency and set `latency`"),
     )

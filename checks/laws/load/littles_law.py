@@ -15,6 +15,7 @@ from archlint.analysis.timing.usual_times import slot_time_field, time_by_operat
 from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.harms import overload_harm
 from archlint.checks.replica_counts import run_replicas
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -117,16 +118,19 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
         exceeds(offered, available) and time_field == "capacity.service_time" and not time_by_calls
     )
     at_least_text = "" if is_known and not time_by_calls else "at least "
+    risk = "" if exceeds(offered, available) else ". Above 75% utilisation, bursts hit that limit"
     finding = Finding(
         at=service,
         field="capacity.concurrency",
         severity=ERROR if is_certain else WARNING,
-        summary=f"{service.label} needs {show(offered / available, 'fraction')} of its slots at peak",
+        summary=fitting(
+            f"'{service.label}' needs {show(offered / available, 'fraction')} of its workers at peak",
+            f"'{service.label}' peaks at {show(offered / available, 'fraction')} concurrency",
+        ),
         message=(
-            f"{service.label} has {at_least_text}{show(offered, 'requests')} in flight at peak "
-            f"({show(rate, '/s')} x {show(time, 's')}) and {show(available, 'slots')} on {show(count, 'replicas')}"
-            f"{'' if exceeds(offered, available) else '; above 75% bursts find none free'}"
-            f"{_wait_note(service, rate, count, analyses)}"
+            f"'{service.label}' has {at_least_text}{show(offered, 'requests')} in flight at peak ({show(rate, '/s')} x "
+            f"{show(time, 's')}), against a concurrency limit of {show(available)} on "
+            f"{show(count, 'replicas')}{risk}{_wait_note(service, rate, count, analyses)}"
         ),
         exposure=offered / available,
         evidence=(
@@ -136,7 +140,7 @@ def concurrency_below_littles_law(service: Service, analyses: Analyses) -> Itera
             Evidence("replicas", count),
             Evidence("slots", available),
         ),
-        formula="in flight = peak load x time in service; slots = replicas x concurrency",
+        formula="in flight = peak load x service time; limit = replicas x concurrency",
         clears=tuple(_slot_clears(service, rate, time, slots, count)) if is_known and not time_by_calls else (),
         remedy=_advise_more_slots(service, offered, slots, count),
         harm=overload_harm(offered / available) if is_certain else 2,
@@ -162,18 +166,16 @@ def _trigger_limit_finding(function: Service, rate: float, time: float) -> Findi
         field="instances" if function.consumes else "settings",
         key="triggers",
         severity=WARNING,
-        summary=f"the triggers of {function.label} start too few runs",
+        summary=f"'{function.label}' trigger concurrency is too low",
         message=(
-            f"{function.label} needs {show(in_flight, 'requests')} in flight at peak "
-            f"({show(rate, '/s')} x {show(time, 's')}), but its triggers give it {show(slots)} at once"
+            f"'{function.label}' needs to handle {show(in_flight, 'requests')} at once at peak ({show(rate, '/s')} x "
+            f"{show(time, 's')}), but its triggers allow only {show(slots)}"
         ),
         exposure=in_flight / slots,
         evidence=(Evidence("requests in flight", in_flight), Evidence("slots", slots)),
-        formula="in flight = peak load x time in service; slots = concurrency of the triggers x batch",
-        remedy=either(
-            f"Let the triggers start {at_least(in_flight).text} runs at once", f"Make {function.label} faster"
-        ),
-        assumes="these requests come through its triggers",
+        formula="in flight = peak load x service time; limit = trigger concurrency x batch size",
+        remedy=either(f"Raise the trigger concurrency to {at_least(in_flight).text}", f"Speed up '{function.label}'"),
+        assumes="these requests arrive through the function's triggers",
     )
 
 
@@ -193,10 +195,10 @@ def _adapt_for_function(finding: Finding, function: Service, in_flight: float) -
     return replace(
         finding,
         field=field,
-        message=f"{finding.message}; an instance of a function takes one request",
+        message=f"{finding.message}. Each function instance handles one request at a time",
         clears=(Clear(field, needed.value, needed.text, WARNING),),
         remedy=either(
-            f"Raise the concurrency limit of {function.label} to " + edit(field, needed.text), "Make it faster"
+            f"Raise the concurrency limit of '{function.label}' to " + edit(field, needed.text), "Speed up the function"
         ),
     )
 
@@ -216,13 +218,16 @@ def _wait_note(service: Service, rate: float, count: int, analyses: Analyses) ->
     wait = Station(rate, server_count.value / time, server_count.value, time, None, method_before(service)).wait(count)
     if wait is None or not exceeds(wait + time, objective):
         return ""
-    return f"; 1% of requests may wait over {show(wait, 's')}, and the p99 objective is {show(objective, 's')}"
+    return (
+        f". The slowest 1% of requests may queue for over {show(wait, 's')}, against a p99 SLO of "
+        f"{show(objective, 's')}"
+    )
 
 
 def _advise_more_slots(service: Service, in_flight: float, slots: float, replicas: int) -> Remedy:
     needed = in_flight / HEADROOM
     if not slots or not replicas:
-        return f"Raise `replicas` and `capacity.concurrency` until {at_least(needed).text} requests fit."
+        return f"Raise `replicas` and `capacity.concurrency` to allow {at_least(needed).text} concurrent requests."
     more_replicas = run_replicas(service, int(at_least(needed / slots).value), in_flight / slots)
     slots_each = at_least(needed / replicas)
     return either(more_replicas, "Raise `capacity.concurrency` to " + edit("capacity.concurrency", slots_each.text))

@@ -132,18 +132,18 @@ def memory_below_in_flight_work(service: Service, analyses: Analyses) -> Iterato
     needed_when_slow = working_set + per_request * _finite_requests_when_slow(service, places, when_slow, analyses)
     fitting = (limit - working_set) / per_request if per_request else 0.0
     start = "An" if certain else "With a backlog, an" if has_backlog else "If a dependency is slow, an"
+    unlimited = "" if slots or certain else ". `capacity.concurrency` is not set"
     yield Finding(
         at=service,
         field=limit_field,
         severity=ERROR if certain else WARNING,
         harm=OUTAGE if certain else None,  # each new instance is killed again
         when=4 if certain else None,
-        summary=f"{service.label} needs {show(total, 'B')}, its limit is {show(limit, 'B')}",
+        summary=f"'{service.label}' needs {show(total, 'B')}, over its {show(limit, 'B')} limit",
         message=(
-            f"{start} instance of {service.label} needs "
-            f"{show(total, 'B')} with {show(math.ceil(in_flight), 'requests')} "
-            f"in flight{' at peak' if certain else ''}; "
-            f"its limit is {show(limit, 'B')}{'' if slots or certain else ', and it states no `capacity.concurrency`'}"
+            f"{start} instance of '{service.label}' needs {show(total, 'B')} with "
+            f"{show(math.ceil(in_flight), 'requests')} in flight{' at peak' if certain else ''}, but its memory limit "
+            f"is {show(limit, 'B')}{unlimited}"
         ),
         exposure=total / limit if limit else None,
         evidence=(
@@ -154,13 +154,13 @@ def memory_below_in_flight_work(service: Service, analyses: Analyses) -> Iterato
             Evidence("limit", limit, "B"),
         ),
         formula=(
-            "memory in use = working set + requests in an instance x memory of a request; requests in an instance = "
+            "memory in use = working set + requests per instance x memory per request; requests per instance = "
             + (
-                "peak of an instance x mean time"
+                "peak load per instance x mean time"
                 if certain
-                else "slots"
+                else "concurrency"
                 if has_backlog
-                else "min(normal requests + requests that wait for the slow dependency, slots + queue)"
+                else "min(normal requests + requests waiting for the slow dependency, concurrency + queue depth)"
             )
         ),
         clears=tuple(
@@ -178,14 +178,14 @@ def _memory_remedy(
     """Return the advice: more memory, or only the `fitting` number of requests in an instance."""
     raise_limit = f"Raise `{limit_field}` to " + edit(limit_field, round_up(max(needed, when_slow), "B").text)
     if exceeds(when_slow, needed):
-        raise_limit += ", which also holds the requests that wait while a dependency is slow"
+        raise_limit += ", which also covers requests that pile up when a dependency is slow"
     slots = math.floor(fitting * NEAR)
     if slots < 1:
         return either(raise_limit)
     if is_full_at_peak:
-        return either(raise_limit, "Keep less in memory for each request, as by streaming (`memory.per_request`)")
+        return either(raise_limit, "Use less memory per request, for example by streaming (`memory.per_request`)")
     return either(
-        "Take only as many requests as fit ("
+        "Limit concurrent requests to what fits in memory ("
         + quoted_edit(f"capacity: {{concurrency: {slots}}}")
         + " and "
         + quoted_edit("queue: none")

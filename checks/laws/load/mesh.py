@@ -20,6 +20,7 @@ from archlint.analysis.load.instances import (
     surge,
 )
 from archlint.analysis.load.rate_limits import rate_limit
+from archlint.checks.summaries import fitting
 from archlint.fix import named_edit
 from archlint.plugin import (
     ERROR,
@@ -87,7 +88,7 @@ def _lowest_peer_ceiling(service: Service) -> Any:
     subsumes=("LIM007",),
     harm=3,
     when=3,
-    purpose="So that each instance has room for its peers",
+    purpose="To keep each instance within its peer limit",
 )
 def mesh_over_ceiling(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """In a full mesh, each instance runs out of threads or connections for peers.
@@ -158,11 +159,14 @@ def mesh_over_ceiling(service: Service, analyses: Analyses) -> Iterator[Finding]
         at=service,
         field=field,
         severity=ERROR if exceeds(needed, maximum) else WARNING,
-        summary=f"{service.label} needs {show(needed)} {name}, limit is {show(maximum)}",
+        summary=fitting(
+            f"'{service.label}' mesh needs {show(needed)} {name} (limit {show(maximum)})",
+            f"'{service.label}' has too many mesh peers",
+        ),
         message=(
-            f"With {show(members, 'instances')}, each instance of {service.label} needs {show(needed)} {name} for its "
-            f"peers{'; the limit is' if exceeds(needed, maximum) else ', more than 80% of the limit of'} "
-            f"{show(maximum)}"
+            f"In a full mesh of {show(members, 'instances')}, each '{service.label}' instance needs {show(needed)} "
+            f"{name} for its peers, "
+            f"{'but the limit is' if exceeds(needed, maximum) else 'more than 80% of the limit of'} {show(maximum)}"
         ),
         exposure=needed / maximum if maximum else None,
         evidence=(
@@ -172,9 +176,9 @@ def mesh_over_ceiling(service: Service, analyses: Analyses) -> Iterator[Finding]
             Evidence("ceiling", maximum),
             Evidence("links of the mesh", pairs(members)),
         ),
-        formula="needed = (n - 1) x needed for each peer; links = n (n - 1) / 2",
+        formula="needed = (n - 1) x needed per peer; links = n (n - 1) / 2",
         clears=clears,
-        remedy=either(fewer, "Split them into `cells` whose instances talk only to each other"),
+        remedy=either(fewer, "Split the service into `cells`, so instances only talk to peers in their own cell"),
     )
 
 
@@ -316,11 +320,10 @@ def _polling_finding(
     if len(rates) == 1 and capacity:
         longer_interval = at_least(given(busiest.spec.every) * rate / (BUSY * capacity), "s")
         clears = (Clear("every", longer_interval.value, longer_interval.text, WARNING),)
-    kind = "" if isinstance(busiest.caller, Client) else "instances of "
-    pollers = (
-        f"Instances of {busiest.caller.label}" if agents is None else f"{show(agents)} {kind}{busiest.caller.label}"
-    )
-    others = " and others" if len(rates) > 1 else ""
+    kind = "clients" if isinstance(busiest.caller, Client) else "instances"
+    name = busiest.caller.label
+    pollers = f"Instances of '{name}'" if agents is None else f"{show(agents)} '{name}' {kind}"
+    others = " and other callers" if len(rates) > 1 else ""
     interval = " to " + edit("every", round_up(float(clears[0].value), "s").text) if clears and not is_partial else ""
     return Finding(
         at=busiest,
@@ -328,11 +331,15 @@ def _polling_finding(
         key=component.name,
         concerns=(component, busiest),
         severity=ERROR if exceeds(rate, capacity) and not is_estimated(component) else WARNING,
-        summary=f"{component.label} is polled {show(rate, '/s')} and serves {show(capacity, '/s')}",
+        summary=fitting(
+            f"'{component.label}' is polled at {show(rate, '/s')} (capacity {show(capacity, '/s')})",
+            f"'{component.label}' is polled too often",
+        ),
         message=(
-            f"{pollers}{others} poll {component.label}, {'at least ' if is_partial else ''}{show(rate, '/s')} in total"
-            f"{'; it serves' if exceeds(rate, capacity) else ', more than 80% of the'} {show(capacity, '/s')}"
-            f"{'' if exceeds(rate, capacity) else ' that it serves'}"
+            f"{pollers}{others} poll '{component.label}' at a combined "
+            f"{show(rate, '/s')}{' or more' if is_partial else ''}, "
+            f"{'but it can serve only' if exceeds(rate, capacity) else 'over 80% of its capacity of'} "
+            f"{show(capacity, '/s')}"
         ),
         exposure=rate / capacity if capacity else None,
         evidence=(
@@ -342,7 +349,9 @@ def _polling_finding(
         ),
         formula="polls = sum of instances x calls / interval",
         clears=() if is_partial else clears,
-        remedy=either("Poll less often: raise `every`" + interval, f"Put aggregators in front of {component.label}"),
+        remedy=either(
+            "Poll less often by raising `every`" + interval, f"Put aggregators in front of '{component.label}'"
+        ),
         related=tuple(Related(call, f"adds {show(known[call], '/s')}", "every") for call in list(known)[:NAMED]),
     )
 

@@ -18,6 +18,7 @@ from archlint.analysis.load.instances import serving_nodes
 from archlint.analysis.values import lower_bound_sum
 from archlint.checks.harms import overload_harm
 from archlint.checks.pool_sizes import edit_pooler_size
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -39,6 +40,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.naming import name_targets
 
 HEADROOM = 0.75
 """The share of a pool in use above which bursts find no free connection."""
@@ -125,16 +127,19 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
         need(call, *(() if missing is None else (missing,)), exact_count, *map(analyses.load.of_call, sharing))
         return
     is_certain = exceeds(offered, available) and all(stated(other.spec, "pool.hold") is not None for other in sharing)
+    targets = " and ".join(dict.fromkeys(map(name_targets, sharing)))
+    risk = "" if exceeds(offered, available) else ". Above 75% utilisation, bursts exhaust the pool"
     yield Finding(
         at=call,
         field="pool.size",
         severity=ERROR if is_certain and not may_be_late(call.caller, analyses) else WARNING,
-        summary=f"{call.caller.label} needs {show(offered / available, 'fraction')} of its {call.called} pool",
+        summary=fitting(
+            f"'{call.caller.label}' needs {show(offered / available, 'fraction')} of its {name_targets(call)} pool",
+            f"'{call.caller.label}' connection pool is too small",
+        ),
         message=(
-            f"{call.caller.label} needs {'' if missing is None else 'at least '}{show(offered, 'connections')} to "
-            f"{' and '.join(dict.fromkeys(other.called for other in sharing))} at peak; the pools of its "
-            f"{show(count, 'instances')} hold {show(available)}"
-            f"{'' if exceeds(offered, available) else ', and above 75% bursts wait for a free one'}"
+            f"'{call.caller.label}' needs {'' if missing is None else 'at least '}{show(offered, 'connections')} to "
+            f"{targets} at peak, against a total pool size of {show(available)} on {show(count, 'instances')}{risk}"
         ),
         exposure=offered / available,
         evidence=(
@@ -147,7 +152,7 @@ def pool_below_littles_law(call: Call, analyses: Analyses) -> Iterator[Finding]:
         clears=tuple(_clears_of_pool(call, sharing, offered, available, size)) if missing is None else (),
         remedy=either(
             "Raise `pool.size` to " + edit("pool.size", _needed_pool_size_text(size, offered, available)),
-            "Hold each connection for less time (`pool.hold`)",
+            "Release connections sooner (`pool.hold`)",
         ),
         related=tuple(Related(other, "uses the same pool", "pool.name") for other in sharing[1:]),
         harm=overload_harm(offered / available) if is_certain else 2,
@@ -172,18 +177,18 @@ def _pooler_findings(call: Call, pooler: Network, analyses: Analyses) -> Iterato
     needed_size = at_least(size * in_use.value / (HEADROOM * available))
     is_stated_as_field = size == stated(pooler.spec, "connections.max")
     size_text = edit_pooler_size(pooler, int(needed_size.value))
-    setting = "`connections.max`" if is_stated_as_field else "the pool size in the `settings`"
+    setting = "`connections.max`" if is_stated_as_field else "the pool size in `settings`"
     yield Finding(
         at=pooler,
         field="connections.max" if is_stated_as_field else "settings",
         severity=ERROR
         if is_over and all(stated(other.spec, "pool.hold") is not None for other in pooled_calls)
         else WARNING,
-        summary=f"{pooler.label} needs {show(in_use.value / available, 'fraction')} of its connections",
+        summary=f"'{pooler.label}' needs {show(in_use.value / available, 'fraction')} of its connections",
         message=(
-            f"All callers need {'' if missing is None else 'at least '}{show(in_use.value, 'connections')} through "
-            f"{pooler.label} at peak; it opens {show(available)}"
-            f"{'' if is_over else ', and above 75% bursts wait for a free one'}"
+            f"Callers need {'' if missing is None else 'at least '}{show(in_use.value, 'connections')} through "
+            f"'{pooler.label}' at peak, against a pool size of "
+            f"{show(available)}{'' if is_over else '. Above 75% utilisation, bursts exhaust the pool'}"
         ),
         exposure=in_use.value / available,
         evidence=(Evidence("connections in use", in_use.value), Evidence("connections", available)),
@@ -192,10 +197,10 @@ def _pooler_findings(call: Call, pooler: Network, analyses: Analyses) -> Iterato
         if missing is None and is_stated_as_field
         else (),
         remedy=either(
-            "Hold each connection for less time",
-            f"Set {setting} of {pooler.label} to " + size_text + f", if {call.called} accepts that",
+            "Release connections sooner",
+            f"Set {setting} on '{pooler.label}' to " + size_text + f", if {name_targets(call)} accepts that many",
         ),
-        related=tuple(Related(other, "passes it", "through") for other in pooled_calls[:MAX_NAMED]),
+        related=tuple(Related(other, "goes through the pooler", "through") for other in pooled_calls[:MAX_NAMED]),
     )
 
 

@@ -25,6 +25,7 @@ from archlint.analysis.technology import known_technology, server_of
 from archlint.checks.counts import edit_count
 from archlint.checks.pool_sizes import MAX_NAMED, add_pooler, fewer_connections, least_size, takes_a_pooler
 from archlint.checks.purposes import WITHIN_CONNECTION_LIMIT
+from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -146,9 +147,9 @@ def pools_exceed_connections(store: Component, analyses: Analyses) -> Iterator[F
         return
     finding = _full_scale_finding(store, pools, limit, analyses.load, is_complete=not missing)
     if isinstance(store, Network) and isinstance(greatest(store), Unknown):
-        finding = replace(finding, assumes=f"one node, as {store.label} states no `nodes`")
+        finding = replace(finding, assumes=f"one node, because '{store.label}' doesn't set `nodes`")
     elif not isinstance(store, Network) and fullest_nodes(store).are_replicas and stated(store.spec, "nodes") is None:
-        finding = replace(finding, assumes=f"one replica, as {store.label} states no `nodes`")
+        finding = replace(finding, assumes=f"one replica, because '{store.label}' doesn't set `nodes`")
     yield finding
 
 
@@ -159,22 +160,29 @@ def _measured_peak_findings(server: Component, limit: ConnectionLimit) -> Iterat
         return
     was_full = peak >= (limit.most if limit.is_default_reserve else accepted)
     needed_limit = math.ceil(peak / NEAR) + limit.reserve
-    effect = "it refuses new ones" if peak >= accepted else "above 80%, a deploy or slow queries can take the rest"
+    effect = (
+        "At the limit, new connections are rejected"
+        if peak >= accepted
+        else "Above 80%, a deploy or slow queries can use up the rest"
+    )
     yield Finding(
         at=server,
         field=limit.field,
         severity=ERROR if was_full else WARNING,
-        summary=f"{server.label} uses {show(peak)} of {show(accepted)} connections",
-        message=f"{server.label} had {show(peak, 'connections')} open at peak, and accepts {show(accepted)}: {effect}",
+        summary=f"'{server.label}' uses {show(peak)} of {show(accepted)} connections",
+        message=(
+            f"'{server.label}' had {show(peak, 'connections')} open at peak, against a limit of {show(accepted)}. "
+            f"{effect}"
+        ),
         exposure=peak / max(1, accepted),
         evidence=(Evidence("connections in use", peak), Evidence("connections accepted", accepted)),
-        formula="connections.peak <= 80% of the connections accepted",
+        formula="connections.peak <= 80% of the connection limit",
         clears=(Clear(limit.field, needed_limit, str(needed_limit), WARNING),),
         remedy=either(
-            "Find who holds the connections, and limit each `pool.size`",
+            "Find out which clients hold the connections, and limit their `pool.size`",
             f"Set `{limit.field}` to " + edit(limit.field, needed_limit),
         ),
-        related=(Related(server, "had so many open", "connections.peak"),),
+        related=(Related(server, "measured peak connections", "connections.peak"),),
         when=4 if was_full else None,
         key="in use",
     )
@@ -195,18 +203,22 @@ def _full_scale_finding(
     if peak and peak <= NEAR * accepted and all(stated(pool.call.spec, "pool.opens") != "at-once" for pool in pools):
         is_certain = False  # they fill only while the store is slow
     parts = _where_limit_applies(server, limit)
-    reserve = f" ({show(limit.most)} less {show(limit.reserve)} reserved by default)" * limit.is_default_reserve
+    reserve = f" ({show(limit.most)} minus {show(limit.reserve)} reserved by default)" * limit.is_default_reserve
     terms = _format_pool_sum(pools, is_deploying=total != usual)
     return Finding(
         at=server,
         field=limit.field,
         severity=ERROR if is_certain else WARNING,
-        summary=f"pools hold {show(total)} connections, {server.label} accepts {show(accepted)}",
+        summary=fitting(
+            f"pools can open {show(total)} connections, '{server.label}' allows {show(accepted)}",
+            f"pools can exceed the '{server.label}' connection limit",
+            f"'{server.label}' can run out of connections",
+        ),
         message=(
-            f"{'At full scale' if total == usual else 'During a deploy'} "
-            f"{'the callers can open' if unpooled else 'the pools of all callers hold'} "
-            f"{'' if is_complete else 'at least '}{show(total, 'connections')} to {server.label} ({terms}); it accepts "
-            f"{show(accepted)}{parts}{reserve}"
+            f"{'At full scale' if total == usual else 'During a deploy'}, "
+            f"{'callers' if unpooled else 'connection pools'} can open "
+            f"{'' if is_complete else 'at least '}{show(total, 'connections')} to '{server.label}' ({terms}), but it "
+            f"accepts only {show(accepted)}{parts}{reserve}"
         ),
         exposure=total / max(1, accepted),
         evidence=(
@@ -214,7 +226,7 @@ def _full_scale_finding(
             Evidence("connections during a deploy", deploying),
             Evidence("connections accepted", accepted),
         ),
-        formula="connections = sum of pool size x processes x (most replicas + deploy surge)",
+        formula="connections = sum of pool size x processes x (max replicas + deploy surge)",
         clears=tuple(_connection_clears(pools, deploying, limit, load)) if is_complete else (),
         remedy=_connection_remedy(server, pools, limit, load),
         shares=(f"connections of {server.label}",),
@@ -237,14 +249,14 @@ def _where_limit_applies(server: Component, limit: ConnectionLimit) -> str:
 
 
 def _format_pool_sum(pools: list[Pool], *, is_deploying: bool) -> str:
-    """Return the largest pools as a sum of replicas x processes x size, such as `web 12 x 4 x 5 + jobs 3 x 25`."""
+    """Return the largest pools as a sum of replicas x processes x size, such as `12 x 4 x 5 from 'web'`."""
     largest_first = sorted((pool for pool in pools if pool.deploying), key=lambda pool: -pool.deploying)
     terms = []
     for pool in largest_first[:MAX_NAMED]:
         processes = pool.processes + pool.surge if is_deploying else pool.processes
         per_replica = 1 if pool.is_unpooled else of_processes(pool.holder)
         factors = (processes // per_replica, per_replica, pool.size) if per_replica > 1 else (processes, pool.size)
-        terms.append(f"{pool.holder.label} {' x '.join(map(show, factors))}")
+        terms.append(f"{' x '.join(map(show, factors))} from '{pool.holder.label}'")
     if len(largest_first) > MAX_NAMED:
         terms.append(f"{len(largest_first) - MAX_NAMED} more")
     return " + ".join(terms)
@@ -256,14 +268,14 @@ def _connection_remedy(server: Component, pools: list[Pool], limit: ConnectionLi
         options.insert(
             0,
             manual_step(
-                f"Give each caller a `pool.size`, so that all pools together hold {show(limit.usable)} or less"
+                f"Set a `pool.size` on each caller, so the pools total at most {show(limit.usable, 'connections')}"
             ),
         )
     needed_limit = _limit_that_fits(sum(pool.deploying for pool in pools), limit)
     options.append(
         f"Raise `{_key_of_limit(server, limit)}` to "
         + edit(limit.field, needed_limit, server)
-        + f", if {server.label} has the memory for them"
+        + f", if '{server.label}' has enough memory"
     )
     return either(*options[:2])
 
@@ -289,7 +301,7 @@ def _remedy_at_peak(store: Component, crowding: Crowded, load: Load) -> Remedy:
     if takes_a_pooler(store):
         options.append(add_pooler(store, crowding.most))
     options.append(
-        f"Let {store.label} accept "
+        f"Raise the limit on '{store.label}' to "
         + edit_count("connections.max", crowding.opened, "connections", store)
         + " (`connections.max`)"
     )
@@ -310,10 +322,13 @@ def _peak_crowding_finding(store: Component, crowding: Crowded, load: Load) -> F
         field="pool.size",
         severity=ERROR if is_reached and stated(store.spec, "connections.max") is not None else WARNING,
         when=4 if is_reached else None,
-        summary=f"peak needs {show(crowding.opened)} connections, {store.label} has {show(crowding.most)}",
+        summary=fitting(
+            f"peak needs {show(crowding.opened)} connections, '{store.label}' allows {show(crowding.most)}",
+            f"'{store.label}' lacks connections at peak",
+        ),
         message=(
-            f"At peak {name} needs {replicas}; the pools of all callers then hold "
-            f"{show(crowding.opened, 'connections')} to {store.label}, and it accepts {show(crowding.most)}"
+            f"At peak, '{name}' needs {replicas}. The callers' pools then total {show(crowding.opened, 'connections')} "
+            f"to '{store.label}', which accepts only {show(crowding.most)}"
         ),
         exposure=crowding.opened / max(1, crowding.most),
         evidence=(
@@ -321,17 +336,17 @@ def _peak_crowding_finding(store: Component, crowding: Crowded, load: Load) -> F
             Evidence("connections at peak", crowding.opened),
             Evidence("connections accepted", crowding.most),
         ),
-        formula="connections = sum of pool size x processes x replicas that the peak needs",
+        formula="connections = sum of pool size x processes x replicas needed at peak",
         remedy=_remedy_at_peak(store, crowding, load),
         shares=(f"connections of {store.label}",),
-        related=(Related(store, f"accepts {show(crowding.most)}", "connections.max"),),
+        related=(Related(store, f"accepts {show(crowding.most, 'connections')}", "connections.max"),),
         key=store.name,
     )
 
 
 def _describe_pool(pool: Pool) -> str:
-    surge_note = f" and {pool.surge} during a deploy" if pool.surge else ""
-    return f"{pool.holder.label}: {pool.size} connections x {pool.processes}{surge_note}"
+    surge_note = f", plus {pool.surge} more during a deploy" if pool.surge else ""
+    return f"{pool.holder.label}: {pool.size} connections x {show(pool.processes, 'processes')}{surge_note}"
 
 
 def _connection_clears(pools: list[Pool], deploying: int, limit: ConnectionLimit, load: Load) -> Iterator[Clear]:

@@ -214,14 +214,14 @@ def _overload_finding(service: Service, station: Station, count: int, is_load_kn
         at=service,
         field=replica_count_field(service),
         severity=ERROR,
-        summary=f"{service.label} is {show(busy, 'fraction')} busy at peak",
+        summary=f"'{service.label}' peaks at {show(busy, 'fraction')} of capacity",
         message=(
-            f"{service.label} gets {'' if is_load_known else 'at least '}{show(station.load, '/s')} at peak, "
+            f"'{service.label}' receives {'' if is_load_known else 'at least '}{show(station.load, '/s')} at peak, "
             f"{_describe_capacity(station.load, count * station.rate_of_one, count)}"
         ),
         exposure=busy,
         evidence=_utilisation_evidence(station, count),
-        formula="utilisation = peak load / (replicas x rate of one)",
+        formula="utilisation = peak load / (replicas x rate per replica)",
         clears=tuple(_utilisation_clears(service, station, count, WARNING)) if is_load_known else (),
         remedy=_advise_replicas(service, station) + ".",
         harm=overload_harm(busy),
@@ -232,14 +232,14 @@ def _strain_finding(service: Service, station: Station, count: int) -> Finding:
     """Return the warning that the service is below its capacity, but so busy that requests have to wait."""
     wait, busy = station.wait(count), station.utilisation(count)
     if wait is None or station.slack is None:
-        effect, exposure = f"above {show(BUSY, 'fraction')} bursts have to wait", busy / BUSY
+        effect, exposure = f"Above {show(BUSY, 'fraction')}, bursts cause queueing", busy / BUSY
         wait_evidence: tuple[Evidence, ...] = ()
     else:
-        slack_text = f"the objective leaves {show(station.slack, 's')}"
-        balancing = f"behind {station.method}" if station.method in ("round-robin", "least-connections") else ""
+        is_balanced = station.method in ("round-robin", "least-connections")
+        arrivals = f"{station.method} load balancing" if is_balanced else "random arrivals"
         effect = (
-            f"{balancing.replace('-', ' ') or 'with random arrivals'} 1% of requests "
-            f"wait over {show(wait, 's')}, and {slack_text}"
+            f"With {arrivals}, 1% of requests queue for over {show(wait, 's')}, but the latency SLO leaves only "
+            f"{show(station.slack, 's')} for queueing"
         )
         exposure = wait / station.slack if station.slack else busy / BUSY
         wait_evidence = (Evidence("p99 wait", wait, "s"), Evidence("slack", station.slack, "s"))
@@ -247,11 +247,14 @@ def _strain_finding(service: Service, station: Station, count: int) -> Finding:
         at=service,
         field=replica_count_field(service),
         severity=WARNING,
-        summary=f"{service.label} is {show(busy, 'fraction')} busy at peak",
-        message=f"{service.label} is {show(busy, 'fraction')} busy at peak ({show(count, 'replicas')}); {effect}",
+        summary=f"'{service.label}' peaks at {show(busy, 'fraction')} of capacity",
+        message=(
+            f"'{service.label}' reaches {show(busy, 'fraction')} utilisation at peak with {show(count, 'replicas')}. "
+            f"{effect}"
+        ),
         exposure=exposure,
         evidence=(*_utilisation_evidence(station, count), *wait_evidence),
-        formula="utilisation = peak load / (replicas x rate of one); wait of M/M/c at each replica (Erlang C)",
+        formula="utilisation = peak load / (replicas x rate per replica); M/M/c wait per replica (Erlang C)",
         clears=tuple(_utilisation_clears(service, station, count, WARNING)),
         remedy=_advise_replicas(service, station) + ".",
         harm=2,
@@ -310,9 +313,10 @@ class _LoadOfKind:
 
     @property
     def text(self) -> str:
-        """Return the load and capacity in words, such as "80/s of 100/s reads"."""
+        """Return the load and capacity in words, such as "80/s against a 100/s limit for reads"."""
         kind = self.load_field.rpartition(".")[2]
-        return f"{show(self.load, '/s')} of {show(self.capacity or 0, '/s')}{'' if kind == 'peak' else f' {kind}'}"
+        purpose = "" if kind == "peak" else f" for {kind}"
+        return f"{show(self.load, '/s')} against a {show(self.capacity or 0, '/s')} limit{purpose}"
 
 
 def _load_of_kind(component: Component, analyses: Analyses, load_field: str, capacity_field: str) -> _LoadOfKind:
@@ -354,22 +358,22 @@ def _combined_load_findings(component: Component, parts: list[_LoadOfKind]) -> I
     largest = max(parts, key=lambda part: part.busy)
     load_text = " and ".join(part.text for part in parts if part.capacity and part.load)
     clears = tuple(_clears_of_parts(component, largest, busy))
-    raise_capacity: Remedy = f"Add capacity to {component.label}"
+    raise_capacity: Remedy = f"Scale up '{component.label}'"
     if clears:
         enough = round_up(float(clears[0].value), "/s")
-        raise_capacity += " until it can take " + edit(clears[0].field, enough.text) + f" (`{clears[0].field}`)"
+        raise_capacity += " to handle " + edit(clears[0].field, enough.text) + f" (`{clears[0].field}`)"
     relief = (
         _advise_cache_or_shards(component, largest, busy)
-        or "reduce the load with a cache, batches or fewer calls per request"
+        or "reduce the load with caching, batching or fewer calls per request"
     )
     yield Finding(
         at=component,
         field=largest.capacity_field,
         severity=ERROR if busy >= 1 else WARNING,
-        summary=f"{component.label} is {show(busy, 'fraction')} busy at peak",
+        summary=f"'{component.label}' peaks at {show(busy, 'fraction')} of capacity",
         message=(
-            f"{component.label} is {'at least ' if missing else ''}{show(busy, 'fraction')} busy at peak: {load_text}"
-            f"{'' if busy >= 1 else '; above 70% bursts have to wait'}"
+            f"'{component.label}' reaches {'at least ' if missing else ''}{show(busy, 'fraction')} utilisation at peak "
+            f"({load_text}){'' if busy >= 1 else '. Above 70%, bursts cause queueing'}"
         ),
         exposure=busy,
         evidence=(
@@ -396,16 +400,16 @@ def _advise_cache_or_shards(component: Component, largest: _LoadOfKind, busy: fl
             return ""
         capacity = round_up((largest.capacity or 0.0) * needed_shards / shards, "/s").text
         return (
-            "split the data by a key into "
+            "split the data by key into "
             + edit("shards", needed_shards)
-            + " shards, and state their total capacity ("
+            + " shards, and declare their total capacity ("
             + quoted_edit(f"{largest.capacity_field}: {capacity}")
             + ")"
         )
     share = share_to_answer(largest.load, allowed_load)
     if share is None:
         return ""
-    advice = f"answer {show(share, 'fraction')} of the reads from a cache or from copies"
+    advice = f"serve {show(share, 'fraction')} of reads from a cache or read replicas"
     if stated(component.spec, largest.load_field) is None:
         return manual_step(advice)
     return advice + " (" + quoted_edit(f"{largest.load_field}: {at_most(allowed_load, '/s').text}") + ")"
@@ -428,5 +432,5 @@ def _describe_capacity(load: float, capacity: float, count: int) -> str:
     replicas = show(count, "replicas")
     # Two equal figures look fine, so say why they are not.
     if show(load, "/s") == show(capacity, "/s"):
-        return f"which is all that {replicas} can serve: at 100% its queue never empties"
-    return f"but can serve {show(capacity, '/s')} with {replicas}"
+        return f"which is the most {replicas} can serve. At 100% utilisation, its queue never drains"
+    return f"but can serve only {show(capacity, '/s')} with {replicas}"

@@ -39,7 +39,7 @@ from archlint.analysis.technology import runs
 from archlint.checks.replica_counts import add_consumers, count_that_leaves, run_consumers, scale_to
 from archlint.checks.setting_advice import quote_settings
 from archlint.checks.split_keys import with_shortfalls
-from archlint.fix import manual_step
+from archlint.fix import capitalised, manual_step
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -162,8 +162,11 @@ def _service_queue_findings(service: Component, analyses: Analyses) -> Iterator[
     yield Finding(
         at=service,
         field="queue" if queue == "unbounded" else "queue.depth",
-        summary=f"{service.label} sets no limit for its queue",
-        message=f"The queue of {service.label} has no limit; under overload it grows until memory is full",
+        summary=f"'{service.label}' has an unbounded queue",
+        message=(
+            f"'{service.label}' has an unbounded request queue. Under overload, it grows until the service runs out of "
+            "memory"
+        ),
         remedy=_advise_queue_limit(service, analyses),
     )
 
@@ -178,7 +181,7 @@ def _advise_queue_limit(service: Component, analyses: Analyses) -> Remedy:
     wait = min(LONGEST_WAIT, deadline.value / 2) if isinstance(deadline, Known) else LONGEST_WAIT
     depth = max(1, int(rate.value * wait))
     return (
-        f"Let at most {show(wait, 's')} of work wait in a replica, and reject the rest ("
+        f"Limit each replica's queue to {show(wait, 's')} worth of requests, and reject the rest ("
         + quoted_edit(f"queue: {{depth: {depth}}}")
         + ")."
     )
@@ -201,11 +204,11 @@ def _unbounded_topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Find
         at=topic,
         field=field,
         severity=INFO if unlimited and not topic.publishers and topic in analyses.dead_letters.topics else None,
-        summary=f"{topic.label} sets no limit for its queue",
+        summary=f"'{topic.label}' can grow without limit" if unlimited else f"'{topic.label}' declares no queue limit",
         message=(
-            f"{topic.label} keeps all messages: its `{field}` is unlimited"
+            f"'{topic.label}' can grow without limit, because its `{field}` is unlimited"
             if unlimited
-            else f"{topic.label} states no limit: no retention, length or age"
+            else f"'{topic.label}' declares no retention, length or age limit, so it may keep growing"
         ),
         unstated="" if unlimited else field,
         question=not unlimited,
@@ -218,12 +221,12 @@ def _advise_topic_limit(topic: Topic, field: str) -> Fix:
     limit = (
         "Set a limit, such as "
         + quoted_edit(f"{field}: {USUAL_BOUNDS[field]}")
-        + ": enough for the longest outage of the consumers, and less than the disk holds. "
+        + ", that covers the longest consumer outage and still fits on disk. "
     )
     if field in ("max_length", "max_size") and runs(topic, "rabbitmq"):
         refuse = quote_settings({"overflow": "reject-publish"})
-        return limit + "Let the full queue refuse new messages (" + refuse + "): by default it drops the oldest."
-    return limit + "Messages beyond the limit are lost, so alert on the lag well before."
+        return limit + "By default a full queue drops its oldest messages, so make it reject new ones (" + refuse + ")."
+    return limit + "Messages beyond the limit are lost, so alert on consumer lag well before that point."
 
 
 def _is_disk_growth_known(topic: Topic, analyses: Analyses) -> bool:
@@ -360,18 +363,18 @@ def _measured_lag_finding(consume: Consume, analyses: Analyses) -> Finding | Non
         at=consume,
         field="peak_lag",
         severity=WARNING,
-        summary=f"{name} was {show(lag, 's')} behind, {show(allowed.seconds, 's')} allowed",
+        summary=f"'{name}' lagged {show(lag, 's')}, over its {show(allowed.seconds, 's')} limit",
         message=(
-            f"{name} was {show(lag, 's')} behind on {consume.name}; "
-            f"`{allowed.field}` allows {show(allowed.seconds, 's')}"
+            f"'{name}' fell {show(lag, 's')} behind on '{consume.name}', but `{allowed.field}` allows only "
+            f"{show(allowed.seconds, 's')}"
         ),
         exposure=lag / allowed.seconds if allowed.seconds else None,
         evidence=(Evidence("lag", lag, "s"), Evidence("lag allowed", allowed.seconds, "s")),
-        formula="peak_lag <= lag allowed",
+        formula="peak_lag <= allowed lag",
         remedy=(
-            "If the consumers were too slow, add some (`instances`). If they had stopped, restart them automatically."
+            "If the consumers were too slow, add more (`instances`). If they had stopped, restart them automatically."
         ),
-        related=(Related(allowed.at, "allows this lag", allowed.field),),
+        related=(Related(allowed.at, "sets the allowed lag", allowed.field),),
     )
 
 
@@ -426,7 +429,7 @@ def _backlog_finding(consume: Consume, active: int, per_consumer: float, analyse
     peak_rate = peak.value if isinstance(peak, Known) else analyses.load.at_least(topic)
     if exceeds(mean_rate, capacity):
         return _growing_backlog_finding(
-            consume, topic, mean_rate, active, per_consumer, ERROR, "it never catches up", mean_rate
+            consume, topic, mean_rate, active, per_consumer, ERROR, "It never catches up", mean_rate
         )
     if exceeds(peak_rate, capacity):
         return _finding_at_peak(consume, peak_rate, active, per_consumer, analyses)
@@ -474,14 +477,14 @@ def _uneven_consumers_finding(consume: Consume, active: int, pace: Pace, analyse
         at=consume,
         field="instances",
         severity=WARNING,
-        summary=f"one consumer handles {show(pace.rate, '/s')}, {show(busiest, '/s')} arrive",
+        summary=f"one '{name}' consumer can't keep up",
         message=(
-            f"One consumer of {name} gets {show(busiest, '/s')} from {given(consume.topic).label} and handles "
-            f"{show(pace.rate, '/s')}; {share.shortfall.reason}"
+            f"One '{name}' consumer receives {show(busiest, '/s')} from '{given(consume.topic).label}' but can process "
+            f"only {show(pace.rate, '/s')}. {capitalised(share.shortfall.reason)}"
         ),
         exposure=busiest / pace.rate,
         evidence=(Evidence("rate into the busiest", busiest, "/s"), Evidence("rate of one", pace.rate, "/s")),
-        formula="rate in x partitions of the busiest consumer / partitions",
+        formula="arrival rate x partitions on the busiest consumer / total partitions",
         remedy=_advise_consumers(consume, rate / pace.rate) + ".",
         assumes=pace.assumes,
     )
@@ -506,11 +509,11 @@ def _slow_service_finding(consume: Consume, analyses: Analyses) -> Finding | Non
         at=consume,
         field="instances",
         severity=WARNING,
-        summary=f"{service.label} handles {show(served, '/s')}, {show(needed, '/s')} arrive",
-        message=f"{service.label} must handle {show(needed, '/s')} at peak, but {shortfall.reason}",
+        summary=f"'{service.label}' gets {show(needed, '/s')} but handles {show(served, '/s')}",
+        message=f"'{service.label}' must handle {show(needed, '/s')} at peak, but {shortfall.reason}",
         exposure=needed / served,
         evidence=(Evidence("peak rate in", needed, "/s"), Evidence("rate out", served, "/s")),
-        formula="rate out = replicas x rate of one",
+        formula="processing rate = replicas x rate per replica",
         remedy=scale_to(service, int(at_least(needed / replica_rate.value / NEAR).value)) + ".",
     )
 
@@ -530,9 +533,9 @@ def _peak_backlog_finding(
     lag_note = (
         ""
         if time_to_max_lag is None or lag is None
-        else f", and the lag passes {show(lag, 's')} after {show(time_to_max_lag, 's')} of peak"
+        else f", and lag exceeds {show(lag, 's')} after {show(time_to_max_lag, 's')} of peak load"
     )
-    effect = f"the backlog grows by {show(peak - active * per_consumer, '/s')}{lag_note}"
+    effect = f"The backlog grows by {show(peak - active * per_consumer, '/s')}{lag_note}"
     return _growing_backlog_finding(consume, topic, peak, active, per_consumer, WARNING, effect, needed_rate)
 
 
@@ -556,10 +559,10 @@ def _growing_backlog_finding(
         at=consume,
         field="instances" if more_instances_help or instances is None else "per_instance",
         severity=severity,
-        summary=f"{consume.consumer.label} handles {show(active * per_consumer, '/s')}, {show(rate, '/s')} arrive",
+        summary=f"'{consume.consumer.label}' gets {show(rate, '/s')} but handles {show(active * per_consumer, '/s')}",
         message=(
-            f"{consume.consumer.label} handles {show(active * per_consumer, '/s')} from {topic.label} "
-            f"({active} x {show(per_consumer, '/s')}), but {show(rate, '/s')} arrive {when}; {effect}"
+            f"'{consume.consumer.label}' receives {show(rate, '/s')} from '{topic.label}' {when}, but can process only "
+            f"{show(active * per_consumer, '/s')} ({active} x {show(per_consumer, '/s')}). {effect}"
         ),
         exposure=rate / (active * per_consumer),
         evidence=(
@@ -568,7 +571,7 @@ def _growing_backlog_finding(
             Evidence("rate of one", per_consumer, "/s"),
             Evidence("rate out", active * per_consumer, "/s"),
         ),
-        formula="rate out = min(instances, partitions) x per_instance",
+        formula="processing rate = min(instances, partitions) x per_instance",
         clears=tuple(
             _consumer_clears(consume, needed_rate, active, needed.value if more_instances_help else None, severity)
         )
@@ -588,7 +591,7 @@ def _idle_consumers_note(consume: Consume, needed: float) -> str:
     running = today.value if isinstance(today, Known) else 0
     words = None if limit.field == "partitions" else limit.words
     shortfall = believe(MoreConsumers(needed, running, limit.consumers, words)).shortfall
-    return "" if shortfall is None else f"; {shortfall.reason}"
+    return "" if shortfall is None else f". {capitalised(shortfall.reason)}"
 
 
 def _slow_consumers_remedy(consume: Consume, active: int, per_consumer: float, analyses: Analyses) -> Remedy:
@@ -598,7 +601,7 @@ def _slow_consumers_remedy(consume: Consume, active: int, per_consumer: float, a
     mean = analyses.load.mean_of_topic_at_least(topic)
     allowed = allowed_lag(consume, analyses.objectives)
     if not isinstance(analyses.load.mean_of_topic(topic), Known) and not exceeds(mean, active * per_consumer):
-        may_wait = "State the `mean` rate and a `max_lag`, if peaks are short and messages may wait"
+        may_wait = "Set the `mean` rate and a `max_lag`, if peaks are short and messages can wait"
         return either(_advise_consumers(consume, peak / per_consumer), may_wait if allowed is None else "")
     covered = (
         min(peak, USUAL_PEAK * mean) if allowed is None else rate_within_lag(topic, analyses.load, allowed.seconds)
@@ -615,13 +618,13 @@ def _advise_faster_consumer(consume: Consume, rate: Threshold) -> Remedy:
     """Return the instruction to let one consumer handle this rate, or "" if no single field gives that."""
     work = work_at_once(consume)
     if work is None or not exceeds(rate.value, work.slots / work.time):
-        return "Make each consumer faster, so that it handles " + edit("per_instance", rate.text) + " (`per_instance`)"
+        return "Speed up each consumer to " + edit("per_instance", rate.text) + " (`per_instance`)"
     if consume.spec.per_instance is not None or may_batch(consume) or not stated(consume.spec, "processing.mean"):
         return ""
     if work.in_calls:
         return ""
     time = round_down(work.slots / rate.value, "s")
-    return "Make each consumer faster: lower `processing.mean` to " + edit("processing.mean", time.text)
+    return "Speed up each consumer, and lower `processing.mean` to " + edit("processing.mean", time.text)
 
 
 def _throttled_remedy(consume: Consume, peak: float) -> Remedy:
@@ -629,9 +632,9 @@ def _throttled_remedy(consume: Consume, peak: float) -> Remedy:
     field = "rate_limit" if stated(service.spec, "rate_limit.rate") is None else "rate_limit.rate"
     rate = round_up(peak / (limiters(service) or 1) / NEAR, "/s")
     return (
-        f"Raise `{field}` of {service.label} to "
+        f"Raise `{field}` on '{service.label}' to "
         + edit(field, rate.text, service)
-        + ", if all behind it can serve that."
+        + ", if its dependencies can handle that rate."
     )
 
 
@@ -642,14 +645,14 @@ def _advise_consumers(consume: Consume, busy: float) -> Remedy:
     with_spare_zone = (count_that_leaves(consume.consumer, busy) or 0) if len(sharing(consume)) == 1 else 0
     limit = parallelism(consume)
     if with_spare_zone > advised and (limit is None or with_spare_zone <= limit.consumers):
-        return add_consumers(consume, with_spare_zone) + ", so that the load also fits without one zone"
+        return add_consumers(consume, with_spare_zone) + ", enough to keep up even with one zone down"
     advised = max(advised, with_spare_zone)
     if limit is not None and not exceeds(busy, limit.consumers):
         return add_consumers(consume, min(advised, limit.consumers))
     if limit is None or limit.field == "partitions":
         return add_consumers(consume, advised)
     if limit.field == "partition_key.cardinality":
-        finer_key = "Key the messages by a field with many values, such as an ID (`partition_key`)"
+        finer_key = "Partition messages by a high-cardinality field, such as an ID (`partition_key`)"
         return f"{finer_key}. " + run_consumers(consume, advised)
     return manual_step(f"Spread the messages over {advised} or more keys or queues, with a consumer for each")
 

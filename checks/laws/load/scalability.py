@@ -42,7 +42,7 @@ from archlint.plugin import (
 )
 from archlint.records import dataclass
 
-FORMULA = "C(N) = N / (1 + alpha (N - 1) + beta N (N - 1)), greatest at sqrt((1 - alpha) / beta)"
+FORMULA = "C(N) = N / (1 + alpha (N - 1) + beta N (N - 1)), peaking at sqrt((1 - alpha) / beta)"
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,7 +73,7 @@ def _coefficient_evidence(model: Model) -> tuple[Evidence, ...]:
     mentions=("usl", "capacity.measured"),
     harm=2,
     when=4,
-    purpose="So that the further replicas add throughput",
+    purpose="To make the extra replicas add throughput",
 )
 def past_scalability_peak(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """A service has so many replicas that each new one lowers its throughput.
@@ -136,12 +136,12 @@ def _throughput_drop_in_load_test(service: Service, analyses: Analyses) -> Findi
         at=service,
         field=_max_replicas_field(service),
         severity=ERROR if is_past_peak else WARNING,
-        summary=f"{service.label} serves most with {show(best_size)} replicas, not {show(instances)}",
+        summary=f"'{service.label}' slows down beyond {show(best_size, 'replicas')}",
         message=(
-            f"{service.label} {'runs' if is_past_peak else 'can scale to'} {show(instances, 'replicas')}"
-            f"{' per cell' if has_cells(service) else ''}; "
-            f"in load tests {show(best_size)} served {show(best_rate, '/s')}, "
-            f"and {show(size)} served only {show(rate, '/s')}"
+            f"'{service.label}' {'runs' if is_past_peak else 'can scale to'} "
+            f"{show(instances, 'replicas')}{' per cell' if has_cells(service) else ''}, but in load tests its "
+            f"throughput fell from {show(best_rate, '/s')} with {show(best_size, 'replicas')} to {show(rate, '/s')} "
+            f"with {show(size)}"
         ),
         exposure=instances / best_size,
         evidence=(Evidence("replicas", instances), Evidence("replicas at the peak of capacity", best_size)),
@@ -149,7 +149,7 @@ def _throughput_drop_in_load_test(service: Service, analyses: Analyses) -> Findi
         remedy=(
             "Run at most "
             + edit_count(_max_replicas_field(service), _best_count(service, best_size), "replicas")
-            + " that share state. To serve more, add `cells`."
+            + " that share state. To scale further, add `cells`."
         ),
     )
 
@@ -181,11 +181,12 @@ def _past_peak_findings(service: Service, analyses: Analyses) -> Iterator[Findin
         at=service,
         field=field,
         severity=ERROR if is_past_peak and model.bends_in_sight else WARNING,
-        summary=f"{service.label} serves most with {show(peak)} replicas, not {show(instances)}",
+        summary=f"'{service.label}' slows down beyond {show(peak, 'replicas')}",
         message=(
-            f"{service.label} {'runs' if is_past_peak else 'can scale to'} {show(instances, 'replicas')}"
-            f"{' per cell' if has_cells(service) else ''}; throughput is highest with {show(peak)}, and "
-            f"{show(instances)} reach {show(share_of_best, 'fraction')} of it"
+            f"'{service.label}' {'runs' if is_past_peak else 'can scale to'} "
+            f"{show(instances, 'replicas')}{' per cell' if has_cells(service) else ''}, but its throughput peaks at "
+            f"{show(peak, 'replicas')}. With {show(instances)}, it drops to {show(share_of_best, 'fraction')} of that "
+            "maximum"
         ),
         exposure=instances / peak,
         evidence=(
@@ -197,7 +198,9 @@ def _past_peak_findings(service: Service, analyses: Analyses) -> Iterator[Findin
         ),
         formula=FORMULA,
         clears=() if has_cells(service) else (Clear(field, peak, str(peak), WARNING),),
-        remedy="Run at most " + edit_count(field, peak, "replicas") + " that share state. To serve more, add `cells`.",
+        remedy="Run at most "
+        + edit_count(field, peak, "replicas")
+        + " that share state. To scale further, add `cells`.",
     )
 
 
@@ -270,11 +273,11 @@ def diminishing_returns(service: Service, analyses: Analyses, options: Gain) -> 
     yield Finding(
         at=service,
         field=_min_replicas_field(service),
-        summary=f"{service.label}: {show(instances)} replicas do the work of {show(law.capacity(instances))}",
+        summary=f"{show(instances)} '{service.label}' replicas do the work of {show(law.capacity(instances))}",
         message=(
-            f"The last of {show(instances, 'replicas')} of {service.label} adds {show(added, 'fraction')} of what one "
-            f"replica can serve; the peak and one lost {'zone' if len(zones(service)) > 1 else 'replica'} need "
-            f"{show(needed)}"
+            f"'{service.label}' runs {show(instances, 'replicas')}, but the last one adds only "
+            f"{show(added, 'fraction')} of a replica's throughput. Peak load needs just {show(needed)}, even with one "
+            f"{'zone' if len(zones(service)) > 1 else 'replica'} down"
         ),
         exposure=options.least / added if added > 0 else None,
         evidence=(
@@ -289,7 +292,7 @@ def diminishing_returns(service: Service, analyses: Analyses, options: Gain) -> 
         clears=(Clear("replicas", max(useful, needed), str(max(useful, needed)), WARNING),) if is_fixed else (),
         remedy=either(
             "Run " + edit_count(_min_replicas_field(service), max(needed, useful), "replicas"),
-            f"Split {service.label} into `cells` that share nothing",
+            f"Split '{service.label}' into shared-nothing `cells`",
         ),
     )
 
@@ -379,12 +382,11 @@ def usl_capacity_below_peak(service: Service, analyses: Analyses) -> Iterator[Fi
     yield Finding(
         at=service,
         field=_max_replicas_field(service),
-        summary=f"{service.label} gets {show(offered, '/s')} {when}, serves {show(capacity, '/s')}",
+        summary=f"contention limits '{service.label}' to {show(capacity, '/s')}",
         message=(
-            f"{service.label} gets {at_least_text}{show(offered, '/s')} {when}, "
-            f"but can serve {show(capacity, '/s')} with "
-            f"{show(count, 'replicas')}; contention and coordination leave each replica "
-            f"{show(capacity / rate / count if rate else 0.0, 'fraction')} of its throughput"
+            f"'{service.label}' receives {at_least_text}{show(offered, '/s')} {when}, but can serve only "
+            f"{show(capacity, '/s')} with {show(count, 'replicas')}. Contention and coordination cut each replica to "
+            f"{show(capacity / rate / count if rate else 0.0, 'fraction')} of its standalone throughput"
         ),
         exposure=offered / capacity if capacity else None,
         evidence=(
@@ -394,12 +396,12 @@ def usl_capacity_below_peak(service: Service, analyses: Analyses) -> Iterator[Fi
             Evidence("capacity", capacity, "/s"),
             *_coefficient_evidence(model),
         ),
-        formula=f"{FORMULA}; capacity = rate of one x C(N)",
+        formula=f"{FORMULA}; capacity = rate per replica x C(N)",
         clears=tuple(_capacity_clears(service, model, rate, offered, capacity))
         if isinstance(load, Known) and not cells
         else (),
         remedy=either(
-            f"Split {service.label} into `cells` that share nothing", "Remove the work that its replicas do in turn"
+            f"Split '{service.label}' into shared-nothing `cells`", "Remove the work that is serialised across replicas"
         ),
         harm=overload_harm(offered / capacity) if capacity else OUTAGE,
     )

@@ -9,6 +9,7 @@ from archlint.analysis.load.instances import greatest, rate_of_one
 from archlint.analysis.load.waiting import requests_making
 from archlint.analysis.replication.writes import has_one_writer
 from archlint.checks.harms import OUTAGE, overload_harm
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -132,17 +133,17 @@ def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Ite
         at=service,
         field="capacity.serial_fraction",
         severity=ERROR if is_over else WARNING,
-        summary=f"{show(serial, 'fraction')} serial work limits {service.label} to {show(ceiling, '/s')}",
+        summary=f"{show(serial, 'fraction')} serial work limits '{service.label}' to {show(ceiling, '/s')}",
         message=(
-            f"{service.label} gets {'' if isinstance(load, Known) else 'at least '}{show(offered, '/s')} {when}, "
+            f"'{service.label}' receives {'' if isinstance(load, Known) else 'at least '}{show(offered, '/s')} {when}, "
             + (
-                f"but can serve {show(capacity, '/s')} with {show(max_replicas, 'replicas')}; "
-                f"{show(serial, 'fraction')} of "
-                f"the work is serial, so no number of replicas serves more than {show(ceiling, '/s')}"
+                f"but can serve only {show(capacity, '/s')} with {show(max_replicas, 'replicas')}. Because "
+                f"{show(serial, 'fraction')} of the work is serial, no number of replicas can serve more than "
+                f"{show(ceiling, '/s')}"
                 if is_over
-                else f"more than 80% of the {show(ceiling, '/s')} that it can serve with any number of replicas; "
-                f"{show(serial, 'fraction')} of the work is serial ({show(capacity, '/s')} with "
-                f"{show(max_replicas, 'replicas')})"
+                else f"more than 80% of its {show(ceiling, '/s')} ceiling. More replicas can't raise that ceiling, "
+                f"because {show(serial, 'fraction')} of the work is serial. With {show(max_replicas, 'replicas')} "
+                f"it can serve {show(capacity, '/s')}"
             )
         ),
         exposure=offered / capacity if is_over else offered / (NEAR * ceiling),
@@ -154,11 +155,11 @@ def serial_fraction_caps_throughput(service: Service, analyses: Analyses) -> Ite
             Evidence("speed-up", speedup(serial, count), "x"),
             Evidence("capacity", capacity, "/s"),
         ),
-        formula="capacity = rate of one / (F + (1 - F) / N) in each cell, below rate of one / F",
+        formula="capacity per cell = rate per replica / (F + (1 - F) / N), always below rate per replica / F",
         clears=tuple(_serial_work_clears(service, serial, rate, count, offered))
         if isinstance(load, Known) and share == 1
         else (),
-        remedy=either("Shorten the serial part (`capacity.serial_fraction`)", "Split the service into `cells`"),
+        remedy=either("Reduce the serial work (`capacity.serial_fraction`)", "Split the service into `cells`"),
         harm=overload_harm(offered / capacity) if is_over else 2,
     )
 
@@ -170,15 +171,15 @@ def _over_ceiling_finding(service: Service, offered: float, when: str, ceiling: 
     return Finding(
         at=service,
         field="capacity.serial_fraction",
-        summary=f"{serial} serial work limits {service.label} to {show(ceiling, '/s')}",
+        summary=f"{serial} serial work limits '{service.label}' to {show(ceiling, '/s')}",
         message=(
-            f"{service.label} gets {show(offered, '/s')} {when}; {serial} of the work is serial, so no number of "
-            f"replicas serves more than {show(ceiling, '/s')}"
+            f"'{service.label}' receives {show(offered, '/s')} {when}, but {serial} of the work is serial, so no "
+            f"number of replicas can serve more than {show(ceiling, '/s')}"
         ),
         exposure=offered / ceiling,
         evidence=(Evidence("peak load", offered, "/s"), Evidence("capacity", ceiling, "/s")),
-        formula="capacity < rate of one / F in each cell",
-        remedy=either("Shorten the serial part (`capacity.serial_fraction`)", "Split the service into `cells`"),
+        formula="capacity per cell < rate per replica / F",
+        remedy=either("Reduce the serial work (`capacity.serial_fraction`)", "Split the service into `cells`"),
         harm=overload_harm(offered / ceiling),
     )
 
@@ -262,26 +263,27 @@ def single_writer_below_demand(store: Datastore, analyses: Analyses) -> Iterator
         raise Unknown("replication.mode")
     is_known, shards = isinstance(load, Known), parts_needed(writes, BUSY * capacity)
     use_shards = (
-        "Split the data by a key into " + edit("shards", shards) + " shards (`shards`)"
+        "Split the data by key into " + edit("shards", shards) + " shards (`shards`)"
         if shards
-        else "Split the data by a key"
+        else "Shard the data by key"
     )
     use_larger_node = "Use a larger node, and raise `capacity.writes` to " + edit(
         "capacity.writes", round_up(writes / BUSY, "/s").text
     )
-    options = (use_larger_node, use_shards) if writes <= LARGER_NODE * capacity else (use_shards, "Write in batches")
+    options = (use_larger_node, use_shards) if writes <= LARGER_NODE * capacity else (use_shards, "Batch the writes")
     yield Finding(
         at=store,
         field="shards",
-        summary=f"{store.label} gets {show(writes, '/s')} writes, one node takes {show(capacity, '/s')}",
+        summary=fitting(
+            f"writes overload the single '{store.label}' writer node", f"'{store.label}' writer node is overloaded"
+        ),
         message=(
-            f"One node of {store.label} takes all writes: "
-            f"{'' if is_known else 'at least '}{show(writes, '/s')} arrive at "
-            f"peak, and it can take {show(capacity, '/s')}"
+            f"Writes to '{store.label}' peak at {show(writes, '/s')}{'' if is_known else ' or more'}, but they all go "
+            f"to a single node that can handle only {show(capacity, '/s')}"
         ),
         exposure=writes / capacity if capacity else None,
         evidence=(Evidence("writes at peak", writes, "/s"), Evidence("capacity for writes", capacity, "/s")),
-        formula="exposure = writes at peak / writes that one node can take",
+        formula="exposure = peak writes / write capacity of one node",
         clears=tuple(_writer_clears(store, writes, capacity)) if is_known else (),
         remedy=either(*options),
         harm=overload_harm(writes / capacity) if capacity else OUTAGE,
@@ -338,7 +340,7 @@ def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Find
     lock_rate = _lock_rate_from_reservations(lock) if stated_rate is None else Known(float(stated_rate))
     assumed = _lock_rate_from_holders(lock, analyses) if isinstance(lock_rate, Unknown) else None
     rate, hold = need(lock, assumed or lock_rate, "hold")
-    subject = "If each write of its holders takes it, requests" if assumed else "Requests"
+    subject = "If its holders take it on every write, the" if assumed else "The"
     busy = rate * hold
     if not exceeds(busy, BUSY):
         return
@@ -348,11 +350,12 @@ def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Find
         at=lock,
         field="hold",
         severity=ERROR if busy >= 1 and not assumed else WARNING,
-        summary=f"lock {lock.name} is needed {show(busy, 'fraction')} of the time",
+        summary=f"lock '{lock.name}' is at {show(busy, 'fraction')} utilisation",
         message=(
-            f"{subject} need lock {lock.name} {show(busy, 'fraction')} of the time ({show(rate, '/s')} x "
-            f"{show(hold, 's')}), and only one at a time can hold it; "
-            f"{'the queue for it keeps growing' if busy >= 1 else 'above 70% waits grow fast'}"
+            f"{subject} exclusive lock '{lock.name}' reaches {show(busy, 'fraction')} utilisation ({show(rate, '/s')} "
+            "x "
+            f"{show(hold, 's')})"
+            f"{', so its wait queue keeps growing' if busy >= 1 else '. Above 70%, wait times rise sharply'}"
         ),
         exposure=busy,
         evidence=(
@@ -366,10 +369,10 @@ def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Find
             *((Clear("rate", fewer.value, fewer.text, WARNING),) if stated_rate is not None else ()),
         ),
         remedy=either(
-            "Do less while the lock is held, so that it takes "
+            "Do less work under the lock, to cut the hold time to "
             + edit("hold", round_down(shorter.value, "s").text)
             + " (`hold`)",
-            f"Split what it protects into {parts} parts, each with a lock of its own (`rate` is that of one lock)"
+            f"Split the protected data into {parts} parts with one lock each (`rate` is per lock)"
             + (implied_edit("rate", at_most(rate / parts, "/s").text) if parts else ""),
         ),
         harm=overload_harm(busy),

@@ -23,6 +23,7 @@ from archlint.analysis.values import stated as value_of
 from archlint.checks.bulkhead_sizes import fewest_at_peak, limit_waiting
 from archlint.checks.counts import show_all
 from archlint.checks.outbox_advice import advise_outbox
+from archlint.checks.summaries import fitting
 from archlint.checks.timeouts import healthy_calls_must_fit, timeout_advice
 from archlint.fix import joined
 from archlint.plugin import (
@@ -56,6 +57,7 @@ from archlint.plugin import (
 )
 from archlint.records import replace
 from archlint.system.implied_calls import to_broker
+from archlint.system.naming import name_targets
 
 if TYPE_CHECKING:
     from archlint.analysis.cascades.occupancy import Occupancy
@@ -64,7 +66,6 @@ _SHORTEST_POOL_WAIT = 0.01
 _LONGEST_POOL_WAIT = 1.0
 """The range of the seconds that a Fix advises to wait for a connection."""
 
-_MEANING = "(threads or workers)"
 """What a slot is, for a reader who meets the word for the first time."""
 
 
@@ -84,7 +85,7 @@ def _holds_a_slot(call_or_publish: Call | Publish) -> bool:
     when=2,
     causes=("target.slowness", "component.slots", "call.timeout"),
     traits=(Trait.GROWS_WITH_LOAD,),
-    purpose="So that a slow dependency does not hold all slots",
+    purpose="To keep a slow dependency from tying up all workers",
     rises=(Rise(2, INFO, WARNING),),
 )
 def slow_dependency_holds_all_slots(item: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
@@ -146,6 +147,13 @@ def slow_dependency_holds_all_slots(item: Call | Publish, analyses: Analyses) ->
     yield from _slow_call_findings(item, analyses) if isinstance(item, Call) else _slow_publish_findings(item, analyses)
 
 
+def _summarise(dependency: str, caller: Component) -> str:
+    """Return the summary of a finding. The name in `dependency` is already quoted."""
+    return fitting(
+        f"a slow {dependency} ties up all '{caller.label}' workers", f"a slow {dependency} ties up all workers"
+    )
+
+
 def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Finding]:
     """Yield a finding if requests that wait for a slow broker would hold all slots of the publisher."""
     service, timeout = publish.publisher, given(publish.spec.timeout)
@@ -162,10 +170,10 @@ def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Fin
         at=publish,
         field="timeout",
         severity=ERROR if has_other_requests and not may_be_late(service, analyses) else INFO,
-        summary=f"slow {publish.name} fills {show_all(available, f'{service.label} slots')}",
+        summary=_summarise(f"'{publish.name}'", service),
         message=(
-            f"If {publish.name} is slow, {show(rate * timeout, 'requests')} wait for it ({show(rate, '/s')} x "
-            f"{show(timeout, 's')}) and hold {show_all(available, 'slots')} {_MEANING} of {service.label}"
+            f"If '{publish.name}' is slow, {show(rate * timeout, 'requests')} wait for it ({show(rate, '/s')} x "
+            f"{show(timeout, 's')}) and tie up {show_all(available, 'workers')} in '{service.label}'"
         ),
         exposure=rate * timeout / available,
         evidence=(
@@ -173,10 +181,10 @@ def _slow_publish_findings(publish: Publish, analyses: Analyses) -> Iterator[Fin
             Evidence("longest wait", timeout, "s"),
             Evidence("slots", available),
         ),
-        formula="requests waiting = requests per second x longest wait; slots = instances x concurrency",
+        formula=FORMULA,
         clears=(Clear("timeout", limit.value, limit.text, WARNING if has_other_requests else INFO),),
         remedy=either(
-            "Set `timeout` to " + edit("timeout", shorter.text) + healthy_calls_must_fit([publish.name]),
+            "Set `timeout` to " + edit("timeout", shorter.text) + healthy_calls_must_fit([f"'{publish.name}'"]),
             advise_outbox(publish),
         ),
     )
@@ -219,21 +227,20 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
     clears = tuple(_clears_of_slots(call, rate, count, usage, analyses)) if is_alone else ()
     shard_note = "" if hurts_others else _slow_shard_note(call, waiting, available - usage.other)
     severity = ERROR if hurts_others and not is_assumed else WARNING if hurts_others or shard_note else INFO
-    effect = "; other requests find none free" if hurts_others else shard_note
+    effect = ". That blocks unrelated requests too" if hurts_others else shard_note
     can_wait = may_be_late(call.caller, analyses)
     if can_wait:
-        severity, effect = INFO, "; its other work waits in the queue meanwhile"
+        severity, effect = INFO, ". Meanwhile, its other work waits in the queue"
     yield Finding(
         at=call,
         field="bulkhead.max_concurrent",
         severity=severity,
         harm=0 if can_wait else None,  # a bulkhead would refuse work that can wait
-        summary=f"slow {call.called} fills {show_all(available, f'{call.caller.label} slots')}",
+        summary=_summarise(name_targets(call), call.caller),
         message=(
-            f"If {call.called} is slow, {_describe_waiting(call, usage, waiting, calculation)}"
+            f"If {name_targets(call)} is slow, {_describe_waiting(call, usage, waiting, calculation)}"
             f"{_autoscaling_note(call.caller, count)}"
-            f"{effect}"
-            f"{', unless the pool has a short `acquire_timeout`' if is_assumed else ''}"
+            f"{', unless the pool has a short `acquire_timeout`' if is_assumed else ''}{effect}"
         ),
         exposure=(waiting + usage.other if exceeds(waiting + usage.other, available) else usage.needed) / available,
         evidence=(
@@ -247,17 +254,17 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
         formula=FORMULA,
         clears=tuple(replace(clear, severity=min(severity, WARNING) if hurts_others else INFO) for clear in clears),
         remedy=_slow_call_remedy(same_target_calls, clears, analyses, hurts_others=hurts_others),
-        related=tuple(Related(other, "waits for the same target", "timeout") for other in same_target_calls[1:]),
+        related=tuple(Related(other, "waits for the same dependency", "timeout") for other in same_target_calls[1:]),
     )
 
 
-FORMULA = "requests waiting = requests per second x longest wait; slots = instances x concurrency"
+FORMULA = "requests waiting = requests per second x longest wait; workers = instances x concurrency"
 
 
 def _autoscaling_note(service: Component, count: int) -> str:
     """Return how many instances the slots are of, if autoscaling runs fewer than its maximum; else ""."""
     most = greatest(service)
-    return f" ({show(count, 'instances')} run at peak)" if isinstance(most, Known) and count < most.value else ""
+    return f" ({show(count, 'instances')} at peak)" if isinstance(most, Known) and count < most.value else ""
 
 
 def _slow_shard_note(call: Call, waiting: float, free: float) -> str:
@@ -265,7 +272,10 @@ def _slow_shard_note(call: Call, waiting: float, free: float) -> str:
     share = 1.0 if call.target is None else largest_single_cause(call.target) * max(1.0, call.spec.per_request)
     if share >= 1 or not exceeds(waiting * share, free):
         return ""
-    return f"; one slow shard is enough ({show(round(waiting * share), 'requests')}), and stops those for all others"
+    return (
+        f". Even one slow shard ({show(round(waiting * share), 'requests')} waiting) blocks requests to all other "
+        "shards"
+    )
 
 
 def _occupancy_if_slow(calls: list[Call], count: int, analyses: Analyses) -> Occupancy:
@@ -282,16 +292,19 @@ def _occupancy_if_slow(calls: list[Call], count: int, analyses: Analyses) -> Occ
 def _describe_waiting(call: Call, usage: Occupancy, waiting: float, calculation: str) -> str:
     """Return the clause that says how many requests wait, and how they fill the caller's slots."""
     available = usage.slots or 0.0
-    slots = f"{show(available, 'slots')} {_MEANING} of {call.caller.label}"
+    workers = f"{show_all(available, 'workers')} in '{call.caller.label}'"
     text = f"{show(waiting, 'requests')} wait for it"
     if exceeds(waiting, available):
-        return f"{text} ({calculation}) and hold {show_all(available, 'slots')} {_MEANING} of {call.caller.label}"
+        return f"{text} ({calculation}) and tie up {workers}"
     if exceeds(waiting + usage.other, available):
-        return f"{text} ({calculation}); with the {show(usage.other)} that other work needs, they fill the {slots}"
+        return (
+            f"{text} ({calculation}). Other work needs {show(usage.other, 'workers')}, so together they tie up "
+            f"{workers}"
+        )
     pool = usage.pools[0]
     return (
-        f"its calls need {show(pool.demand, 'connections')} ({calculation}) and the pools have {show(pool.size)}; "
-        f"requests that wait for one fill the {slots}"
+        f"calls to it need {show(pool.demand, 'connections')} ({calculation}), but the pools have only "
+        f"{show(pool.size)}. Requests waiting for a connection then tie up {workers}"
     )
 
 
@@ -302,7 +315,7 @@ def _slow_call_remedy(calls: list[Call], clears: Iterable[Clear], analyses: Anal
     count = fewest_at_peak(call.caller, analyses)
     usage = _occupancy_if_slow(calls, count, analyses)
     breaker = (
-        f"Stop calling {call.called} while half of the calls time out ("
+        f"Add a circuit breaker for {name_targets(call)} that trips when half the calls time out ("
         + quoted_edit("circuit_breaker: {error_rate: 50%}", call)
         + ")"
     )
@@ -329,7 +342,7 @@ def _advise_short_wait(usage: Occupancy) -> Remedy:
     size = stated(pool.call.spec, "pool.size")
     text = round_down(wait, "s").text
     return (
-        "Wait only briefly for a free connection ("
+        "Set a short timeout for acquiring a connection ("
         + quoted_edit(f"pool: {{size: {size}, acquire_timeout: {text}}}", pool.call)
         + ")"
     )
@@ -365,10 +378,11 @@ def _wide_bulkhead_findings(call: Call, analyses: Analyses) -> Iterator[Finding]
         at=call,
         field="bulkhead.max_concurrent",
         severity=INFO if may_be_late(call.caller, analyses) else WARNING,
-        summary=f"slow {call.called} fills {show_all(slots, f'{call.caller.label} slots')}",
+        summary=_summarise(name_targets(call), call.caller),
         message=(
-            f"If {call.called} is slow, its bulkhead lets {show(usage.waiting, 'requests')} wait; other work needs "
-            f"{show(usage.other, 'slots')}, and {call.caller.label} has {show(slots)}"
+            f"If {name_targets(call)} is slow, its bulkhead still lets {show(usage.waiting, 'requests')} wait for it. "
+            f"Other work needs another {show(usage.other, 'workers')}, but '{call.caller.label}' has only "
+            f"{show(slots)} in total"
         ),
         exposure=usage.needed / slots,
         evidence=(

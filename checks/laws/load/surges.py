@@ -57,6 +57,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import Broker, External, Network
+from archlint.system.naming import name_targets
 
 SHORT_BURST = 2.0
 """Up to these seconds of work, one second of a burst waits in the usual queues."""
@@ -191,7 +192,7 @@ def _queue_wait_finding(
         return None
     replica_wait = replica_wait_with(count)
     wait = shared_wait if is_certain else replica_wait
-    queueing = "even with one queue for all replicas" if is_certain else "with one queue per replica"
+    queueing = "even with one shared queue" if is_certain else "with one queue per replica"
     clears = tuple(_replica_clears(service, limit, load, servers_each, service_time)) if is_certain else ()
     more_replicas: Remedy = "Raise `replicas`"
     if clears and (enough := fewest(fits_in_own_queues, int(clears[0].value))):
@@ -200,10 +201,14 @@ def _queue_wait_finding(
         at=service,
         field=replica_count_field(service),
         severity=ERROR if is_certain else WARNING,
-        summary=f"{service.label}: {limit.name} wait is {show(wait, 's')}, {show(slack, 's')} allowed",
+        summary=fitting(
+            f"'{service.label}' {limit.name} queue wait of {show(wait, 's')} breaks the SLO",
+            f"queueing in '{service.label}' breaks the SLO",
+        ),
         message=(
-            f"{show(1 - limit.q, 'fraction')} of requests to {service.label} wait over {show(wait, 's')} at peak, "
-            f"{queueing} ({count} x {servers_each} servers); the {limit.name} objective leaves {show(slack, 's')}"
+            f"At peak, {show(1 - limit.q, 'fraction')} of requests to '{service.label}' wait over {show(wait, 's')} "
+            f"{queueing} ({count} x {servers_each} workers). The {limit.name} SLO leaves only {show(slack, 's')} for "
+            "queueing"
         ),
         exposure=wait / slack,
         evidence=(
@@ -215,10 +220,10 @@ def _queue_wait_finding(
             Evidence("wait with one queue per replica", replica_wait, "s"),
             Evidence("slack", slack, "s"),
         ),
-        formula="wait of M/M/c at the quantile of the objective (Erlang C); slack = objective - mean service time",
+        formula="M/M/c wait at the SLO quantile (Erlang C); slack = SLO - mean service time",
         clears=clears,
-        remedy=either(more_replicas, "Shorten the service time" if is_certain else "Let one queue feed all of them"),
-        related=(Related(limit.at, "the objective", limit.field),) if limit.at is not service else (),
+        remedy=either(more_replicas, "Shorten the service time" if is_certain else "Share one queue across replicas"),
+        related=(Related(limit.at, "sets the SLO", limit.field),) if limit.at is not service else (),
     )
 
 
@@ -331,16 +336,16 @@ def surge_not_survivable(component: Component, analyses: Analyses) -> Iterator[F
         return
     refuses = refuses_excess(component)
 
-    rejection_note = f", so it rejects {show(1 - 1 / (busy * factor), 'fraction')} of the requests" if refuses else ""
+    rejection_note = f", so it rejects {show(1 - 1 / (busy * factor), 'fraction')} of requests" if refuses else ""
     clears = tuple(_surge_replica_clears(component, factor, analyses))
     yield Finding(
         at=component,
         field=field,
         severity=WARNING if refuses or is_estimated(component) else ERROR,
-        summary=f"a {show(factor, 'x')} surge needs {show(busy * factor, 'fraction')} of {component.label}",
+        summary=f"a {show(factor, 'x')} surge overloads '{component.label}' ({show(busy * factor, 'fraction')})",
         message=(
-            f"A surge of {show(factor, 'x')} needs {show(busy * factor, 'fraction')} of the maximum capacity of "
-            f"{component.label}{rejection_note}; the normal peak needs {show(busy, 'fraction')}"
+            f"A {show(factor, 'x')} surge takes '{component.label}' to {show(busy * factor, 'fraction')} of its "
+            f"maximum capacity{rejection_note}. Normal peak load uses {show(busy, 'fraction')}"
         ),
         exposure=busy * factor,
         evidence=(
@@ -369,18 +374,23 @@ def _burst_findings(component: Component, analyses: Analyses) -> Iterator[Findin
         work *= _share_of_one_second(component)
     if exceeds(busy, 1.0) or not exceeds(work, SHORT_BURST):
         return
-    outcome = f"each second of it delays all requests by {show(work - 1, 's')}"
+    outcome = f"each second of the burst delays all requests by {show(work - 1, 's')}"
     if is_refused:
-        outcome = f"it refuses {show(1 - 1 / work, 'fraction')} of these requests"
-    remedy: Remedy = f"Let the requests of a burst wait in a queue before {component.label}, or limit them earlier."
+        outcome = f"it rejects {show(1 - 1 / work, 'fraction')} of these requests"
+    remedy: Remedy = f"Buffer bursts in a queue in front of '{component.label}', or rate-limit them upstream."
     if isinstance(component, Service):
         field, remedy = "load_shedding", either(SHED_LOAD)
     yield Finding(
         at=component,
         field=field,
         severity=WARNING if is_refused or exceeds(work, LONG_BURST) else INFO,
-        summary=fitting(f"a burst needs {show(work, 'x')} of {component.label}", "a burst is above the capacity"),
-        message=f"The busiest second (`burst`) needs {show(work, 'x')} the capacity of {component.label}: {outcome}",
+        summary=fitting(
+            f"bursts reach {show(work, 'x')} the capacity of '{component.label}'", "bursts exceed capacity"
+        ),
+        message=(
+            f"Load in the busiest second (`burst`) is {show(work, 'x')} the capacity of '{component.label}', so "
+            f"{outcome}"
+        ),
         exposure=work,
         evidence=(*figures, Evidence("burst over peak", factor, "x")),
         formula="seconds of work = burst / capacity",
@@ -405,7 +415,7 @@ def _surge_remedy(
         return scale_to(component, int(clears[0].value)) + "."
     rate = stated(component.spec, field)
     if not isinstance(rate, float):
-        return f"Raise `{field}` of {component.label} before the surge."
+        return f"Raise `{field}` on '{component.label}' before the surge."
     unit = "B/s" if field.endswith("throughput") else "/s"
     rates = {field: rate}
     # Reads and writes share the store, so more of one capacity alone is not enough.
@@ -419,7 +429,7 @@ def _surge_remedy(
     changes = [
         f"`{name}` to " + edit(name, round_up(today * needed_multiple, unit).text) for name, today in rates.items()
     ]
-    return f"Give {component.label} more capacity before the surge, and raise " + listed_changes(changes) + "."
+    return f"Scale up '{component.label}' before the surge, and raise " + listed_changes(changes) + "."
 
 
 def _surged_pool_findings(service: Component, factor: float, analyses: Analyses) -> Iterator[Finding]:
@@ -438,16 +448,19 @@ def _surged_pool_findings(service: Component, factor: float, analyses: Analyses)
                 at=call,
                 field=pool.field,
                 severity=WARNING,
-                summary=f"a {show(rise, 'x')} surge fills the pools of {service.label}",
+                summary=f"a {show(rise, 'x')} surge exhausts the '{service.label}' pools",
                 message=(
-                    f"In a surge of {show(rise, 'x')}, {service.label} needs {show(surged.demand, 'connections')} to "
-                    f"{call.called}; its pools have {show(size)}"
+                    f"In a {show(rise, 'x')} surge, '{service.label}' needs {show(surged.demand, 'connections')} to "
+                    f"{name_targets(call)}, but its pools have only {show(size)}"
                 ),
                 exposure=used,
                 evidence=(Evidence("connections in the surge", surged.demand), Evidence("pools", size)),
-                formula="connections = peak load x surge x time held",
+                formula="connections = peak load x surge x hold time",
                 remedy=either(
-                    "Raise `pool.size` to " + edit("pool.size", larger) + f", if {call.called} accepts that", SHED_LOAD
+                    "Raise `pool.size` to "
+                    + edit("pool.size", larger)
+                    + f", if {name_targets(call)} accepts that many",
+                    SHED_LOAD,
                 ),
             )
 

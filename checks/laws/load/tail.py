@@ -18,6 +18,7 @@ from archlint.analysis.load.mitigations import hides_failures, hides_slow_answer
 from archlint.analysis.requests.objectives import LatencyLimit
 from archlint.analysis.requests.units import restriction_of
 from archlint.checks.laws.load.latency_budgets import looser_objective_clears
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -37,6 +38,7 @@ from archlint.plugin import (
 )
 from archlint.records import replace
 from archlint.system.elements import Component, Flow
+from archlint.system.naming import name_targets
 
 
 def _fans_out(call: Call) -> bool:
@@ -120,7 +122,10 @@ def fan_out_tail(call: Call, analyses: Analyses) -> Iterator[Finding]:
         promised = replace(part, latency=analyses.latencies.as_promised.seen_by_caller(call))
         if not latency.points and exceeds(slowest := promised.least(limit.q), limit.seconds):
             finding = _slowest_answer_finding(call, limit, promised, leaf, slowest, time_left)
-            message = f"{finding.message}; {call.called} states no latency, so its `slo` or `sla` counts"
+            message = (
+                f"{finding.message}. This is based on the `slo` or `sla` of {name_targets(call)}, which doesn't set "
+                "`latency`"
+            )
             yield replace(
                 finding, severity=WARNING, message=message, clears=looser_objective_clears(limit, slowest, WARNING)
             )
@@ -152,6 +157,16 @@ def _time_in_sequence(part: LatencyTerm, q: float, *, ends_early: bool) -> float
     return mean if ends_early else max(mean, LatencyTerm(part.latency, 1.0, part.count, part.parallel).least(q))
 
 
+def _summarise(call: Call, part: LatencyTerm, seconds: float, allowed: float) -> str:
+    summary = f"{part.count} calls to {name_targets(call)} take {show(seconds, 's')}"
+    return fitting(f"{summary} (budget {show(allowed, 's')})", summary)
+
+
+def _describe_budget(allowed: float, *, is_whole_slo: bool) -> str:
+    time = show(allowed, "s")
+    return f"the SLO is {time}" if is_whole_slo else f"other calls leave only {time} of the latency budget"
+
+
 def _sequential_calls_finding(
     call: Call, limit: LatencyLimit, part: LatencyTerm, total: float, time_left: float
 ) -> Finding:
@@ -161,11 +176,11 @@ def _sequential_calls_finding(
         at=call,
         field="parallel",
         severity=ERROR if exceeds_alone else WARNING,
-        summary=f"{part.count} calls to {call.called} take {show(total, 's')}, {show(allowed, 's')} allowed",
+        summary=_summarise(call, part, total, allowed),
         message=(
-            f"A request of {call.caller.label} makes {show(part.count, 'calls')} to {call.called}, {part.parallel} at "
-            f"a time; they take {show(total, 's')} or more, and "
-            f"{'the objective is' if exceeds_alone else 'the other calls leave'} {show(allowed, 's')}"
+            f"'{call.caller.label}' makes {show(part.count, 'calls')} to {name_targets(call)} per request, "
+            f"{part.parallel} at a time. Together they take at least {show(total, 's')}, but "
+            f"{_describe_budget(allowed, is_whole_slo=exceeds_alone)}"
         ),
         exposure=total / allowed if allowed > 0 else None,
         evidence=(
@@ -175,12 +190,12 @@ def _sequential_calls_finding(
             Evidence("calls in sequence", part.rounds),
             Evidence("time of all, at least", total, "s"),
         ),
-        formula="time of all = calls in sequence x mean latency, or more at the quantile of the objective",
+        formula="total time = sequential calls x mean latency, or more at the SLO quantile",
         remedy=either(
-            f"Ask {call.called} for everything in one call (" + quoted_edit("per_request: 1") + ")",
-            "Make all these calls at the same time (" + quoted_edit(f"parallel: {part.count:.0f}") + ")",
+            f"Batch the calls to {name_targets(call)} into one (" + quoted_edit("per_request: 1") + ")",
+            "Run them all in parallel (" + quoted_edit(f"parallel: {part.count:.0f}") + ")",
         ),
-        related=(Related(limit.at, "the objective", limit.field),),
+        related=(Related(limit.at, "sets the SLO", limit.field),),
         concerns=(call, limit.at),
     )
 
@@ -196,11 +211,11 @@ def _slowest_answer_finding(
         at=call,
         field="hedge",
         severity=ERROR if exceeds_alone else WARNING,
-        summary=f"{part.count} calls to {call.called} take {show(slowest, 's')}, {show(allowed, 's')} allowed",
+        summary=_summarise(call, part, slowest, allowed),
         message=(
-            f"A request of {call.caller.label} waits for {show(part.count, 'answers')} from {call.called}; at its "
-            f"{limit.name} the slowest takes {show(slowest, 's')} or more (p{100 * leaf:.6g} of one answer), and "
-            f"{'the objective is' if exceeds_alone else 'the other calls leave'} {show(allowed, 's')}"
+            f"'{call.caller.label}' fans out {show(part.count, 'calls')} to {name_targets(call)} and waits for the "
+            f"slowest. That puts its {limit.name} at {show(slowest, 's')} or more (the p{100 * leaf:.6g} of a single "
+            f"call), but {_describe_budget(allowed, is_whole_slo=exceeds_alone)}"
         ),
         exposure=slowest / allowed if allowed > 0 else None,
         evidence=(
@@ -211,13 +226,13 @@ def _slowest_answer_finding(
             Evidence("latency of one answer there, at least", slowest, "s"),
             Evidence("requests with an answer over it", affected_share, "fraction"),
         ),
-        formula="quantile of one answer = q ^ (1 / answers); requests with a slow answer = 1 - (1 - p) ^ answers",
+        formula="per-call quantile = q ^ (1 / calls); share of requests with a slow call = 1 - (1 - p) ^ calls",
         clears=looser_objective_clears(limit, slowest + limit.seconds - allowed, ERROR if exceeds_alone else WARNING),
         remedy=either(
-            "Send a second request when an answer is late (`hedge`)",
-            "Return the answers that have arrived (" + quoted_edit("partial_results: true") + ")",
+            "Hedge slow calls with a second request (`hedge`)",
+            "Return partial results (" + quoted_edit("partial_results: true") + ")",
         ),
-        related=(Related(limit.at, "the objective", limit.field),),
+        related=(Related(limit.at, "sets the SLO", limit.field),),
         concerns=(call, limit.at),
     )
 
@@ -273,16 +288,16 @@ def fan_out_without_partial_results(call: Call, analyses: Analyses) -> Iterator[
     yield Finding(
         at=call,
         field="partial_results",
-        summary=f"{call.caller.label} fails if 1 of {show(leaves(call), 'answers')} fails",
+        summary=f"'{call.caller.label}' fails if 1 of {show(leaves(call), 'calls')} fails",
         message=(
-            f"A request of {call.caller.label} needs all {show(leaves(call), 'answers')} from {call.called} and fails "
-            "if one of them fails"
+            f"'{call.caller.label}' fans out {show(leaves(call), 'calls')} to {name_targets(call)} and needs every "
+            "response, so one failed call fails the whole request"
         ),
         unstated="partial_results" if spec.partial_results is None else "",
         question=spec.partial_results is None,
         remedy=(
-            "Return the answers that arrive in time and say what is missing. Then set "
+            "Return the results that arrive in time, and flag what is missing ("
             + quoted_edit("partial_results: true")
-            + "."
+            + ")."
         ),
     )

@@ -24,13 +24,14 @@ def removal_of(component: Component, calls: Set[Call]) -> Fix:
     host = component.host
     if isinstance(host, Broker) and len(host.topics) == 1 and not _has_other_use(host, calls):
         component = host
+    name = f"'{component.short_label}'"
     # An empty mapping goes too.
     section = str(component.path[0])
     if isinstance(component, Topic) and len(component.broker.topics) == 1:
-        return component.short_label + implied_edit("topics", "", component.broker)
+        return name + implied_edit("topics", "", component.broker)
     if not isinstance(component, Topic) and len(getattr(component.system, section)) == 1:
-        return component.short_label + implied_edit(section, "", component, from_top=True)
-    return component.short_label + implied_edit("", "", component)
+        return name + implied_edit(section, "", component, from_top=True)
+    return name + implied_edit("", "", component)
 
 
 def _has_other_use(component: Component, calls: Set[Call]) -> bool:
