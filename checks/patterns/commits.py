@@ -5,7 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.settings.configuration import flag
 from archlint.analysis.technology import does, runs
-from archlint.checks.summaries import fitted
+from archlint.checks.summaries import fitted, fitting
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -31,7 +31,7 @@ MANY_PARTICIPANTS = 100
 
 _ONE_REGION_OR_SAGA = either(
     "Keep data that changes together in one region (`zones`)",
-    "Use a saga (" + quoted_edit("protocol: saga") + "), and name in `undo` of each step what reverses it",
+    "Use a saga (" + quoted_edit("protocol: saga") + "), and declare each step's compensation in `undo`",
 )
 
 
@@ -96,25 +96,27 @@ def two_phase_commit(transaction: Transaction, analyses: Analyses) -> Iterator[F
             at=transaction,
             field="protocol",
             message=(
-                f"{transaction.name} commits in two phases, and {cannot_prepare[0].label} cannot prepare: when another "
-                f"participant refuses, what {cannot_prepare[0].label} did stays done"
+                f"'{transaction.name}' uses two-phase commit, but '{cannot_prepare[0].label}' doesn't support the "
+                f"prepare phase. If another participant aborts, the change in '{cannot_prepare[0].label}' isn't rolled "
+                "back"
             ),
-            summary=fitted(f"{cannot_prepare[0].label} cannot take part in {transaction.name}"),
-            remedy=manual_step("Use a saga (`protocol: saga`), and give each step a compensation (`undo`)."),
-            related=(Related(cannot_prepare[0], "cannot prepare"),),
+            summary=fitted(f"'{cannot_prepare[0].label}' can't do two-phase commit"),
+            remedy=manual_step("Use a saga (`protocol: saga`), and add a compensation to each step (`undo`)."),
+            related=(Related(cannot_prepare[0], "doesn't support the prepare phase"),),
         )
     elif len(participants) >= MANY_PARTICIPANTS:
         yield Finding(
             at=transaction,
             field="protocol",
             message=(
-                f"{transaction.name} needs {show(len(participants), 'participants')} to agree, and each holds locks"
+                f"'{transaction.name}' needs {show(len(participants), 'participants')} to agree on each commit, and "
+                "they all hold locks until then"
             ),
-            summary=fitted(f"{transaction.name} has {len(participants)} participants"),
+            summary=fitted(f"'{transaction.name}' commits across {len(participants)} participants"),
             exposure=len(participants) / MANY_PARTICIPANTS,
             evidence=(Evidence("participants", len(participants)),),
             formula="participants < 100",
-            remedy="Keep data that changes together in fewer stores.",
+            remedy="Keep data that changes together in fewer datastores.",
         )
     else:
         yield from _cross_region_findings(transaction, participants, analyses)
@@ -154,15 +156,20 @@ def _cross_region_findings(
         field="protocol",
         severity=WARNING,
         message=(
-            f"{transaction.name} locks {participant.label} and {other.label} for two round "
-            f"trips between {first_region} and {second_region}, "
-            f"{show(2 * trip, 's')} at least; a record can change {show(1 / (2 * trip), '/s')} at most"
+            f"'{transaction.name}' holds locks in '{participant.label}' and '{other.label}' for at least "
+            f"{show(2 * trip, 's')} (two round trips between '{first_region}' and '{second_region}'). That caps "
+            f"updates to any one record at {show(1 / (2 * trip), '/s')}"
         ),
-        summary=fitted(f"{transaction.name} holds locks for {show(2 * trip, 's')}"),
+        summary=fitted(
+            fitting(
+                f"'{transaction.name}' holds cross-region locks for {show(2 * trip, 's')}",
+                f"'{transaction.name}' holds locks for {show(2 * trip, 's')}",
+            )
+        ),
         evidence=(Evidence("round trip", trip, "s"), Evidence("locks held", 2 * trip, "s")),
         formula="2 x round trip",
         remedy=_ONE_REGION_OR_SAGA,
-        related=(Related(participant, f"is in {first_region}"), Related(other, f"is in {second_region}")),
+        related=(Related(participant, f"is in '{first_region}'"), Related(other, f"is in '{second_region}'")),
     )
 
 
@@ -187,11 +194,11 @@ def _cross_region_findings_without_rtt(
             field="protocol",
             severity=WARNING,
             message=(
-                f"{transaction.name} locks {participant.label} and {other.label} for two "
-                f"round trips between {min(homes[participant])} "
-                f"and {min(homes[other])}; if that link fails, the locks stay"
+                f"'{transaction.name}' holds locks in '{participant.label}' and '{other.label}' for two round trips "
+                f"between '{min(homes[participant])}' and '{min(homes[other])}'. If that link fails, the locks aren't "
+                "released"
             ),
-            summary=fitted(f"{transaction.name} holds locks across regions"),
+            summary=fitted(f"'{transaction.name}' holds locks across regions"),
             remedy=_ONE_REGION_OR_SAGA,
         )
 

@@ -10,7 +10,7 @@ from archlint.analysis.replication.counts import replication_of
 from archlint.analysis.replication.failover import fails_over_itself
 from archlint.analysis.settings.configuration import named_setting
 from archlint.analysis.technology import behaves, does
-from archlint.checks.summaries import fitted
+from archlint.checks.summaries import fitted, fitting
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -33,6 +33,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import patterns_of
+from archlint.system.naming import name_targets
 
 
 @check("PAT080", "leader-without-fencing", severity=ERROR, states=("failover",), harm=5, when=2)
@@ -96,17 +97,17 @@ def leader_without_fencing(store: Datastore | Cache, analyses: Analyses) -> Iter
     writers = [call for call in store.incoming_calls if call.may_write]
     if not writers and not analyses.load.access_at_least(store, "writes"):
         return
-    writers_text = f"{writers[0].caller.label} and others" if writers else "its clients"
+    writers_text = f"'{writers[0].caller.label}' and other clients" if writers else "clients"
     yield Finding(
         at=store,
         field="failover.fencing",
         message=(
-            f"nothing keeps the old leader of {store.label} from writing after a failover (`fencing: false`): if it is "
-            f"unreachable but still running, {writers_text} write to both"
+            f"'{store.label}' doesn't fence the old leader after a failover (`fencing: false`). If that node is "
+            f"unreachable but still running, {writers_text} write to both leaders (split brain)"
         ),
-        summary=fitted(f"two leaders of {store.label} may accept writes"),
+        summary=fitted(f"'{store.label}' risks split brain on failover"),
         remedy=(
-            "Stop the old leader before the new one takes writes ("
+            "Fence the old leader before the new one accepts writes ("
             + quoted_edit("fencing: true", under="failover")
             + ")."
         ),
@@ -190,17 +191,21 @@ def write_through_not_atomic(cache: Cache, analyses: Analyses) -> Iterator[Findi
     if accepted and isinstance(cache.spec.ttl, float) and all((age or 0) >= cache.spec.ttl for age in accepted):
         return
     ttl = cache.spec.ttl
-    duration_text = f"for up to {show(ttl, 's')}" if isinstance(ttl, int | float) else "until it is removed manually"
+    duration_text = (
+        f"for up to {show(ttl, 's')}" if isinstance(ttl, int | float) else "until the entry is removed manually"
+    )
+    writer, source_name = bypassing[0].caller.label, name_targets(bypassing[0])
     yield Finding(
         at=cache,
         field="invalidation",
         message=(
-            f"{bypassing[0].caller.label} writes {bypassing[0].called} without {cache.label}, "
-            f"which then serves the old "
-            f"value {duration_text}"
+            f"'{writer}' writes directly to {source_name}, bypassing '{cache.label}', so the cache serves stale data "
+            f"{duration_text}"
         ),
-        summary=fitted(f"{cache.label} misses writes of {bypassing[0].caller.label}"),
-        remedy=f"Remove entries when {bypassing[0].called} changes (" + quoted_edit("invalidation: commit-log") + ").",
+        summary=fitted(
+            fitting(f"writes from '{writer}' bypass '{cache.label}'", f"some writes bypass '{cache.label}'")
+        ),
+        remedy=f"Invalidate entries when {source_name} changes (" + quoted_edit("invalidation: commit-log") + ").",
         evidence=(Evidence("ttl", ttl, "s"),) if isinstance(ttl, int | float) else (),
         related=(Related(bypassing[0], "bypasses the cache"),),
     )
@@ -272,12 +277,12 @@ def read_repair_without_versions(store: Datastore, analyses: Analyses) -> Iterat
             at=store,
             field="conflict_resolution",
             message=(
-                f"{store.label} repairs copies when they are read, and nothing says which of two values is newer "
-                "(`conflict_resolution: none`): a repair can bring the old one back"
+                f"'{store.label}' uses read repair but can't tell which of two values is newer "
+                "(`conflict_resolution: none`), so a repair can restore the old value"
             ),
-            summary=f"{store.label} may overwrite newer writes",
-            remedy="Keep versions with the records (" + quoted_edit("conflict_resolution: version-vectors") + ").",
-            related=(Related(store, "repairs when it reads", "patterns"),),
+            summary=f"'{store.label}' may overwrite newer writes",
+            remedy="Store a version with each record (" + quoted_edit("conflict_resolution: version-vectors") + ").",
+            related=(Related(store, "uses read repair", "patterns"),),
         )
     by_default = store.spec.conflict_resolution is None and behaves(store, "lets-last-write-win")
     if (store.spec.conflict_resolution != "last-write-wins" and not by_default) or len(writers) < 2:
@@ -290,12 +295,12 @@ def read_repair_without_versions(store: Datastore, analyses: Analyses) -> Iterat
         at=store,
         field="conflict_resolution",
         message=(
-            f"{store.label} repairs its copies with the value that has the later time, and {first.label} and "
-            f"{second.label} both write: a clock that is ahead wins over a newer write"
+            f"'{first.label}' and '{second.label}' both write to '{store.label}', where read repair keeps the value "
+            "with the latest timestamp. With clock skew, an older write can overwrite a newer one"
         ),
-        summary=fitted(f"{store.label} may overwrite newer writes"),
-        remedy="Keep versions with the records (" + quoted_edit("conflict_resolution: version-vectors") + ").",
-        related=(Related(writers[first], "writes"), Related(writers[second], "writes too")),
+        summary=fitted(f"'{store.label}' may overwrite newer writes"),
+        remedy="Store a version with each record (" + quoted_edit("conflict_resolution: version-vectors") + ").",
+        related=(Related(writers[first], "writes here"), Related(writers[second], "also writes here")),
     )
 
 

@@ -11,7 +11,7 @@ from archlint.analysis.operations.backups import backup_of, is_saved_otherwise
 from archlint.checks.assumed_harm import assume_data_matters
 from archlint.checks.counts import edit_count
 from archlint.checks.patterns.parts import find_component
-from archlint.checks.summaries import fitted
+from archlint.checks.summaries import fitted, fitting
 from archlint.fix import manual_step
 from archlint.plugin import (
     WARNING,
@@ -104,17 +104,20 @@ def events_without_schema_versions(topic: Topic, analyses: Analyses) -> Iterator
             at=topic,
             field="schema",
             message=(
-                f"{name} reads {topic.label} from the beginning, and its events have no schema version: a "
-                "rebuild "
-                "stops at the first event with an older schema"
+                f"'{name}' replays '{topic.label}' from the beginning, but the events have no schema version, so a "
+                "rebuild fails at the first event with an older schema"
             ),
-            summary=fitted(f"a rebuild from {topic.label} can stop half-way"),
+            summary=fitted(
+                fitting(
+                    f"unversioned events can break '{topic.label}' replays", f"'{topic.label}' has unversioned events"
+                )
+            ),
             remedy=(
-                "Write a version into each event ("
+                "Add a schema version to each event ("
                 + quoted_edit("schema: {versioned: true}")
-                + "), and convert old ones while reading."
+                + "), and convert old events on read."
             ),
-            related=(Related(readers[0], "reads them again"),),
+            related=(Related(readers[0], "replays these events"),),
         )
 
 
@@ -177,10 +180,15 @@ def no_snapshots(system: System, analyses: Analyses) -> Iterator[Finding]:
                 at=snapshot,
                 field="every",
                 message=(
-                    f"without a snapshot a restart of {component.label} replays {show(events, 'events')}, which takes "
-                    f"{show(time, 's')}; it must serve again after {show(rto, 's')} (`rto`)"
+                    f"'{component.label}' has no snapshots, so a restart replays {show(events, 'events')}. That takes "
+                    f"{show(time, 's')}, but its recovery time objective (`rto`) is {show(rto, 's')}"
                 ),
-                summary=fitted(f"a restart of {component.label} replays for {show(time, 's')}"),
+                summary=fitted(
+                    fitting(
+                        f"'{component.label}' has no snapshots, so replay takes {show(time, 's')}",
+                        f"'{component.label}' replays for {show(time, 's')} on restart",
+                    )
+                ),
                 exposure=time / rto if rto else None,
                 evidence=(
                     Evidence("events", events),
@@ -188,8 +196,8 @@ def no_snapshots(system: System, analyses: Analyses) -> Iterator[Finding]:
                     Evidence("rto", rto, "s"),
                 ),
                 formula="events / replay rate <= rto",
-                remedy="Save the state often enough that the events since then are replayed in time (`every`).",
-                related=(Related(component, "must serve again", "rto"),),
+                remedy="Take snapshots often enough that the remaining events replay within the RTO (`every`).",
+                related=(Related(component, "sets the RTO", "rto"),),
             )
     if missing:
         raise Unknown(*missing)
@@ -292,11 +300,16 @@ def checkpoint_interval_over_rto(system: System, analyses: Analyses) -> Iterator
             at=snapshot,
             field="every" if by_time else "every_events",
             message=(
-                f"just before a checkpoint a restart of {component.label} takes {show(time, 's')} ({loading}"
-                f"{show(events, 'events')} to replay{rate_note}); it must serve again after {show(rto, 's')} "
-                "(`rto`)"
+                f"If '{component.label}' restarts just before a checkpoint, recovery takes {show(time, 's')} "
+                f"({loading}{show(events, 'events')} to replay{rate_note}), but its recovery time objective (`rto`) is "
+                f"{show(rto, 's')}"
             ),
-            summary=fitted(f"a restart of {component.label} can take {show(time, 's')}"),
+            summary=fitted(
+                fitting(
+                    f"'{component.label}' can take {show(time, 's')} to restart, over its RTO",
+                    f"'{component.label}' can take {show(time, 's')} to restart",
+                )
+            ),
             exposure=time / rto if rto else None,
             evidence=(
                 Evidence("load", load_time, "s"),
@@ -310,8 +323,8 @@ def checkpoint_interval_over_rto(system: System, analyses: Analyses) -> Iterator
             else (),
             remedy="Write a checkpoint every " + edit_count("every_events", max_events, "events") + " (`every_events`)."
             if max_events > 0
-            else "Load the state faster.",
-            related=(Related(component, "must serve again", "rto"),),
+            else "Speed up checkpoint loading.",
+            related=(Related(component, "sets the RTO", "rto"),),
         )
 
 
@@ -321,15 +334,14 @@ def _slow_checkpoint_load_finding(snapshot: Snapshot, component: Component, rto:
         at=snapshot,
         field="restore_time",
         message=(
-            f"a restart of {component.label} takes {show(time, 's')} to load its checkpoint, "
-            f"before any replay; it must serve "
-            f"again after {show(rto, 's')} (`rto`)"
+            f"After a restart, '{component.label}' takes {show(time, 's')} to load its checkpoint before replay even "
+            f"starts, but its recovery time objective (`rto`) is {show(rto, 's')}"
         ),
-        summary=fitted(f"a restart of {component.label} can take {show(time, 's')}"),
+        summary=fitted(f"'{component.label}' checkpoint takes {show(time, 's')} to load"),
         exposure=time / rto if rto else None,
         evidence=(Evidence("load", time, "s"), Evidence("rto", rto, "s")),
-        remedy="Load the state faster, or keep a standby that has it (`failover`).",
-        related=(Related(component, "must serve again", "rto"),),
+        remedy="Speed up checkpoint loading, or keep a standby with the state already loaded (`failover`).",
+        related=(Related(component, "sets the RTO", "rto"),),
     )
 
 
@@ -399,15 +411,13 @@ def projection_not_rebuildable(system: System, analyses: Analyses) -> Iterator[F
         if projection.spec.rebuildable is not False or target is None:
             continue
         if stated(target.spec, "tier") != "best-effort" and _has_no_backup(target):
-            reason = "it is a cache" if isinstance(target, Cache) else "it has no backup"
+            reason = "is only a cache" if isinstance(target, Cache) else "has no backup"
+            source = f"'{projection.spec.source}'" if projection.spec.source else "its source"
             yield Finding(
                 at=projection,
                 field="rebuildable",
-                message=(
-                    f"{target.label} cannot be rebuilt from {projection.spec.source or 'its source'}, and {reason}: "
-                    "any data loss is permanent"
-                ),
-                summary=fitted(f"{target.label} cannot be recovered"),
+                message=f"'{target.label}' {reason} and can't be rebuilt from {source}, so any data loss is permanent",
+                summary=fitted(f"'{target.label}' can't be rebuilt or restored"),
                 also_assumes=assume_data_matters(target),
                 remedy=_recovery_remedy(system.topics.get(str(projection.spec.source))),
                 related=(Related(target, reason, "" if isinstance(target, Cache) else "backup"),),
@@ -418,10 +428,12 @@ def _recovery_remedy(source: Topic | None) -> Remedy:
     """Return the ways to recover a read model. A source that forgets its messages allows no rebuild."""
     from archlint.analysis.primitives.messages import forgets_consumed_messages
 
-    backup = "Take a `backup` of what cannot be rebuilt"
+    backup = "Back up the data that can't be rebuilt (`backup`)"
     if source is None or not forgets_consumed_messages(source):
-        return either("Make a rebuild possible, and test it (" + quoted_edit("rebuildable: true") + ")", backup)
-    new_source = f"Replace {source.short_label} by a log that keeps all events, and test a rebuild from it"
+        return either(
+            "Make the projection rebuildable, and test a rebuild (" + quoted_edit("rebuildable: true") + ")", backup
+        )
+    new_source = f"Replace '{source.short_label}' with a log that keeps all events, and test a rebuild from it"
     return either(backup, manual_step(f"{new_source} (`rebuildable: true`)"))
 
 

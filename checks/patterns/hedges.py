@@ -29,6 +29,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.naming import name_targets
 
 
 def _is_hedged(call: Call) -> bool:
@@ -87,14 +88,13 @@ def hedged_write(call: Call, analyses: Analyses) -> Iterator[Finding]:
         at=call,
         field="hedge",
         message=(
-            f"{call.caller.label} sends a write to {call.called} again when the first {slow_text}, and nothing detects "
-            "the "
-            "duplicate: both are done"
+            f"'{call.caller.label}' hedges writes to {name_targets(call)} with no idempotency key, so any write that "
+            f"{slow_text} is applied twice"
         ),
-        summary=fitted(f"{call.called} does slow writes of {call.caller.label} twice"),
+        summary=fitted(f"hedging duplicates writes to {name_targets(call)}"),
         remedy=either(
-            "Do not hedge this write (" + quoted_edit("hedge: none") + ")",
-            "Send a key that both requests share ("
+            "Disable hedging for this write (" + quoted_edit("hedge: none") + ")",
+            "Send the same idempotency key with both requests ("
             + quoted_edit("idempotency: {key: request_id}")
             + f"). {ID_FROM_SENDER}",
         ),
@@ -146,10 +146,10 @@ def hedge_over_budget(call: Call, analyses: Analyses) -> Iterator[Finding]:
         yield Finding(
             at=call,
             field="hedge.after",
-            message=f"{call.caller.label} hedges after {show(hedge_after, 's')}{reason}",
-            summary=fitted(f"{target.label} gets most requests twice"),
+            message=f"'{call.caller.label}' hedges after {show(hedge_after, 's')}{reason}",
+            summary=fitted(f"hedging doubles most calls to '{target.label}'"),
             remedy=(
-                "Hedge after the 95th percentile, and limit the share of second requests ("
+                "Hedge after the 95th percentile latency, and cap the share of hedged requests ("
                 + quoted_edit("hedge.budget: 5%")
                 + ")."
             ),
@@ -168,23 +168,22 @@ def hedge_over_budget(call: Call, analyses: Analyses) -> Iterator[Finding]:
         at=call,
         field="hedge.after",
         message=(
-            f"{call.caller.label} hedges after {show(hedge_after, 's')}, "
-            f"and half of the answers of {target.label} take "
-            f"{show(median, 's')} or more: at least half of the requests are sent twice{load_text}"
+            f"'{call.caller.label}' hedges after {show(hedge_after, 's')}, but the median latency of '{target.label}' "
+            f"is {show(median, 's')}, so at least half of all requests are sent twice{load_text}"
         ),
-        summary=fitted(f"{target.label} gets half of the requests twice"),
+        summary=fitted(f"calls to '{target.label}' are hedged too early"),
         exposure=median / hedge_after if hedge_after else None,
         evidence=(Evidence("hedge after", hedge_after, "s"), Evidence("median latency", median, "s")),
         formula="hedge.after >= median latency",
         clears=(Clear("hedge.after", median, show(median, "s"), WARNING),),
         remedy=(
-            "Hedge after the 95th percentile"
+            "Hedge after the 95th percentile latency"
             + p95_hint
-            + ", and limit the share of second requests ("
+            + ", and cap the share of hedged requests ("
             + quoted_edit("hedge.budget: 5%")
             + ")."
         ),
-        related=(Related(target, "is slower than that", "latency.p50"),),
+        related=(Related(target, "median latency exceeds the hedge delay", "latency.p50"),),
     )
 
 
@@ -207,13 +206,13 @@ A shorter tail has less.
 def _early_hedge_reason(hedge_after: float, target: Component | None) -> str:
     """Return the end of the message that says why a hedge is too early, or "" if mean and p99 do not show that."""
     if hedge_after == 0:
-        return ": every request is sent twice"
+        return ", so every request is sent twice"
     if target is None:
         return ""
     mean, p99 = stated(target.spec, "latency.mean"), stated(target.spec, "latency.p99")
     if not mean or not p99 or not mean <= p99 <= SHORT_TAIL * mean or hedge_after >= mean / 2:
         return ""
     return (
-        f", and {target.label} takes {show(mean, 's')} on average (p99 {show(p99, 's')}): most requests are "
+        f", but '{target.label}' takes {show(mean, 's')} on average (p99 {show(p99, 's')}), so most requests are "
         "probably sent twice"
     )

@@ -11,7 +11,7 @@ from archlint.analysis.capabilities.guaranteed import missing
 from archlint.analysis.limits.partitioned_logs import acks
 from archlint.analysis.primitives.message_loss import is_disposable
 from archlint.analysis.technology import runs
-from archlint.checks.summaries import fitted
+from archlint.checks.summaries import fitted, fitting
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -84,14 +84,12 @@ def outbox_incomplete(publish: Publish, analyses: Analyses) -> Iterator[Finding]
         yield _at_most_once_finding(publish, topic)
         return
     if spec.on_failure == "drop":
-        field, problem = "on_failure", "drops a message that the broker does not take"
-        remedy = (
-            "Let the relay try again until the broker takes the message (" + quoted_edit("on_failure: buffer") + ")."
-        )
+        field, problem = "on_failure", "drops messages the broker doesn't accept"
+        remedy = "Retry in the relay until the broker accepts the message (" + quoted_edit("on_failure: buffer") + ")."
     elif ack_level in ("none", "leader"):
-        wait_text = "without an answer" if ack_level == "none" else "when one copy has it"
+        wait_text = "without a broker acknowledgement" if ack_level == "none" else "once a single replica has it"
         field, problem = "acks", f"marks a message as sent {wait_text}"
-        remedy = "Wait for all copies in sync (" + quoted_edit("acks: all") + ") before a message is marked as sent."
+        remedy = "Wait for all in-sync replicas before marking a message as sent (" + quoted_edit("acks: all") + ")."
     else:
         return
     value = ack_level if field == "acks" else spec.on_failure
@@ -100,14 +98,13 @@ def outbox_incomplete(publish: Publish, analyses: Analyses) -> Iterator[Finding]
         field=field,
         severity=WARNING if is_disposable(topic) else None,
         message=(
-            f"the relay of {publish.publisher.label} {problem} (`{field}: "
-            f"{value}`): the message is then neither in the "
-            f"{spec.via} nor in {publish.name}"
+            f"The {_relay_name(publish)} for '{publish.publisher.label}' {problem} (`{field}: {value}`), so messages "
+            f"to '{publish.name}' can be lost"
         ),
-        summary=fitted(f"{publish.publisher.label} loses messages of its {spec.via}"),
+        summary=fitted(f"'{publish.publisher.label}' {_relay_name(publish)} can lose messages"),
         remedy=remedy,
         evidence=(Evidence(field, str(value)),),
-        related=(Related(publish, "keeps the message first", "via"),),
+        related=(Related(publish, "stores the message before publishing", "via"),),
     )
 
 
@@ -121,19 +118,22 @@ def _delivers_at_most_once(topic: Topic, analyses: Analyses) -> bool:
     return gap is not None and (gap.key is None or gap.said is not None)
 
 
+def _relay_name(publish: Publish) -> str:
+    return "CDC relay" if publish.spec.via == "cdc" else "outbox relay"
+
+
 def _at_most_once_finding(publish: Publish, topic: Topic) -> Finding:
-    reader = topic.consumers[0].consumer.label if topic.consumers else "a consumer"
+    reader = f"'{topic.consumers[0].consumer.label}'" if topic.consumers else "a consumer"
     return Finding(
         at=topic,
         field="delivery",
         message=(
-            f"{publish.publisher.label} keeps each message in its {publish.spec.via} first, and {topic.label} then "
-            "delivers "
-            f"it at most once: a message that {reader} was handling when it failed is lost"
+            f"'{publish.publisher.label}' publishes through its {_relay_name(publish)}, but '{topic.label}' delivers "
+            f"at most once, so a message is still lost if {reader} fails while processing it"
         ),
-        summary=fitted(f"{topic.label} loses what the {publish.spec.via} kept"),
-        remedy="Acknowledge a message after its work is done (" + quoted_edit("delivery: at-least-once") + ").",
-        related=(Related(publish, "keeps the message first", "via"),),
+        summary=fitted(f"'{topic.label}' can lose relayed messages"),
+        remedy="Acknowledge each message only after processing it (" + quoted_edit("delivery: at-least-once") + ").",
+        related=(Related(publish, "stores the message before publishing", "via"),),
     )
 
 
@@ -280,9 +280,14 @@ def pattern_declared_not_shown(component: Component, analyses: Analyses) -> Iter
             yield Finding(
                 at=component,
                 field=f"patterns[{index}]",
-                message=f"{component.label} declares the pattern {name}, but `{field}` contradicts that",
-                summary=fitted(f"{component.label} declares {name}, and has none"),
-                remedy=either(f"Change `{field}` so that it follows the pattern", f"Remove {name} from `patterns`"),
-                related=(Related(component, "contradicts it", field),),
+                message=f"'{component.label}' declares the `{name}` pattern, but `{field}` contradicts it",
+                summary=fitted(
+                    fitting(
+                        f"'{component.label}' declares `{name}` but doesn't use it",
+                        f"'{component.label}' doesn't follow `{name}`",
+                    )
+                ),
+                remedy=either(f"Change `{field}` to match the pattern", f"Remove `{name}` from `patterns`"),
+                related=(Related(component, "contradicts the pattern", field),),
                 key=name,
             )

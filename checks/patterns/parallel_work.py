@@ -35,6 +35,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.naming import name_targets
 
 
 def _may_need_all_answers(call: Call) -> bool:
@@ -109,12 +110,11 @@ def scatter_gather_all_or_nothing(call: Call, analyses: Analyses) -> Iterator[Fi
         at=call,
         field="partial_results",
         message=(
-            f"a request of {flow.name} needs all of {show(count, 'answers')} of {target.label}, each available "
-            f"{show(availability, 'fraction')}: {show(1 - combined, 'fraction')} "
-            f"of the requests miss at least one, and "
-            f"{show(1 - objective, 'fraction')} may fail"
+            f"The '{flow.name}' flow needs all {show(count, 'calls')} to '{target.label}' to succeed. At "
+            f"{show(availability, 'fraction')} availability per call, {show(1 - combined, 'fraction')} of requests "
+            f"fail, but the SLO allows only {show(1 - objective, 'fraction')}"
         ),
-        summary=fitted(f"{show(1 - combined, 'fraction')} of {flow.name} misses an answer"),
+        summary=fitted(f"fan-out fails {show(1 - combined, 'fraction')} of '{flow.name}' requests"),
         exposure=(1 - combined) / (1 - objective) if objective < 1 else None,
         evidence=(
             Evidence("answers needed", count),
@@ -122,9 +122,9 @@ def scatter_gather_all_or_nothing(call: Call, analyses: Analyses) -> Iterator[Fi
             Evidence("all of them", combined, "fraction"),
             Evidence("promised", objective, "fraction"),
         ),
-        formula="availability of one ^ answers >= promised",
-        remedy="Answer with what has arrived in time (" + quoted_edit("partial_results: true") + ").",
-        related=(Related(flow, "promises", "slo.availability"),),
+        formula="availability per call ^ calls >= SLO",
+        remedy="Return the results that arrive in time (" + quoted_edit("partial_results: true") + ").",
+        related=(Related(flow, "sets the SLO", "slo.availability"),),
     )
 
 
@@ -185,25 +185,25 @@ def bulkhead_not_isolated(call: Call, analyses: Analyses) -> Iterator[Finding]:
             yield _no_bulkhead_finding(call, others[0], slots)
         return
     severity = INFO if fills is False else WARNING
-    largest_bulkhead, queue_text = slots - queued - 1, f" ({show(queued)} may wait for a place)" if queued else ""
+    largest_bulkhead, queue_text = slots - queued - 1, f" (including {show(queued)} queued)" if queued else ""
     yield Finding(
         at=call,
         field="bulkhead.max_concurrent",
         severity=severity,
         message=(
-            f"{call.called} may hold {show(max_calls, 'calls')} of {call.caller.label} at once{queue_text}, and "
-            f"an instance has {show(slots, 'slots')}: while {call.called} is slow, nothing is left for "
-            f"{others[0].called}"
+            f"The bulkhead for {name_targets(call)} allows {show(max_calls, 'calls')} at once{queue_text}, but each "
+            f"'{call.caller.label}' instance has only {show(slots, 'workers')}. If {name_targets(call)} is slow, none "
+            f"are left for calls to {name_targets(others[0])}"
         ),
-        summary=fitted(f"the bulkhead of {call.called} is too large"),
+        summary=fitted(f"the bulkhead for {name_targets(call)} is too large"),
         exposure=max_calls / slots if slots else None,
         evidence=(Evidence("calls allowed", max_calls), Evidence("slots", slots)),
-        formula="bulkhead < slots of an instance",
+        formula="bulkhead < workers per instance",
         clears=(Clear("bulkhead.max_concurrent", largest_bulkhead, str(int(largest_bulkhead)), severity),)
         if largest_bulkhead > 0
         else (),
-        remedy="Lower `bulkhead.max_concurrent` to twice what normal load needs (rate x latency).",
-        related=(Related(call.caller, "has these slots", "capacity.concurrency"),),
+        remedy="Lower `bulkhead.max_concurrent` to twice the normal concurrency (rate x latency).",
+        related=(Related(call.caller, "sets the number of workers", "capacity.concurrency"),),
     )
 
 
@@ -225,11 +225,11 @@ def _no_bulkhead_finding(call: Call, other: Call, slots: float) -> Finding:
         at=call,
         field="bulkhead",
         message=(
-            f"{call.caller.label} has no bulkhead for {call.called}: while {call.called} is slow, it may hold all "
-            f"{show(slots, 'slots')} of an instance, and nothing is left for {other.called}"
+            f"'{call.caller.label}' has no bulkhead for {name_targets(call)}. If {name_targets(call)} is slow, it may "
+            f"tie up all {show(slots, 'workers')} in an instance, leaving none for calls to {name_targets(other)}"
         ),
-        summary=fitted(f"slow {call.called} may take all slots"),
-        remedy="Set `bulkhead.max_concurrent` to twice what normal load needs (rate x latency).",
+        summary=fitted(f"no bulkhead for {name_targets(call)}"),
+        remedy="Set `bulkhead.max_concurrent` to twice the normal concurrency (rate x latency).",
     )
 
 
@@ -289,17 +289,16 @@ def batch_delay_over_objective(consume: Consume, analyses: Analyses) -> Iterator
         at=consume,
         field="batch.delay",
         message=(
-            f"{consume.consumer.label} waits up to {show(delay, 's')} for a batch to fill, and its messages may wait "
-            "for "
-            f"{show(allowed, 's')}: at low load each of them is late"
+            f"'{consume.consumer.label}' waits up to {show(delay, 's')} for a batch to fill, but the allowed lag is "
+            f"{show(allowed, 's')}, so at low load every message is late"
         ),
-        summary=fitted(f"{consume.consumer.label} waits {show(delay, 's')} for a full batch"),
+        summary=fitted(f"'{consume.consumer.label}' waits {show(delay, 's')} for a full batch"),
         exposure=delay / allowed if allowed else None,
         evidence=(Evidence("wait for a batch", delay, "s"), Evidence("lag allowed", allowed, "s")),
         formula="batch.delay <= max_lag",
         clears=(Clear("batch.delay", allowed, show(allowed, "s"), ERROR),),
         remedy="Set `batch.delay` to " + edit("batch.delay", show(allowed / 2, "s")) + " or less.",
-        related=(Related(promise.at, "may be this late", promise.field),),
+        related=(Related(promise.at, "sets the allowed lag", promise.field),),
     )
 
 

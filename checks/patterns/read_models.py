@@ -8,7 +8,7 @@ from archlint.analysis.requests.kinds import calls_of_message
 from archlint.analysis.requests.slo_scope import window_of
 from archlint.analysis.requests.units import request_makes, restriction_of
 from archlint.checks.patterns.parts import find_component
-from archlint.checks.summaries import fitted
+from archlint.checks.summaries import fitted, fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -80,13 +80,18 @@ def projection_lag_over_promise(system: System, analyses: Analyses) -> Iterator[
         if lag is None:
             continue
         if promised is not None and lag > promised:
-            yield _lag_finding(projection, lag, promised, projection, "max_lag", "promises")
+            yield _lag_finding(projection, lag, promised, projection, "max_lag", "its `max_lag` allows")
             continue
         target = find_component(system, projection.spec.to)
         for consume in _consumes_that_fill(projection) if promised is None else ():
             if consume.spec.max_lag is not None and lag > consume.spec.max_lag:
                 yield _lag_finding(
-                    projection, lag, consume.spec.max_lag, consume, "max_lag", f"{consume.consumer.label} promises"
+                    projection,
+                    lag,
+                    consume.spec.max_lag,
+                    consume,
+                    "max_lag",
+                    f"`max_lag` on '{consume.consumer.label}' allows",
                 )
                 break
         if target is None or projection.spec.fallback not in (None, "none"):
@@ -94,7 +99,7 @@ def projection_lag_over_promise(system: System, analyses: Analyses) -> Iterator[
         for call in _reads_served_by(target, find_component(system, projection.spec.source)):
             accepted = call.spec.max_staleness
             if accepted is not None and lag > accepted:
-                yield _lag_finding(projection, lag, accepted, call, "max_staleness", f"{call.caller.label} accepts")
+                yield _lag_finding(projection, lag, accepted, call, "max_staleness", f"'{call.caller.label}' tolerates")
 
 
 def _consumes_that_fill(projection: Projection) -> Iterator[Consume]:
@@ -131,22 +136,20 @@ def _lag_finding(
 ) -> Finding:
     """Return the finding for a projection that lags more than `limit`, which `field` of `limit_owner` states."""
     is_own_limit = limit_owner is projection
-    subject = f"it {phrase}" if is_own_limit else phrase
     return Finding(
         at=projection,
         field="lag_p99",
         severity=ERROR if is_own_limit else WARNING,
-        message=f"{projection.name} is up to {show(lag, 's')} behind; {subject} at most {show(limit, 's')}",
-        summary=fitted(f"{projection.name} is {show(lag, 's')} behind, {show(limit, 's')} allowed"),
+        message=f"'{projection.name}' lags by up to {show(lag, 's')}, but {phrase} at most {show(limit, 's')}",
+        summary=fitted(f"'{projection.name}' lags {show(lag, 's')}, over a {show(limit, 's')} limit"),
         exposure=lag / limit if limit else None,
         evidence=(Evidence("lag", lag, "s"), Evidence("allowed", limit, "s")),
-        formula="lag <= what is allowed",
+        formula="lag <= allowed lag",
         remedy=either(
-            f"Give the consumer that builds {projection.name} more instances or smaller batches, "
-            "and state its new `lag_p99`",
-            "Read the source where the answer must be fresh",
+            f"Scale out the consumer that builds '{projection.name}' or shrink its batches, then update `lag_p99`",
+            "Read from the source when the data must be fresh",
         ),
-        related=(Related(limit_owner, "says how old data may be", field),),
+        related=(Related(limit_owner, "sets the staleness limit", field),),
         key="" if is_own_limit else limit_owner.name,
     )
 
@@ -218,19 +221,24 @@ def no_fallback_to_the_write_side(system: System, analyses: Analyses) -> Iterato
                 at=projection,
                 field="fallback",
                 message=(
-                    f"a rebuild of {target.label} takes {show(rebuild_time, 's')}, "
-                    f"and nothing answers meanwhile (`fallback: "
-                    "none`); "
-                    f"{flow.name} may be down for {show(budget, 's')} in {show(window, 's')}"
+                    f"Rebuilding '{target.label}' takes {show(rebuild_time, 's')}, and reads fail in the meantime "
+                    f"(`fallback: none`). The SLO for the '{flow.name}' flow allows only {show(budget, 's')} of "
+                    f"downtime per {show(window, 's')}"
                 ),
-                summary=fitted(f"{flow.name} is down while {target.label} is rebuilt"),
+                summary=fitted(
+                    fitting(
+                        f"rebuilding '{target.label}' takes down '{flow.name}'",
+                        f"'{target.label}' has no fallback for rebuilds",
+                    )
+                ),
                 exposure=downtime / budget if budget else None,
                 evidence=(Evidence("rebuild", rebuild_time, "s"), Evidence("downtime allowed", budget, "s")),
-                formula="time of a rebuild <= (1 - availability) x window",
+                formula="rebuild time <= (1 - availability) x window",
                 remedy=(
-                    "Let another store, such as the source, answer during a rebuild, and name that store in `fallback`."
+                    "Serve reads from another datastore (such as the source) during a rebuild, and name it in "
+                    "`fallback`."
                 ),
-                related=(Related(flow, "promises", "slo.availability"),),
+                related=(Related(flow, "sets the SLO", "slo.availability"),),
             )
             break
 

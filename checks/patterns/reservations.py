@@ -86,29 +86,30 @@ def escrow_lock_outlives_reservation(system: System, analyses: Analyses) -> Iter
             continue
         is_finite = lock_time < math.inf
         duration_text = (
-            f"for {show(lock_time, 's')}: for {show(lock_time - ttl, 's')}" if is_finite else "forever: from then on"
+            f"for {show(lock_time, 's')}. In the {show(lock_time - ttl, 's')} gap"
+            if is_finite
+            else "forever. After expiry"
         )
         element, field = (reservation, "lock_ttl") if lock is None else (lock, "ttl")
         yield Finding(
             at=element,
             field=field,
             message=(
-                f"{reservation.name} expires after {show(ttl, 's')}, "
-                f"and its lock can be held {duration_text} two buyers can "
-                "complete a purchase of the same thing"
+                f"A '{reservation.name}' reservation expires after {show(ttl, 's')}, but its lock can be held "
+                f"{duration_text}, two buyers can purchase the same item"
             ),
-            summary=fitted(f"{reservation.name} can be sold twice"),
+            summary=fitted(f"lock outlives the '{reservation.name}' reservation"),
             exposure=lock_time / ttl if is_finite and ttl else None,
             evidence=(
                 Evidence("reservation", ttl, "s"),
                 Evidence("lock", lock_time, "s") if is_finite else Evidence("lock", "none"),
             ),
-            formula="time of the lock <= time of the reservation",
+            formula="lock TTL <= reservation TTL",
             clears=(Clear(field, ttl, show(ttl, "s"), ERROR, element),),
             remedy=(
-                "Let the lock end well before the reservation, after "
+                "Expire the lock after "
                 + edit(field, round_down(ttl / 2, "s").text)
-                + f" (`{field}`)."
+                + f", well before the reservation ends (`{field}`)."
             ),
             related=(Related(reservation, "expires earlier", "ttl"),),
         )
@@ -157,15 +158,16 @@ def reservation_without_ttl(system: System, analyses: Analyses) -> Iterator[Find
             missing.append(f"reservations.{reservation.name}.ttl")
         elif ttl == "none" and not _is_released_by_compensation(system, reservation.spec.store):
             rate = reservation.spec.rate
-            rate_text = f", {show(rate, '/s')} of them at peak," if rate else ""
+            rate_text = f" ({show(rate, '/s')} at peak)" if rate else ""
             yield Finding(
                 at=reservation,
                 field="ttl",
-                message=f"reservations of {reservation.name}{rate_text} never expire: "
-                f"abandoned ones block stock forever",
-                summary=fitted(f"unsold reservations of {reservation.name} never end"),
+                message=(
+                    f"'{reservation.name}' reservations{rate_text} never expire, so abandoned ones hold stock forever"
+                ),
+                summary=fitted(f"'{reservation.name}' reservations never expire"),
                 remedy=(
-                    "Let a reservation end automatically, after the time that a buyer needs, as in "
+                    "Expire reservations once a buyer has had enough time to finish, for example with "
                     + quoted_edit("ttl: 10m")
                     + "."
                 ),

@@ -26,7 +26,7 @@ from archlint.analysis.primitives.steps import (
 from archlint.analysis.primitives.unsafe_writes import tolerates_duplicates
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import does, runs, runs_on_one_of
-from archlint.checks.summaries import fitted
+from archlint.checks.summaries import fitted, fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -128,16 +128,15 @@ def saga_step_without_compensation(transaction: Transaction, analyses: Analyses)
             field=f"steps[{index}].undo",
             severity=ERROR if can_be_undone(later_step) else WARNING,
             message=(
-                f"{transaction.name} does `{step.do}` before `{later_step.do}`, "
-                f"with no compensation (`undo: none`): each "
-                f"run that fails at `{later_step.do}` (step {later_index + 1}) leaves `{step.do}` done"
+                f"The '{transaction.name}' saga has no compensation for `{step.do}` (`undo: none`). If it later fails "
+                f"at `{later_step.do}` (step {later_index + 1}), `{step.do}` is never undone"
             ),
-            summary=fitted(f"{transaction.name} can fail after `{step.do}`"),
+            summary=fitted(fitting(f"'{transaction.name}' can't undo `{step.do}`", f"a saga can't undo `{step.do}`")),
             remedy=either(
-                f"Add a step that reverses `{step.do}`, and name it in `undo`",
-                f"Move `{step.do}` after the last step that can fail, if it cannot be reversed",
+                f"Add a compensating action for `{step.do}`, and name it in `undo`",
+                f"Move `{step.do}` after the last step that can fail, if it can't be undone",
             ),
-            related=(Related(transaction, "can fail later", f"steps[{later_index}]"),),
+            related=(Related(transaction, "this later step can fail", f"steps[{later_index}]"),),
             key=str(step.do),
         )
     if undecided:
@@ -194,13 +193,16 @@ def saga_step_without_timeout(transaction: Transaction, analyses: Analyses) -> I
                 at=transaction,
                 field=f"steps[{index}].timeout",
                 message=(
-                    f"{transaction.name} waits forever at `{step.do}` (`timeout: "
-                    f"none`) while `{holding_steps[-1]}` stays done, "
-                    "and no alert reports it"
+                    f"The '{transaction.name}' saga can hang forever at `{step.do}` (`timeout: none`). If it does, "
+                    f"`{holding_steps[-1]}` is never undone and no alert fires"
                 ),
-                summary=fitted(f"{transaction.name} may wait forever at `{step.do}`"),
+                summary=fitted(
+                    fitting(
+                        f"'{transaction.name}' has no timeout for `{step.do}`", f"saga step `{step.do}` has no timeout"
+                    )
+                ),
                 remedy=(
-                    "Let the step fail after a time, which starts the compensations, as in "
+                    "Add a step timeout that triggers the compensations, such as "
                     + quoted_edit("timeout: 5m", under=f"steps[{index}]")
                     + "."
                 ),
@@ -270,24 +272,21 @@ def saga_step_not_idempotent(transaction: Transaction, analyses: Analyses) -> It
         messages = [consume for consume in messages_for(transaction, step) if _is_handled_twice(consume, analyses)]
         repeated = is_done_twice(transaction, step) or (step.idempotency is None and messages)
         if repeated and changes(transaction, step):
-            when = (
-                "when its message is delivered again"
-                if messages
-                else "after a timeout or a restart of its orchestrator"
-            )
+            when = "when its message is redelivered" if messages else "after a timeout or an orchestrator restart"
+            target = f"'{step.on}'" if step.on else "the receiver"
             yield Finding(
                 at=transaction,
                 field=f"steps[{index}].idempotency",
                 message=(
-                    f"{transaction.name} repeats `{step.do}` {when}, and "
-                    f"nothing detects the duplicate: {step.on or 'its target'} may do it twice"
+                    f"The '{transaction.name}' saga repeats `{step.do}` {when}. Nothing deduplicates the step, so "
+                    f"{target} may apply it twice"
                 ),
-                summary=fitted(f"{transaction.name} may do `{step.do}` twice"),
+                summary=fitted(
+                    fitting(f"'{transaction.name}' may run `{step.do}` twice", f"a saga may run `{step.do}` twice")
+                ),
                 remedy=(
-                    f"Send the ID of the run with every try of `{step.do}`, "
-                    f"and let {step.on or 'its target'} skip an ID that it has seen ("
-                    + quoted_edit("idempotency: {key: run_id}", under=f"steps[{index}]")
-                    + ")."
+                    f"Send the saga's run ID as an idempotency key on every `{step.do}` attempt, and skip repeated "
+                    f"keys in {target} (" + quoted_edit("idempotency: {key: run_id}", under=f"steps[{index}]") + ")."
                 ),
                 concerns=(*calls_for(transaction, step), *messages) if step.idempotency is None else (),
                 key=str(step.do),
@@ -389,20 +388,24 @@ def saga_without_durable_state(transaction: Transaction, analyses: Analyses) -> 
     )
     if state != "none" and not volatile:
         return
-    where = "nowhere (`state: none`)" if keeper is None else f"in {keeper.label}, which loses it with a restart"
+    problem = (
+        "doesn't persist its progress (`state: none`)"
+        if keeper is None
+        else f"keeps its progress in '{keeper.label}', which loses it on restart"
+    )
     yield Finding(
         at=transaction,
         field="state",
         message=(
-            f"{transaction.name} keeps its progress {where}: after a crash, runs that have done `{steps[0].do}` "
-            "are neither finished nor compensated"
+            f"The '{transaction.name}' saga {problem}. After a crash, runs that already completed `{steps[0].do}` are "
+            "never finished or compensated"
         ),
-        summary=fitted(f"a restart forgets half-done runs of {transaction.name}"),
+        summary=fitted(f"'{transaction.name}' loses saga state on restart"),
         remedy=(
-            "Save each step in a database before it is sent, and continue from there after a crash. "
+            "Record each step in a database before running it, and resume from there after a crash. "
             "Name that database in `state`."
         ),
-        related=() if keeper is None else (Related(keeper, "keeps the state"),),
+        related=() if keeper is None else (Related(keeper, "holds the saga state"),),
     )
 
 
@@ -457,11 +460,11 @@ def stuck_sagas_unmonitored(transaction: Transaction, analyses: Analyses) -> Ite
         at=transaction,
         field="monitored",
         message=(
-            f"no alert reports when {transaction.name} is stuck: if {needed.label} does not answer to `{step.undo}`, "
-            f"`{step.do}` stays done"
+            f"No alert fires when the '{transaction.name}' saga gets stuck. If '{needed.label}' doesn't respond to "
+            f"`{step.undo}`, `{step.do}` is never undone"
         ),
-        summary=fitted(f"no alert when {transaction.name} is stuck"),
-        remedy="Alert on runs that are older than the sum of their timeouts (" + quoted_edit("monitored: true") + ").",
+        summary=fitted(f"no alert for stuck '{transaction.name}' sagas"),
+        remedy="Alert on runs older than the sum of their step timeouts (" + quoted_edit("monitored: true") + ").",
         related=(Related(transaction, "this compensation can fail", f"steps[{steps.index(step)}].undo"),),
     )
 
@@ -547,27 +550,28 @@ def synchronous_saga(transaction: Transaction, analyses: Analyses) -> Iterator[F
     waiter_name = first.caller.label if isinstance(first, Call) else first.name
     total = total_time(transaction)
     has_key = stated(first.spec, "idempotency") not in (None, "none")
-    consequence = "users see an error while the saga continues" if has_key else "a second try starts a second run"
+    consequence = "users see an error while the saga continues" if has_key else "a retry starts a duplicate saga"
     if total <= limit:
         return
     yield Finding(
         at=transaction,
         field="synchronous",
         message=(
-            f"{waiter_name} waits for {transaction.name}, and gives up after {show(limit, 's')}; its steps may "
-            "take "
-            f"{show(total, 's')}: {consequence}"
+            f"The '{transaction.name}' saga may take {show(total, 's')}, but '{waiter_name}' waits synchronously and "
+            f"times out after {show(limit, 's')}, so {consequence}"
         ),
-        summary=fitted(f"{transaction.name} is slower than its caller's timeout"),
+        summary=fitting(
+            f"'{transaction.name}' can outlast its caller's timeout", "a saga can outlast its caller's timeout"
+        ),
         remedy=(
-            "Answer when the saga is accepted ("
+            "Respond as soon as the saga is accepted ("
             + quoted_edit("synchronous: false")
-            + "), and let users ask for its state."
+            + "), and have clients poll for its status."
         ),
         exposure=total / limit if limit else None,
         evidence=(Evidence("timeouts of the steps", total, "s"), Evidence("timeout of the caller", limit, "s")),
-        formula="sum of the timeouts of the steps <= timeout of the caller",
-        related=(Related(first, "waits for it", "timeout"),),
+        formula="sum of step timeouts <= caller timeout",
+        related=(Related(first, "waits for the saga", "timeout"),),
     )
 
 

@@ -82,19 +82,20 @@ def shadow_with_side_effects(system: System, analyses: Analyses) -> Iterator[Fin
             continue
         effect, written = shared_effect[0], shared_effect[1].label
         share = shadow.spec.share
-        requests_text = f"{show(share, 'fraction')} of the requests" if share else "each request"
+        requests_text = f"{show(share, 'fraction')} of requests" if share else "All requests"
+        original = f"'{shadow.spec.of}'" if shadow.spec.of else "the old version"
         yield Finding(
             at=shadow,
             field="side_effects",
             message=(
-                f"{requests_text} to {shadow.spec.of or 'the old version'} also {'reach' if share else 'reaches'} "
-                f"{target.label}, which writes to {written} for real: what users ask for is done twice"
+                f"{requests_text} to {original} are mirrored to '{target.label}', which makes real writes to "
+                f"'{written}', so those requests take effect twice"
             ),
-            summary=fitted(f"{target.label} repeats production writes"),
+            summary=fitted(f"shadow '{target.label}' duplicates real writes"),
             remedy=(
                 "Suppress side effects ("
                 + quoted_edit("side_effects: suppressed")
-                + "), or give the copy stores of its own."
+                + "), or point the shadow service at separate datastores."
             ),
             evidence=(Evidence("share", share, "fraction"),) if share else (),
             related=(Related(effect, "writes here"),),

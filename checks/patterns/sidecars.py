@@ -146,24 +146,22 @@ def _overhead_findings(
         at=all_sidecars[0],
         field=field,
         message=(
-            f"{flow.name} promises a {limit.name} of {show(limit.seconds, 's')}: "
-            f"its calls take {show(call_time, 's')}, "
-            f"and {all_sidecars[0].label} adds {show(sidecar_time, 's')} ({show(passes, 'passes')} in sequence, "
-            f"each at its "
-            f"{basis})"
+            f"The '{flow.name}' flow has a {limit.name} SLO of {show(limit.seconds, 's')}, but its calls take "
+            f"{show(call_time, 's')} and '{all_sidecars[0].label}' adds another {show(sidecar_time, 's')} "
+            f"({show(passes, 'proxy hops')} in sequence, at {basis} latency)"
         ),
-        summary=fitted(f"{all_sidecars[0].label} adds {show(sidecar_time, 's')} to {flow.name}"),
+        summary=fitted(f"'{all_sidecars[0].label}' adds {show(sidecar_time, 's')} to '{flow.name}'"),
         exposure=(call_time + sidecar_time) / limit.seconds,
         evidence=(
             Evidence("calls", call_time, "s"),
             Evidence("added by sidecars", sidecar_time, "s"),
             Evidence("objective", limit.seconds, "s"),
         ),
-        formula="calls + passes x latency of a sidecar <= objective",
+        formula="call time + proxy hops x sidecar latency <= SLO",
         clears=(Clear(field, shorter.value, shorter.text, WARNING),)
         if len(all_sidecars) == 1 and shorter.value
         else (),
-        remedy="Make the calls in parallel (equal `stage`), or ask for many things in one call.",
-        related=(Related(flow, "promises", limit.field),),
+        remedy="Run the calls in parallel (same `stage`), or batch them into one call.",
+        related=(Related(flow, "sets the SLO", limit.field),),
         key=flow.name,
     )

@@ -16,7 +16,7 @@ from archlint.analysis.requests.paths import only_provider
 from archlint.analysis.technology import behaves
 from archlint.checks.default_round_trips import with_default_round_trips
 from archlint.checks.replica_counts import edit_instances
-from archlint.checks.summaries import fitted
+from archlint.checks.summaries import fitted, fitting
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -67,7 +67,7 @@ def _peak(service: Service, limit: float, analyses: Analyses) -> Known[float] | 
     mentions=("cells",),
     harm=3,
     when=4,
-    purpose="So that no cell gets more than it was tested with",
+    purpose="To keep each cell within its tested capacity",
 )
 def beyond_its_scale_limit(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """The peak load is above the tested capacity of all cells together.
@@ -115,10 +115,10 @@ def beyond_its_scale_limit(service: Service, analyses: Analyses) -> Iterator[Fin
         at=service,
         field="cells.count",
         message=(
-            f"{service.label} gets {show(load.value, '/s')} at peak; its {show(count, 'cells')} were tested with "
-            f"{show(tested, '/s')} each, {show(total_tested, '/s')} in total"
+            f"'{service.label}' receives {show(load.value, '/s')} at peak, but its tested capacity is only "
+            f"{show(total_tested, '/s')} ({show(count, 'cells')} x {show(tested, '/s')})"
         ),
-        summary=fitted(f"the cells of {service.label} were tested for less"),
+        summary=fitted(f"'{service.label}' cells exceed their tested load"),
         exposure=load.value / total_tested if total_tested else None,
         evidence=(
             Evidence("peak load", load.value, "/s"),
@@ -170,10 +170,10 @@ def cell_larger_than_tested(service: Service, analyses: Analyses) -> Iterator[Fi
         at=service,
         field="cells.largest_share",
         message=(
-            f"the largest cell of {service.label} gets {show(largest, '/s')} at peak ({show(share, 'fraction')} of "
-            f"{show(load.value, '/s')}), and a cell was tested with {show(tested, '/s')}"
+            f"The largest '{service.label}' cell receives {show(largest, '/s')} at peak ({show(share, 'fraction')} of "
+            f"{show(load.value, '/s')}), but cells were only tested up to {show(tested, '/s')}"
         ),
-        summary=fitted(f"the largest cell of {service.label} was never tested"),
+        summary=fitted(f"one '{service.label}' cell exceeds its tested load"),
         exposure=largest / tested if tested else None,
         evidence=(
             Evidence("peak load", load.value, "/s"),
@@ -181,7 +181,7 @@ def cell_larger_than_tested(service: Service, analyses: Analyses) -> Iterator[Fi
             Evidence("tested size", tested, "/s"),
         ),
         formula="peak load x largest share <= tested size",
-        remedy="Move users out of the largest cell, or test one of that size (`tested_size`).",
+        remedy="Move users out of the largest cell, or load-test a cell at that size (`tested_size`).",
         concerns=(service,),
     )
 
@@ -230,7 +230,7 @@ def shared_state_between_cells(service: Service, analyses: Analyses) -> Iterator
             open_fields += unknown_at(store, "tenancy.isolation").fields
         elif field is not None:
             statement = f"{field.removeprefix('tenancy.')}: {stated(store.spec, field)}"
-            via_text = "" if is_direct else f" through {edge.targets[0].label}"
+            via_text = "" if is_direct else f" through '{edge.targets[0].label}'"
             setting_text = (
                 quoted_edit("tenancy.isolation: cell", store)
                 if isinstance(store, Datastore)
@@ -240,13 +240,15 @@ def shared_state_between_cells(service: Service, analyses: Analyses) -> Iterator
                 at=edge.item if isinstance(edge.item, Call) else service,
                 severity=INFO if are_shards else WARNING if field in ("nodes", "replication.factor") else ERROR,
                 message=(
-                    f"all {show(count, 'cells')} of {service.label} need {store.label}{via_text}, which they share "
-                    f"(`{statement}`): when it fails, no cell works"
+                    f"All {show(count, 'cells')} of '{service.label}' depend on a shared '{store.label}' "
+                    f"(`{statement}`){via_text}, so one failure there takes down every cell"
                 ),
-                summary=fitted(f"all cells of {service.label} need {store.label}"),
+                summary=fitted(
+                    fitting(f"all '{service.label}' cells share '{store.label}'", f"all cells share '{store.label}'")
+                ),
                 remedy=either(
-                    f"Give each cell its own {store.label}, and state " + setting_text + " there",
-                    "Give the call a `fallback`",
+                    f"Run a separate '{store.label}' for each cell, and set " + setting_text + " on it",
+                    "Add a `fallback` to the call",
                 ),
                 related=(Related(store, "is shared", field),),
                 caused_by=Related(store, "is shared", "tenancy.isolation"),
@@ -359,9 +361,12 @@ def without_what_it_needs(system: System, analyses: Analyses) -> Iterator[Findin
                 yield _missing_part_finding(
                     change,
                     "steps",
-                    f"a change of {change.name} reaches all cells at once ({statement}): a bad one stops every cell",
-                    f"a bad {change.name} stops all cells",
-                    "Change one cell at a time (" + quoted_edit("scope: cell") + "), and watch it before the next.",
+                    f"'{change.name}' changes reach all cells at once ({statement}), so a bad one takes down every "
+                    "cell",
+                    f"'{change.name}' changes reach all cells at once",
+                    "Roll out to one cell at a time ("
+                    + quoted_edit("scope: cell")
+                    + "), and check its health before moving on.",
                     Related(system, "is cell-based", f"pattern[{index['cell-based']}]"),
                 )
     for pattern in ("event-sourcing", "cqrs"):
@@ -370,12 +375,12 @@ def without_what_it_needs(system: System, analyses: Analyses) -> Iterator[Findin
                 yield _missing_part_finding(
                     projection,
                     "rebuildable",
-                    f"{projection.name} cannot be rebuilt from its events: wrong or lost data cannot be repaired",
-                    f"{projection.name} cannot be rebuilt",
-                    "Keep the events that it needs, and run a rebuild regularly ("
+                    f"'{projection.name}' can't be rebuilt from its events, so corrupt or lost data can't be recovered",
+                    f"projection '{projection.name}' can't be rebuilt",
+                    "Retain the events it needs, and run a rebuild regularly ("
                     + quoted_edit("rebuildable: true")
                     + ").",
-                    Related(system, f"follows {pattern}", f"pattern[{index[pattern]}]"),
+                    Related(system, f"uses the `{pattern}` pattern", f"pattern[{index[pattern]}]"),
                 )
         if pattern in followed:
             return
@@ -389,7 +394,7 @@ def _all_at_once_statement(change: Change, analyses: Analyses) -> str:
         return f"`scope: {scope}`"
     if (scope and not everywhere) or not steps or (steps != "none" and steps[0] < 1):
         return ""
-    steps_text = "`steps: none`" if steps == "none" else "its first step is 100%"
+    steps_text = "`steps: none`" if steps == "none" else "the first step is 100%"
     return f"`scope: {scope}`, {steps_text}" if scope else steps_text
 
 
@@ -440,10 +445,10 @@ def _expiring_events_findings(system: System, index: int, analyses: Analyses) ->
         yield _missing_part_finding(
             longest.at,
             longest.field,
-            f"events are the store of record, and nothing keeps them for more than {time}: older state is lost",
-            f"the events of record are deleted after {time}",
+            f"Events are the source of truth, but they are kept for at most {time}, so older state is lost",
+            f"event-sourced history is deleted after {time}",
             "Keep all events (" + quoted_edit("retention: unlimited") + "), or save snapshots of the state.",
-            Related(system, "follows event-sourcing", f"pattern[{index}]"),
+            Related(system, "uses the `event-sourcing` pattern", f"pattern[{index}]"),
         )
 
 
@@ -467,13 +472,14 @@ def _distant_client_findings(system: System, analyses: Analyses) -> Iterator[Fin
                 yield _missing_part_finding(
                     target,
                     "zones",
-                    f"requests of {client.name} travel {show(trip, 's')} to {target.label}, and {flow.name} promises "
-                    f"{show(seconds, 's')}: nothing answers them in {home}",
-                    f"nothing answers {client.name} in {home}",
+                    f"Nothing serves '{client.name}' in '{home}', so requests make a {show(trip, 's')} round trip to "
+                    f"'{target.label}'. That exceeds the {show(seconds, 's')} SLO for the '{flow.name}' flow",
+                    f"nothing serves '{client.name}' in '{home}'",
                     either(
-                        f"Answer in {home}: run {target.label} there too (`zones`)", "Add a network that answers for it"
+                        f"Run '{target.label}' in '{home}' too (`zones`)",
+                        "Add an edge network that serves its requests there",
                     ),
-                    Related(system, "follows edge", f"pattern[{position}]"),
+                    Related(system, "uses the `edge` pattern", f"pattern[{position}]"),
                 )
 
 
