@@ -147,7 +147,7 @@ def hedge_over_budget(call: Call, analyses: Analyses) -> Iterator[Finding]:
             at=call,
             field="hedge.after",
             message=f"'{call.caller.label}' hedges after {show(hedge_after, 's')}{reason}",
-            summary=fitted(f"hedging doubles most calls to '{target.label}'"),
+            summary=fitted(f"hedging repeats most calls to '{target.label}'"),
             remedy=(
                 "Hedge after the 95th percentile latency, and cap the share of hedged requests ("
                 + quoted_edit("hedge.budget: 5%")

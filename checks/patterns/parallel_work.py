@@ -110,7 +110,7 @@ def scatter_gather_all_or_nothing(call: Call, analyses: Analyses) -> Iterator[Fi
         at=call,
         field="partial_results",
         message=(
-            f"The '{flow.name}' flow needs all {show(count, 'calls')} to '{target.label}' to succeed. At "
+            f"Each '{flow.name}' request needs all {show(count, 'calls')} to '{target.label}' to succeed. At "
             f"{show(availability, 'fraction')} availability per call, {show(1 - combined, 'fraction')} of requests "
             f"fail, but the SLO allows only {show(1 - objective, 'fraction')}"
         ),

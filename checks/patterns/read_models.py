@@ -222,7 +222,7 @@ def no_fallback_to_the_write_side(system: System, analyses: Analyses) -> Iterato
                 field="fallback",
                 message=(
                     f"Rebuilding '{target.label}' takes {show(rebuild_time, 's')}, and reads fail in the meantime "
-                    f"(`fallback: none`). The SLO for the '{flow.name}' flow allows only {show(budget, 's')} of "
+                    f"(`fallback: none`). The SLO for '{flow.name}' allows only {show(budget, 's')} of "
                     f"downtime per {show(window, 's')}"
                 ),
                 summary=fitted(

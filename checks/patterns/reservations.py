@@ -95,7 +95,7 @@ def escrow_lock_outlives_reservation(system: System, analyses: Analyses) -> Iter
             at=element,
             field=field,
             message=(
-                f"A '{reservation.name}' reservation expires after {show(ttl, 's')}, but its lock can be held "
+                f"Each '{reservation.name}' reservation expires after {show(ttl, 's')}, but its lock can be held "
                 f"{duration_text}, two buyers can purchase the same item"
             ),
             summary=fitted(f"lock outlives the '{reservation.name}' reservation"),

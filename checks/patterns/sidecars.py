@@ -146,7 +146,7 @@ def _overhead_findings(
         at=all_sidecars[0],
         field=field,
         message=(
-            f"The '{flow.name}' flow has a {limit.name} SLO of {show(limit.seconds, 's')}, but its calls take "
+            f"'{flow.name}' has a {limit.name} SLO of {show(limit.seconds, 's')}, but its calls take "
             f"{show(call_time, 's')} and '{all_sidecars[0].label}' adds another {show(sidecar_time, 's')} "
             f"({show(passes, 'proxy hops')} in sequence, at {basis} latency)"
         ),

@@ -241,7 +241,7 @@ def shared_state_between_cells(service: Service, analyses: Analyses) -> Iterator
                 severity=INFO if are_shards else WARNING if field in ("nodes", "replication.factor") else ERROR,
                 message=(
                     f"All {show(count, 'cells')} of '{service.label}' depend on a shared '{store.label}' "
-                    f"(`{statement}`){via_text}, so one failure there takes down every cell"
+                    f"(`{statement}`){via_text}, so losing it takes down every cell"
                 ),
                 summary=fitted(
                     fitting(f"all '{service.label}' cells share '{store.label}'", f"all cells share '{store.label}'")
@@ -473,7 +473,7 @@ def _distant_client_findings(system: System, analyses: Analyses) -> Iterator[Fin
                     target,
                     "zones",
                     f"Nothing serves '{client.name}' in '{home}', so requests make a {show(trip, 's')} round trip to "
-                    f"'{target.label}'. That exceeds the {show(seconds, 's')} SLO for the '{flow.name}' flow",
+                    f"'{target.label}'. That exceeds the {show(seconds, 's')} SLO for '{flow.name}'",
                     f"nothing serves '{client.name}' in '{home}'",
                     either(
                         f"Run '{target.label}' in '{home}' too (`zones`)",

@@ -134,7 +134,7 @@ def autoscaling_cannot_deliver(service: Service, analyses: Analyses) -> Iterator
         field="replicas.min",
         summary=f"'{service.label}' scales {show(delay, 's')} too late for a surge",
         message=(
-            f"A {show(factor, 'x')} surge sends {show(load * factor, '/s')} to '{service.label}', which serves "
+            f"A surge of {show(factor, 'x')} sends {show(load * factor, '/s')} to '{service.label}', which serves "
             f"{show(count * rate, '/s')} with {show(count, 'replicas')} and needs {show(delay, 's')} to scale up. By "
             f"then {show(waiting, 'requests')} are waiting, but {queue_text if total_places else 'there is no queue'}"
         ),

@@ -211,7 +211,7 @@ def _slow_call_finding(
         ),
         message=(
             f"{_describe_slo(limit.at.name, limit)}, but {name_element(call)} alone takes at least "
-            f"{show(slowest, 's')} (its p{100 * call_quantile:.4g}){condition}"
+            f"{show(slowest, 's')} at p{100 * call_quantile:.4g}{condition}"
         ),
         exposure=slowest / limit.seconds if limit.seconds else None,
         evidence=(
@@ -473,8 +473,9 @@ def _possibly_over_budget_finding(
         severity=WARNING,
         summary=f"'{promiser.name}' can take {show(high, 's')}, over its {show(limit.seconds, 's')} SLO",
         message=(
-            f"{_describe_slo(promiser.name, limit)}, but its {show(call_count, 'calls')} can add up to "
-            f"{show(high, 's')} if each one hits its {limit.name}. The slowest call alone takes {show(low, 's')}"
+            f"{_describe_slo(promiser.name, limit)}, but with {show(call_count, 'calls')} it can take "
+            f"{show(high, 's')} if every step hits its {limit.name}. The lower bound, from the slowest step alone, is "
+            f"{show(low, 's')}"
         ),
         exposure=high / limit.seconds if limit.seconds else None,
         evidence=(

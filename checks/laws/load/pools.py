@@ -210,8 +210,8 @@ def _full_scale_finding(
         field=limit.field,
         severity=ERROR if is_certain else WARNING,
         summary=fitting(
-            f"pools can open {show(total)} connections, '{server.label}' allows {show(accepted)}",
-            f"pools can exceed the '{server.label}' connection limit",
+            f"callers can open {show(total)} connections, '{server.label}' allows {show(accepted)}",
+            f"callers can exceed the '{server.label}' connection limit",
             f"'{server.label}' can run out of connections",
         ),
         message=(
@@ -346,7 +346,9 @@ def _peak_crowding_finding(store: Component, crowding: Crowded, load: Load) -> F
 
 def _describe_pool(pool: Pool) -> str:
     surge_note = f", plus {pool.surge} more during a deploy" if pool.surge else ""
-    return f"{pool.holder.label}: {pool.size} connections x {show(pool.processes, 'processes')}{surge_note}"
+    return (
+        f"'{pool.holder.label}' opens up to {pool.size} connections x {show(pool.processes, 'processes')}{surge_note}"
+    )
 
 
 def _connection_clears(pools: list[Pool], deploying: int, limit: ConnectionLimit, load: Load) -> Iterator[Clear]:

@@ -313,10 +313,10 @@ class _LoadOfKind:
 
     @property
     def text(self) -> str:
-        """Return the load and capacity in words, such as "80/s against a 100/s limit for reads"."""
+        """Return the load and capacity in words, such as "reads at 80/s against a capacity of 100/s"."""
         kind = self.load_field.rpartition(".")[2]
-        purpose = "" if kind == "peak" else f" for {kind}"
-        return f"{show(self.load, '/s')} against a {show(self.capacity or 0, '/s')} limit{purpose}"
+        prefix = "" if kind == "peak" else f"{kind} at "
+        return f"{prefix}{show(self.load, '/s')} against a capacity of {show(self.capacity or 0, '/s')}"
 
 
 def _load_of_kind(component: Component, analyses: Analyses, load_field: str, capacity_field: str) -> _LoadOfKind:
@@ -356,9 +356,9 @@ def _combined_load_findings(component: Component, parts: list[_LoadOfKind]) -> I
             raise Unknown(*missing)
         return
     largest = max(parts, key=lambda part: part.busy)
-    load_text = " and ".join(part.text for part in parts if part.capacity and part.load)
+    load_text = ", plus ".join(part.text for part in parts if part.capacity and part.load)
     clears = tuple(_clears_of_parts(component, largest, busy))
-    raise_capacity: Remedy = f"Scale up '{component.label}'"
+    raise_capacity: Remedy = f"Scale '{component.label}'"
     if clears:
         enough = round_up(float(clears[0].value), "/s")
         raise_capacity += " to handle " + edit(clears[0].field, enough.text) + f" (`{clears[0].field}`)"
@@ -432,5 +432,5 @@ def _describe_capacity(load: float, capacity: float, count: int) -> str:
     replicas = show(count, "replicas")
     # Two equal figures look fine, so say why they are not.
     if show(load, "/s") == show(capacity, "/s"):
-        return f"which is the most {replicas} can serve. At 100% utilisation, its queue never drains"
+        return f"which is the full capacity of its {replicas}. At 100% utilisation, its queue never drains"
     return f"but can serve only {show(capacity, '/s')} with {replicas}"

@@ -206,7 +206,7 @@ def _unbounded_topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Find
         severity=INFO if unlimited and not topic.publishers and topic in analyses.dead_letters.topics else None,
         summary=f"'{topic.label}' can grow without limit" if unlimited else f"'{topic.label}' declares no queue limit",
         message=(
-            f"'{topic.label}' can grow without limit, because its `{field}` is unlimited"
+            f"'{topic.label}' keeps every message and can grow indefinitely, because its `{field}` is unlimited"
             if unlimited
             else f"'{topic.label}' declares no retention, length or age limit, so it may keep growing"
         ),
@@ -219,9 +219,9 @@ def _unbounded_topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Find
 def _advise_topic_limit(topic: Topic, field: str) -> Fix:
     """Return the advice to limit a topic by this field, and what happens to messages at that limit."""
     limit = (
-        "Set a limit, such as "
+        "Set a limit that covers the longest consumer outage and still fits on disk, such as "
         + quoted_edit(f"{field}: {USUAL_BOUNDS[field]}")
-        + ", that covers the longest consumer outage and still fits on disk. "
+        + ". "
     )
     if field in ("max_length", "max_size") and runs(topic, "rabbitmq"):
         refuse = quote_settings({"overflow": "reject-publish"})

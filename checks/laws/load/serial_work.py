@@ -340,7 +340,7 @@ def serialised_on_a_lock_or_row(lock: Lock, analyses: Analyses) -> Iterator[Find
     lock_rate = _lock_rate_from_reservations(lock) if stated_rate is None else Known(float(stated_rate))
     assumed = _lock_rate_from_holders(lock, analyses) if isinstance(lock_rate, Unknown) else None
     rate, hold = need(lock, assumed or lock_rate, "hold")
-    subject = "If its holders take it on every write, the" if assumed else "The"
+    subject = "If its holders lock on every write, the" if assumed else "The"
     busy = rate * hold
     if not exceeds(busy, BUSY):
         return

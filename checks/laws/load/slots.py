@@ -223,7 +223,9 @@ def _slow_call_findings(call: Call, analyses: Analyses) -> Iterator[Finding]:
     hurts_others, is_alone = _other_requests_share_slots(call, same_target_calls, analyses), len(same_target_calls) == 1
     if not hurts_others and isinstance(call.caller, Service) and analyses.load.only_consumes(call.caller):
         raise NotApplicable  # messages wait in their queue, and every one of them needs the target
-    calculation = f"{show(rate, '/s')} x {show(longest_wait, 's')}" if is_alone else f"{len(same_target_calls)} calls"
+    calculation = (
+        f"{show(rate, '/s')} x {show(longest_wait, 's')}" if is_alone else f"across {len(same_target_calls)} calls"
+    )
     clears = tuple(_clears_of_slots(call, rate, count, usage, analyses)) if is_alone else ()
     shard_note = "" if hurts_others else _slow_shard_note(call, waiting, available - usage.other)
     severity = ERROR if hurts_others and not is_assumed else WARNING if hurts_others or shard_note else INFO
@@ -298,8 +300,8 @@ def _describe_waiting(call: Call, usage: Occupancy, waiting: float, calculation:
         return f"{text} ({calculation}) and tie up {workers}"
     if exceeds(waiting + usage.other, available):
         return (
-            f"{text} ({calculation}). Other work needs {show(usage.other, 'workers')}, so together they tie up "
-            f"{workers}"
+            f"{text} ({calculation}). Together with other work, which needs {show(usage.other, 'workers')}, they "
+            f"tie up {workers}"
         )
     pool = usage.pools[0]
     return (

@@ -207,8 +207,8 @@ def _queue_wait_finding(
         ),
         message=(
             f"At peak, {show(1 - limit.q, 'fraction')} of requests to '{service.label}' wait over {show(wait, 's')} "
-            f"{queueing} ({count} x {servers_each} workers). The {limit.name} SLO leaves only {show(slack, 's')} for "
-            "queueing"
+            f"{queueing} ({show(count, 'replicas')} x {show(servers_each, 'workers')}). The {limit.name} SLO leaves "
+            f"only {show(slack, 's')} for queueing"
         ),
         exposure=wait / slack,
         evidence=(
@@ -344,7 +344,7 @@ def surge_not_survivable(component: Component, analyses: Analyses) -> Iterator[F
         severity=WARNING if refuses or is_estimated(component) else ERROR,
         summary=f"a {show(factor, 'x')} surge overloads '{component.label}' ({show(busy * factor, 'fraction')})",
         message=(
-            f"A {show(factor, 'x')} surge takes '{component.label}' to {show(busy * factor, 'fraction')} of its "
+            f"A surge of {show(factor, 'x')} takes '{component.label}' to {show(busy * factor, 'fraction')} of its "
             f"maximum capacity{rejection_note}. Normal peak load uses {show(busy, 'fraction')}"
         ),
         exposure=busy * factor,
@@ -450,7 +450,7 @@ def _surged_pool_findings(service: Component, factor: float, analyses: Analyses)
                 severity=WARNING,
                 summary=f"a {show(rise, 'x')} surge exhausts the '{service.label}' pools",
                 message=(
-                    f"In a {show(rise, 'x')} surge, '{service.label}' needs {show(surged.demand, 'connections')} to "
+                    f"In a surge of {show(rise, 'x')}, '{service.label}' needs {show(surged.demand, 'connections')} to "
                     f"{name_targets(call)}, but its pools have only {show(size)}"
                 ),
                 exposure=used,
