@@ -93,7 +93,9 @@ def _window_of_broker(publish: Publish) -> KeyWindow | None:
     if limit is not None and limit.kind == "hard" and (ttl is None or ttl >= limit.amount):
         return KeyWindow(limit.amount, limit)
     if ttl is None and limit is not None:
-        return KeyWindow(limit.amount, default=f"the default window of the broker ({format_duration(limit.amount)})")
+        return KeyWindow(
+            limit.amount, default=f"the broker's default deduplication window ({format_duration(limit.amount)})"
+        )
     return None if ttl is None else KeyWindow(float(ttl))
 
 

@@ -37,10 +37,10 @@ from archlint.analysis.protections.model import Shortfall
 from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.settings.configuration import flag, named_setting
 from archlint.analysis.settings.protocols import HasMeasures
-from archlint.analysis.technology import does, is_table_queue, mode_of, runs, slug_of
+from archlint.analysis.technology import does, is_table_queue, known_technology, mode_of, runs, slug_of
 from archlint.analysis.values import Known, Unknown
 from archlint.manifest.absent import NotApplicable
-from archlint.system.elements import NONE, Call, Consume, Publish, Topic
+from archlint.system.elements import NONE, Call, Component, Consume, Publish, Topic
 
 JOB_QUEUES = "job-queues"
 """The `mode` of a broker that is a library of background jobs. One topic holds jobs of all kinds."""
@@ -89,6 +89,11 @@ def redelivering_technology(topic: Topic | None, delivery: str | None) -> str:
     if topic is None or not redelivers_by_default(topic):
         raise Unknown(DELIVERY)
     return _kind_of_broker(topic)
+
+
+def _technology_name(component: Component) -> str:
+    technology = known_technology(component.host)
+    return slug_of(component) if technology is None else technology.name
 
 
 def _kind_of_broker(topic: Topic) -> str:
@@ -158,7 +163,7 @@ def _field_that_asks_again(consume: Consume) -> str:
 def _impossible_delivery(topic: Topic) -> Shortfall | None:
     """Return the shortfall of a `delivery` that `delivery_of` does not believe, or None if none is stated."""
     delivery = topic.spec.delivery
-    return None if delivery is None else BROKER_CANNOT.shortfall(technology=slug_of(topic), delivery=delivery)
+    return None if delivery is None else BROKER_CANNOT.shortfall(technology=_technology_name(topic), delivery=delivery)
 
 
 def _unstated_redelivery(consume: Consume, topic: Topic, analyses: HasMeasures) -> Redelivery | None:
@@ -169,13 +174,14 @@ def _unstated_redelivery(consume: Consume, topic: Topic, analyses: HasMeasures) 
     if _forgets_sent_messages(topic, answer):
         return None
     if redelivers_by_default(topic):
-        default = f"the default delivery of {_kind_of_broker(topic)} (at least once)"
+        broker = _kind_of_broker(topic) if is_table_queue(topic) else _technology_name(topic)
+        default = f"at-least-once delivery, the default for {broker}"
         return Redelivery(default, _impossible_delivery(topic), is_default=True)
     if answer.given or acknowledges_late(consume):
-        return Redelivery(f"{topic.broker.label} delivers a message again until it is acknowledged")
+        return Redelivery(f"'{topic.broker.label}' redelivers a message until it is acknowledged")
     # A draft of job queues states `delivery` where the source retries the jobs.
     if does(consume.consumer, "delivers-again") and not runs_jobs(consume):
-        return Redelivery(f"the default retries of {slug_of(consume.consumer)}", is_default=True)
+        return Redelivery(f"the default retry policy of {_technology_name(consume.consumer)}", is_default=True)
     raise Unknown(DELIVERY)
 
 
@@ -218,8 +224,8 @@ def _sent_again(publish: Publish) -> SecondCopy | None:
     if publish.spec.idempotent is False:
         return SecondCopy(PUBLISHED_AGAIN.shortfall(publisher=publisher, moment="after a lost acknowledgement"))
     if publish.is_relayed and publish.spec.idempotent is None:
-        shortfall = PUBLISHED_AGAIN.shortfall(publisher=publisher, moment="after a crash of its relay")
-        return SecondCopy(shortfall, default="a relay sends a message before it marks it as sent")
+        shortfall = PUBLISHED_AGAIN.shortfall(publisher=publisher, moment="after its relay crashes")
+        return SecondCopy(shortfall, default="the relay publishes each message before marking it as sent")
     return None
 
 

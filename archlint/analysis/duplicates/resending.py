@@ -82,14 +82,12 @@ def default_of_retries(call: Call) -> Element | None:
 def restart_of(caller: Caller) -> Restart | None:
     """Return how a failed run of a job or a scheduled function starts again, or None if it does not."""
     if is_scheduled_function(caller):
-        return _restart_by_setting(
-            caller, "MaximumRetryAttempts", "the default of Lambda for `MaximumRetryAttempts` (2)"
-        )
+        return _restart_by_setting(caller, "MaximumRetryAttempts", "Lambda's default `MaximumRetryAttempts` of 2")
     if not isinstance(caller, Job):
         return None
     if caller.spec.restart is not None:
         return Restart(caller) if caller.spec.restart in ("always", "on-failure") else None
-    default = "the default of Kubernetes for `backoffLimit` (6)" if is_scheduled(caller) else ""
+    default = "the Kubernetes default `backoffLimit` of 6" if is_scheduled(caller) else ""
     return _restart_by_setting(caller, "backoffLimit", default)
 
 

@@ -106,7 +106,7 @@ def _shortfall(lock: Lock, holder: Caller, call: Call | None, analyses: Analyses
     if place := _place_with_own_lock(lock, holder, analyses):
         return LOCK_IN_EACH_PLACE.shortfall(lock=lock.name, place=place)
     if not works(spec):
-        return HAS_FAILED.shortfall(protection=f"the lock {lock.name}")
+        return HAS_FAILED.shortfall(protection=f"the '{lock.name}' lock")
     # A leader renews its lock, and keeps it between two runs.
     in_each_run = None if spec.scope == "leader" else _early_end(lock, holder, call) or _taken_in_turn(lock, call)
     return in_each_run or _lost_by_store(lock, call)
@@ -115,7 +115,7 @@ def _shortfall(lock: Lock, holder: Caller, call: Call | None, analyses: Analyses
 def shortfall_between_runs(lock: Lock, job: Job) -> Shortfall | None:
     """Return why a lock that lasts for a run of the job does not keep the next run from writing, or None."""
     if not works(lock.spec):
-        return HAS_FAILED.shortfall(protection=f"the lock {lock.name}")
+        return HAS_FAILED.shortfall(protection=f"the '{lock.name}' lock")
     return next(filter(None, (_lost_by_store(lock, call) for call in job.calls if call.writes)), None)
 
 

@@ -64,6 +64,7 @@ from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.timing.retries import key_of
 from archlint.analysis.timing.retry_policy import AMBIGUOUS
 from archlint.system.elements import NONE, Call, Consume, External, present, stated
+from archlint.system.naming import name_targets
 
 
 def verdict_of_call(call: Call, cause: CallCause, analyses: Analyses) -> Protection | Shortfall | None:
@@ -96,7 +97,7 @@ def _verdicts(call: Call, cause: CallCause, analyses: Analyses) -> Iterator[Prot
         yield _skips_only_arrivals(call)
     yield _partial_dedupe(call)
     if harmful := harmful_write_behind(call):
-        yield STATED_HARMFUL.shortfall(target=harmful.called)
+        yield STATED_HARMFUL.shortfall(target=name_targets(harmful))
 
 
 def _missed_cause(protection: Protection, call: Call, cause: CallCause) -> Shortfall | None:
@@ -146,7 +147,7 @@ def _skips_only_arrivals(call: Call) -> Shortfall | None:
         return CALL_IS_REPEATED.shortfall(protection="`dedupe`", arrival="message")
     for guard in guards_of(call.caller):
         if guard is not call and ends_before(guard, call):
-            return CALL_IS_REPEATED.shortfall(protection=f"the key in {guard.called}", arrival="request")
+            return CALL_IS_REPEATED.shortfall(protection=f"the key in {name_targets(guard)}", arrival="request")
     return None
 
 
@@ -154,14 +155,14 @@ def _partial_dedupe(call: Call) -> Shortfall | None:
     """Return the shortfall of a write to a broker of whose consumers only some skip the duplicate."""
     has_dedupe = any(consume.spec.dedupe not in (None, NONE) for consume in consumes_of(call.target))
     if has_dedupe and call.spec.idempotency is None and not keys_downstream(call):
-        return NOT_ALL_CONSUMERS.shortfall(queue=call.called)
+        return NOT_ALL_CONSUMERS.shortfall(queue=name_targets(call))
     return None
 
 
 def shortfall_of_delivery(consume: Consume, cause: MessageCause, analyses: Analyses) -> Shortfall | None:
     """Return why the message comes again although the manifest states that it does not; None if it states no such."""
     if isinstance(cause, Restart):
-        return PUBLISHED_AGAIN.shortfall(publisher=cause.job.label, moment="when a failed run starts again")
+        return PUBLISHED_AGAIN.shortfall(publisher=cause.job.label, moment="when a failed run restarts")
     if isinstance(cause, SecondCopy):
         return cause.shortfall
     if isinstance(cause, Redelivery) and cause.refuted:
@@ -182,7 +183,7 @@ def shortfall_of_work(consume: Consume, writes: Sequence[Call]) -> Shortfall | N
     if shortfall := _shortfall_of_guards(consume, writes):
         return shortfall
     if harmful := harmful_write_behind(consume):
-        return STATED_HARMFUL.shortfall(target=harmful.called)
+        return STATED_HARMFUL.shortfall(target=name_targets(harmful))
     if consume.spec.dedupe in (None, NONE):
         return None
     return (WORK_IS_NOT_REPEATABLE if consume.spec.dedupe == "natural" else BEYOND_SAVED_IDS).shortfall()

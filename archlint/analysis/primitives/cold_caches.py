@@ -24,7 +24,7 @@ from archlint.records import dataclass, replace
 from archlint.system.elements import NONE, Cache, Call, Component, Datastore, External, Service, stated, works
 
 FLUSH = "a full flush"
-ZONE_LOSS = "the loss of a zone"
+ZONE_LOSS = "losing a zone"
 RISKY_READ_MULTIPLE = 3.0
 """A multiple of the usual reads for which few databases have room."""
 
@@ -52,7 +52,7 @@ def entry_losses(cache: Cache) -> Iterator[EntryLoss]:
     size = scale(cache)
     if isinstance(size, Unknown) or not size.value.least:
         return
-    shares = {"the loss of a node": ("instance", 1 / size.value.least)}
+    shares = {"losing a node": ("instance", 1 / size.value.least)}
     nodes = placement(cache, size.value.least)
     if len(nodes) > 1:
         shares[ZONE_LOSS] = ("zone", max(nodes.values()) / sum(nodes.values()))

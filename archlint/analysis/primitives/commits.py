@@ -9,7 +9,7 @@ from archlint.analysis.protections.duplicates import NO_JOINT_COMMIT
 from archlint.analysis.protections.model import Shortfall
 from archlint.analysis.requests.units import accompanies
 from archlint.analysis.technology import behaves, behind_pooler, is_search_index, keeps_objects, served_at, slug_of
-from archlint.phrases import listed
+from archlint.phrases import listed_names
 from archlint.system.elements import NONE, Cache, Call, Component, Datastore, Transaction, stated
 
 _ATOMIC = ("local", "2pc")
@@ -46,7 +46,7 @@ def shortfall_of_commit(transaction: Transaction) -> Shortfall | None:
     stores = list(dict.fromkeys(filter(None, named)))
     if can_commit_together(stores):
         return None
-    return NO_JOINT_COMMIT.shortfall(stores=listed([store.label for store in stores]))
+    return NO_JOINT_COMMIT.shortfall(stores=listed_names(store.label for store in stores))
 
 
 def has_transactions(store: Component) -> bool:

@@ -21,6 +21,7 @@ from archlint.analysis.protections.model import Protection, Shortfall
 from archlint.analysis.requests.kinds import routes_among
 from archlint.analysis.requests.units import accompanies, request_makes
 from archlint.system.elements import NONE, Call, Caller, Flow, Publish
+from archlint.system.naming import name_targets
 
 
 @once
@@ -43,7 +44,7 @@ def verdict_of_guards(write: Call | Publish, guards: list[Call], flow: Flow | No
     for guard in (guard for guard, shortfall in shortfalls.items() if shortfall is None):
         if guard.spec.guard:
             return GUARD
-        return GUARD_IS_NOT_STATED.shortfall(caller=guard.caller.label, store=guard.called)
+        return GUARD_IS_NOT_STATED.shortfall(caller=guard.caller.label, store=name_targets(guard))
     return next(iter(shortfalls.values()), None)
 
 
@@ -65,7 +66,9 @@ def suggested_guard(write: Call | Publish) -> Call | None:
 def shortfall_of_unstated_guard(write: Call) -> Shortfall | None:
     """Return the shortfall of a write with `idempotency: none` that only the order of calls puts behind a guard."""
     guard = suggested_guard(write) if write.spec.idempotency == NONE else None
-    return None if guard is None else GUARD_IS_NOT_STATED.shortfall(caller=guard.caller.label, store=guard.called)
+    if guard is None:
+        return None
+    return GUARD_IS_NOT_STATED.shortfall(caller=guard.caller.label, store=name_targets(guard))
 
 
 def _guards_of_same_work(write: Call | Publish) -> list[Call]:
@@ -79,7 +82,7 @@ def _guards_of_same_work(write: Call | Publish) -> list[Call]:
 
 
 def _shortfall(guard: Call, write: Call | Publish, flow: Flow | None) -> Shortfall | None:
-    store = guard.called
+    store = name_targets(guard)
     if not is_guard(guard):
         return GUARD_HAS_NO_KEY.shortfall()
     if not _covers_all_requests(guard, write, flow):

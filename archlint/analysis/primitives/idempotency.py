@@ -35,6 +35,7 @@ from archlint.analysis.replication.writes import agrees_on_each_write
 from archlint.analysis.requests.kinds import consumes_causing
 from archlint.analysis.technology import behaves
 from archlint.system.elements import NONE, Call, Caller, Consume, Publish, Service, System, stated, works
+from archlint.system.naming import name_targets
 
 if TYPE_CHECKING:
     from archlint.manifest.models.common import IdempotencySpec
@@ -89,10 +90,10 @@ def _doubts_of_call(call: Call, idempotency: IdempotencySpec | str) -> Iterator[
         yield contradicting_write(call)
         return
     if takes_no_key(call):
-        yield TAKES_NO_KEY.shortfall(target=call.called)
+        yield TAKES_NO_KEY.shortfall(target=name_targets(call))
     if not isinstance(idempotency, str):
         if not works(idempotency):
-            yield HAS_FAILED.shortfall(protection=f"the key at {call.called}")
+            yield HAS_FAILED.shortfall(protection=f"the idempotency check in {name_targets(call)}")
         yield shortfall_of_id(idempotency.key, _consumes_with_second_copies(call))
     yield _rival_leaders(call)
     if write := _WRITES_BEFORE_KEY_IS_SAVED.first_behind(call):
@@ -154,14 +155,14 @@ def _rival_leaders(call: Call) -> Shortfall | None:
         if idempotency_of(call) == "compare-and-set" and behaves(store, "agrees-on-conditions"):
             continue
         if stated(store.spec, "replication.mode") == "multi-leader" and not agrees_on_each_write(store):
-            return SEVERAL_LEADERS.shortfall(store=call.called)
+            return SEVERAL_LEADERS.shortfall(store=name_targets(call))
     return None
 
 
 def contradicting_write(call: Call) -> Shortfall | None:
     """Return the shortfall of a call that is said to change nothing a second time, but causes an unsafe write."""
     if write := unsafe_write_behind(call):
-        return UNSAFE_WRITE_BEHIND.shortfall(service=write.caller.label, target=write.called)
+        return UNSAFE_WRITE_BEHIND.shortfall(service=write.caller.label, target=name_targets(write))
     return None
 
 
@@ -240,6 +241,6 @@ def _unsaved_key(write: Call) -> Shortfall | None:
     if is_stateful and not any(map(is_guard, earlier)):
         return None  # it can keep the keys itself, and no call says that they go elsewhere
     if not earlier:
-        return KEY_NOT_SAVED.shortfall(service=service.label, target=write.called)
+        return KEY_NOT_SAVED.shortfall(service=service.label, target=name_targets(write))
     shortfalls = [shortfall_of_key_store(record, write) for record in earlier]
     return shortfalls[0] if all(shortfalls) else None

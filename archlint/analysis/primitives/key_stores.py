@@ -27,6 +27,7 @@ from archlint.analysis.settings.configuration import flag
 from archlint.analysis.technology import behaves, behind_pooler, reached_by, runs, served_at
 from archlint.analysis.values import Unknown
 from archlint.system.elements import Cache, Call, Component, Datastore, External, Lock, Publish, Service, stated
+from archlint.system.naming import name_targets
 
 _USUAL_LOSSES = frozenset({"instance", "host", "zone"})
 """A failover to another region is a disaster, for which a team has accepted the loss of its last writes."""
@@ -36,18 +37,18 @@ def shortfall_of_key_store(record: Call, write: Call | Publish) -> Shortfall | N
     """Return why the store that `record` saves a key in can forget or miss it, while the later `write` stays done."""
     stores = _stores_of(record)
     if share_no_keys(record.targets) or any(map(_has_keys_on_each_node, stores)):
-        return GUARD_IN_SEVERAL_STORES.shortfall(store=record.called)
+        return GUARD_IN_SEVERAL_STORES.shortfall(store=name_targets(record))
     if _is_evicted(record):
-        return KEYS_ARE_EVICTED.shortfall(store=record.called)
+        return KEYS_ARE_EVICTED.shortfall(store=name_targets(record))
     for store in stores:
         if _is_lost_with_key(write, store):
             continue  # it must then be done again
         if record.spec.idempotency != "compare-and-set" and _quorums_miss(store):
-            return QUORUMS_MISS.shortfall(store=record.called)
+            return QUORUMS_MISS.shortfall(store=name_targets(record))
         if _keeps_only_in_memory(store):
-            return KEYS_IN_MEMORY.shortfall(store=record.called)
+            return KEYS_IN_MEMORY.shortfall(store=name_targets(record))
         if _usual_failover_loses_writes(store):
-            return KEYS_LOST_IN_FAILOVER.shortfall(store=record.called)
+            return KEYS_LOST_IN_FAILOVER.shortfall(store=name_targets(record))
     return None
 
 
@@ -62,12 +63,12 @@ def shortfall_of_lock_store(lock: Lock, write: Call | None) -> Shortfall | None:
     if not isinstance(store, Datastore | Cache):
         return None
     if _is_known_to_evict(store, expires=isinstance(lock.spec.ttl, float)):
-        return KEYS_ARE_EVICTED.shortfall(store=store.label)
+        return KEYS_ARE_EVICTED.shortfall(store=f"'{store.label}'")
     if write is None or _is_lost_with_key(write, store):
         return None
     if _is_stated_in_memory(store):
-        return KEYS_IN_MEMORY.shortfall(store=store.label)
-    return KEYS_LOST_IN_FAILOVER.shortfall(store=store.label) if _usual_failover_loses_writes(store) else None
+        return KEYS_IN_MEMORY.shortfall(store=f"'{store.label}'")
+    return KEYS_LOST_IN_FAILOVER.shortfall(store=f"'{store.label}'") if _usual_failover_loses_writes(store) else None
 
 
 def _stores_of(call: Call) -> list[Datastore | Cache]:

@@ -57,7 +57,7 @@ def verdict_of_publish(publish: Publish) -> Protection | Shortfall | None:
     if not _takes_ids(publish.topic):
         return TAKES_NO_MESSAGE_ID.shortfall(broker=publish.topic.broker.label)
     if not works(idempotency):
-        return HAS_FAILED.shortfall(protection=f"the deduplication ID at {publish.name}")
+        return HAS_FAILED.shortfall(protection=f"deduplication in '{publish.name}'")
     return shortfall_of_id(idempotency.key, publish.publisher.consumes) or DEDUPLICATION_ID
 
 

@@ -14,6 +14,7 @@ from archlint.analysis.protections.duplicates import (
 from archlint.analysis.protections.model import Protection, Shortfall
 from archlint.analysis.technology import behaves, reached_by
 from archlint.system.elements import NONE, Cache, Call, Component, stated
+from archlint.system.naming import name_targets
 
 
 def verdict_of_earlier_writes(
@@ -31,7 +32,7 @@ def verdict_of_earlier_writes(
 
 
 def _shortfall(write: Call, effect: Call, later: Sequence[Call]) -> Shortfall | None:
-    store = write.called
+    store = name_targets(write)
     if not write.is_required or write.has_fallback or write.spec.share < effect.spec.share:
         return RECORD_IS_NOT_AWAITED.shortfall(store=store)
     if write.spec.idempotency not in (None, NONE, "natural"):

@@ -59,6 +59,7 @@ from archlint.system.elements import (
     present,
     stated,
 )
+from archlint.system.naming import name_targets
 
 
 @once
@@ -122,7 +123,7 @@ def _shortfall_of_effects(target: Component) -> Shortfall | None:
 
 def _stated_harm(call: Call) -> Shortfall | None:
     words = (call.spec.duplicates, *(stated(target.spec, "duplicates") for target in call.targets))
-    return STATED_HARMFUL.shortfall(target=call.called) if "harmful" in words else None
+    return STATED_HARMFUL.shortfall(target=name_targets(call)) if "harmful" in words else None
 
 
 def _keeps_copies(target: Component) -> bool:

@@ -8,165 +8,166 @@ BELOW_EVEN_SHARE = Gap(
     "below an even share",
     Condition.TRUTH,
     "it is less than 1 / `cardinality`",
-    "a hottest key with {stated} cannot be true, since one of {values} values gets at least {least}",
+    "the hottest key can't have only {stated} of the load, because with {values} values one gets at least {least}",
 )
 BELOW_ZIPF = Gap(
     "below its distribution",
     Condition.TRUTH,
     "it is less than half of what `zipf` gives",
-    "`hottest: {stated}` contradicts `zipf`, which gives {least}",
+    "`hottest: {stated}` contradicts `zipf`, which implies {least}",
 )
 KEY_ONLY_GROWS = Gap(
     "only grows",
     Condition.TRUTH,
     "the key `grows`, and its `name` has no further field, as `tenant + day` has",
-    "`hottest: {stated}` cannot hold for the writes, since {key} is one field that grows",
-    "by its name, {key} has no further field",
+    "`hottest: {stated}` can't apply to writes, because '{key}' is a single, monotonically increasing field",
+    "'{key}' isn't a composite key, judging by its name",
 )
 RISING_PART_FIRST = Gap(
     "begins with what rises",
     Condition.CAUSE,
     "keys are kept in order, and the first part of the `name` is the one that `grows`",
-    "`hottest: {stated}` does not help, since keys are kept in order and this one begins with {first}",
+    "`hottest: {stated}` doesn't help, because keys are stored in sorted order and this one starts with '{first}'",
 )
 SPLIT_AFTER_RISING_PART = Gap(
     "after what rises",
     Condition.CAUSE,
     "keys are kept in order, and the `name` has the salt after the part that `grows`",
-    "a suffix does not spread the writes, since keys are kept in order and this one begins with {first}",
+    "a suffix doesn't spread the writes, because keys are stored in sorted order and this one starts with '{first}'",
 )
 KEY_OF_MESSAGES = Gap(
     "key of its messages",
     Condition.TRUTH,
     "its writes come from a topic with a key of the same name, where one value gets more",
-    "its writes come from the messages of {topic}, of which one {key} has {share}",
+    "the writes come from '{topic}', where one '{key}' value has {share} of the messages",
 )
 OTHER_KEY = Gap(
     "another key",
     Condition.TARGET,
     "all publishers of the topic state another `key` than its `name`",
-    "its figures are those of {described}, but all its publishers choose the partition by {used}",
-    "by their names, {described} and {used} are different keys",
+    "the declared distribution is for '{described}', but all publishers partition by {used}",
+    "'{described}' and {used} are different keys, judging by their names",
 )
 SPLIT_BREAKS_ORDER = Gap(
     "order forbids it",
     Condition.ORDER,
     "the topic states an `ordering`, which a split would break",
-    "a split does not count, since `ordering` keeps the messages of a key together",
+    "splitting the key doesn't help, because `ordering` keeps each key's messages together",
 )
 SPLIT_TOO_SMALL = Gap(
     "too small",
     Condition.SHARE,
     "one part is still too much",
-    "a split into {parts} keys is not enough",
+    "splitting the key {parts} ways isn't enough",
 )
 SPLIT_WITHOUT_FIGURE = Gap(
     "no figure",
     Condition.SHARE,
     "only a pattern such as `key-salting` states it",
-    "a pattern splits the key, but nothing states over how many partitions",
+    "a declared pattern splits the key, but doesn't say across how many partitions",
 )
 FEWER_CONSUMERS = Gap(
     "fewer consumers",
     Condition.CAUSE,
     "fewer consumers read them",
-    "{consumers} consumers share its {partitions} partitions, so more partitions do not help",
+    "{consumers} consumers share the {partitions} partitions, so adding partitions won't help",
 )
 IDLE_CONSUMERS = Gap(
     "no partition",
     Condition.TARGET,
     "they have no partition",
-    "only {active} of its {consumers} consumers have a partition",
+    "only {active} of the {consumers} consumers can be assigned a partition",
 )
 FEW_SEQUENCES = Gap(
     "few sequences",
     Condition.ORDER,
     "the order or the few values of the key let fewer work at once",
-    "with {limit}, more consumers do not help",
+    "with {limit}, adding consumers won't help",
 )
 CONSUMERS_THROTTLED = Gap(
     "throttled",
     Condition.INDEPENDENCE,
     "the `rate_limit` of their service admits less",
-    "the `rate_limit` of {consumer} admits only {admitted}",
+    "the `rate_limit` of '{consumer}' allows only {admitted}",
 )
 QUEUE_IS_FULL = Gap(
     "queue is full",
     Condition.DURATION,
     "the queue cannot hold that backlog",
-    "{topic} holds only {length} messages",
+    "'{topic}' holds only {length} messages",
 )
 UNEVEN_CONSUMERS = Gap(
     "uneven",
     Condition.SHARE,
     "the partitions of a log do not divide evenly among them",
-    "{consumers} consumers cannot share {partitions} partitions evenly, so one reads {most}",
+    "{consumers} consumers can't share {partitions} partitions evenly, so one reads {most}",
 )
 SERVICE_TOO_SLOW = Gap(
     "service too slow",
     Condition.INDEPENDENCE,
     "the replicas of their service handle less, or must share that with other topics",
-    "all its consumers share the {served} that the replicas of {consumer} handle",
+    "the replicas of '{consumer}' can handle only {served} across all of its consumers",
 )
 THREADS_IN_ORDER = Gap(
     "one key in order",
     Condition.ORDER,
     "the messages of one key must keep their order",
-    "the messages of a key are handled in sequence, {time} each, so more threads do not help",
+    "messages with the same key are processed sequentially ({time} each), so adding threads won't help",
 )
 RATE_BEYOND_SLOTS = Gap(
     "beyond its slots",
     Condition.TRUTH,
     "it is more than the messages in work at once / their time",
-    "the stated {stated} cannot be reached with {slots} at once and {time} for each",
+    "the declared {stated} isn't achievable with {slots} at a time and {time} per message",
 )
 RATE_BEYOND_CALLS = Gap(
     "beyond its calls",
     Condition.TRUTH,
     "it is more than `capacity.concurrency` / the time of the calls that each message waits for",
-    "the stated {stated} cannot be reached with {slots} at once, since each message waits {time} for its calls",
+    "the declared {stated} isn't achievable with {slots} at a time, "
+    "because each message spends {time} waiting on calls",
 )
 BATCH_IN_ORDER = Gap(
     "batch in order",
     Condition.ORDER,
     "the messages of one key must keep their order, and no `per_instance` shows that a batch is faster",
-    "the messages of a key are handled in sequence, {time} each, also in a batch",
+    "messages with the same key are processed sequentially ({time} each), even within a batch",
 )
 CACHE_BYPASSED = Gap(
     "bypassed",
     Condition.SHARE,
     "reads go to the store directly",
-    "only {share} of the reads pass the cache {cache}",
+    "only {share} of reads go through the cache '{cache}'",
 )
 CACHE_MISSES = Gap(
     "misses",
     Condition.SHARE,
     "the misses, or the `load` that the store states, are still too much",
-    "these reads arrive although {cache} is in front of it",
+    "these reads get through despite the cache '{cache}'",
 )
 CACHE_PASSES_WRITES = Gap(
     "writes",
     Condition.CAUSE,
     "the load is writes",
-    "the cache {cache} passes each write on",
+    "the cache '{cache}' doesn't absorb writes",
 )
 NEAR_CACHE_LEAVES_TOO_MUCH = Gap(
     "too much is left",
     Condition.SHARE,
     "the stated `hottest_key` is still too much",
-    "that is what is left in spite of its patterns",
+    "this load remains even with the declared `patterns`",
 )
 PEAK_REFUSED = Gap(
     "refuses the peak",
     Condition.SHARE,
     "it refuses a part of the stated peak",
-    "only the rate limit of {limiter} keeps that load away, and it refuses {refused} of the peak",
+    "only the rate limit on '{limiter}' holds back this load, by rejecting {refused} of peak traffic",
 )
 SENDERS_SEND_MORE = Gap(
     "senders send more",
     Condition.TRUTH,
     "it is not measured, and its senders surely send more",
-    "{component} states `{field}: {stated}`, but its senders send {sent}",
+    "'{component}' declares `{field}: {stated}`, but upstream components send it {sent}",
 )
 
 _OF_KEYS = ("LAW080", "LIM170")

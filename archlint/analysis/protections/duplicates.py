@@ -12,27 +12,27 @@ HAS_FAILED = Gap(
     "failed",
     Condition.TRUTH,
     "it was last seen to fail",
-    "{protection} was last seen to fail",
+    "{protection} failed when last observed",
 )
 ID_CHANGES = Gap(
     "ID changes",
     Condition.CAUSE,
     "the ID is new for each try, as a receipt handle is",
-    "each try has a new {key}",
-    "by its name, {key} counts or identifies one try",
+    "each attempt gets a new '{key}'",
+    "'{key}' changes on every attempt, judging by its name",
 )
 NO_ID = Gap(
     "no ID",
     Condition.TRUTH,
     "the ID is stated as `none`",
-    "`none` identifies nothing",
+    "the ID is set to `none`",
 )
 ID_OF_BROKER = Gap(
     "ID of the broker",
     Condition.CAUSE,
     "the broker gives the ID, and a message can be published again",
-    "a message that {publisher} publishes again has a new {key}",
-    "by its name, {key} is an ID that the broker gives",
+    "a message gets a new '{key}' when '{publisher}' republishes it",
+    "the broker generates '{key}', judging by its name",
 )
 EXPIRES = Gap(
     "expires",
@@ -44,26 +44,26 @@ TAKES_NO_KEY = Gap(
     "takes no key",
     Condition.TARGET,
     "the target takes no key and no condition, as with SMTP",
-    "{target} takes no idempotency key",
+    "{target} doesn't support idempotency keys",
 )
 OTHER_PROVIDER = Gap(
     "other provider",
     Condition.TARGET,
     "the repeat goes to another provider or store",
-    "neither knows what the other has done",
+    "the providers can't see each other's writes",
 )
 OTHER_KEY = Gap(
     "other key",
     Condition.TARGET,
     "the write falls back to a queue whose consumer sends another key",
-    "{consumer} sends it with the key {other}, not {key}",
-    "by their names, {other} and {key} have different values",
+    "'{consumer}' resends it with the key '{other}' instead of '{key}'",
+    "'{other}' and '{key}' have different values, judging by their names",
 )
 KEYS_IN_MEMORY = Gap(
     "keys in memory",
     Condition.DURATION,
     "its store has `durability: memory` or `appendonly: no`, or is a cache that states neither field",
-    "a crash of {store} loses keys that are only in memory",
+    "{store} loses its in-memory keys in a crash",
 )
 KEYS_ARE_EVICTED = Gap(
     "keys are evicted",
@@ -75,178 +75,178 @@ KEYS_LOST_IN_FAILOVER = Gap(
     "keys lost in a failover",
     Condition.INDEPENDENCE,
     "its store fails over to a copy that no write waits for",
-    "a failover of {store} loses the newest keys, as no write waits for the copy",
+    "{store} replicates asynchronously and loses the newest keys in a failover",
 )
 SEVERAL_LEADERS = Gap(
     "several leaders",
     Condition.SHARE,
     "several leaders of the store accept writes without asking each other",
-    "each leader of {store} accepts the write before it hears of the others",
+    "each leader of {store} accepts writes without checking with the others",
 )
 KEY_NOT_SAVED = Gap(
     "not saved first",
     Condition.ORDER,
     "the target calls a provider with `idempotency: none` before it has saved anything",
-    "{service} saves no key before it writes to {target} with `idempotency: none`",
+    "'{service}' doesn't store the key before it writes to {target} with `idempotency: none`",
 )
 UNSAFE_WRITE_BEHIND = Gap(
     "unsafe write behind",
     Condition.TRUTH,
     "the request causes a write with `idempotency: none`",
-    "{service} then writes to {target} with `idempotency: none`",
+    "'{service}' in turn writes to {target} with `idempotency: none`",
 )
 TRIES_AT_ONCE = Gap(
     "tries at once",
     Condition.CAUSE,
     "a hedge sends a harmful write to a provider twice at once",
-    "both tries find that the write is not done yet",
+    "both attempts run concurrently and neither sees the other's write",
 )
 STATED_HARMFUL = Gap(
     "stated harmful",
     Condition.TRUTH,
     "`duplicates: harmful` is stated for the write",
-    "a second write to {target} is stated to be harmful",
+    "duplicate writes to {target} are declared harmful",
 )
 
 GUARD_IS_LATE = Gap(
     "late",
     Condition.ORDER,
     "it comes after the write, or in the same `stage`",
-    "{store} does not get the key before this write",
+    "the idempotency key isn't stored in {store} before this write",
 )
 GUARD_IS_NOT_AWAITED = Gap(
     "not waited for",
     Condition.ORDER,
     "it is `async`, is not `required`, or has a `fallback`",
-    "the request continues without the answer of {store}",
+    "the request can continue without the duplicate check in {store}",
 )
 GUARD_IS_PARTIAL = Gap(
     "some requests",
     Condition.SHARE,
     "only some of these requests make that call",
-    "only some of these requests send {store} the key",
+    "only some of these requests store their key in {store}",
 )
 GUARD_IN_SEVERAL_STORES = Gap(
     "several stores",
     Condition.TARGET,
     "the key goes to any of several stores, or to a library such as SQLite on several nodes",
-    "the repeat may not find its key, since {store} does not keep all keys in one place",
+    "{store} doesn't keep all keys in one place and may miss a repeated key",
 )
 QUORUMS_MISS = Gap(
     "quorums miss",
     Condition.SHARE,
     "the copies that a write and a read ask do not overlap, and it is no `compare-and-set`",
-    "the repeat may ask a copy of {store} that does not have the key",
+    "the duplicate check may read a replica of {store} that doesn't have the key",
 )
 GUARD_IS_NOT_STATED = Gap(
     "not stated",
     Condition.ORDER,
     "only the order of the calls suggests it, and the later write states `idempotency: none`",
-    "nothing states that {caller} stops when {store} knows the key",
+    "'{caller}' isn't declared to stop when {store} reports a duplicate key",
 )
 GUARD_HAS_NO_KEY = Gap(
     "no key",
     Condition.TRUTH,
     "its call states no key and no `compare-and-set`, or goes to a provider",
-    "the guard has no key or condition by which a store of the system refuses a repeat",
+    "the `guard` call has no key or condition that lets one of your datastores reject a duplicate",
 )
 NO_JOINT_COMMIT = Gap(
     "no joint commit",
     Condition.TRUTH,
     "a `local` transaction has steps on different servers",
-    "one local transaction cannot cover {stores}",
+    "a local transaction can't span {stores}",
 )
 TAKES_NO_MESSAGE_ID = Gap(
     "takes no ID",
     Condition.TARGET,
     "the broker is not known to take such an ID, as a standard queue of SQS or Kafka",
-    "{broker} is not known to drop a message by its deduplication ID",
+    "'{broker}' isn't known to support deduplication IDs",
 )
 CALL_IS_REPEATED = Gap(
     "repeated call",
     Condition.CAUSE,
     "the later call is itself retried",
-    "{protection} skips a repeated {arrival}, not a repeated call",
+    "{protection} catches duplicate {arrival}s but not retries of this call",
 )
 LOWER_LAYER_RETRIES = Gap(
     "lower layer",
     Condition.SHARE,
     "one of its `layers` retries other failures",
-    "a layer below its own retries does that",
+    "a lower retry layer resends it",
 )
 RETRIES_LOST_CONNECTIONS = Gap(
     "lost connections",
     Condition.TRUTH,
     "nginx repeats writes (`retries.writes`): its `error` is also a connection that is lost after the request",
-    "{balancer} cannot retry only refused connections",
+    "'{balancer}' can't limit its retries to refused connections",
 )
 
 LOCK_IN_EACH_PLACE = Gap(
     "lock in each place",
     Condition.SHARE,
     "each zone, region or instance has its own lock",
-    "each {place} has its own lock {lock}",
+    "each {place} has its own '{lock}' lock",
 )
 LOCK_OF_ONE_RECORD = Gap(
     "lock of one record",
     Condition.CAUSE,
     "it locks one row or key",
-    "the lock {lock} covers one {scope}, not the run",
+    "the '{lock}' lock covers one {scope} rather than the whole run",
 )
 LOCK_ENDS_EARLY = Gap(
     "lock ends early",
     Condition.DURATION,
     "its `ttl` ends before the run does, or it is free again within the `jitter` of the start",
-    "the lock {lock} ends after {lifetime}, while another instance can start {delay} later",
+    "the '{lock}' lock lasts only {lifetime} and another instance can start {delay} later",
 )
 LOCK_IS_LOST = Gap(
     "lock is lost",
     Condition.DURATION,
     "it has no `fencing`, and its `store` is stated to evict keys, or to lose them in a crash or a failover",
-    "the lock {lock} can vanish ({reason})",
+    "the '{lock}' lock can be lost ({reason})",
 )
 TAKEN_IN_TURN = Gap(
     "taken in turn",
     Condition.CAUSE,
     "it elects no leader, its `hold` is shorter than a service's timer, and the write states `idempotency: none`",
-    "the lock {lock} is free again after {hold}, so they take it in turn",
+    "the '{lock}' lock is released after {hold} and each instance acquires it in turn",
 )
 NO_LOCK_NAMED = Gap(
     "no lock named",
     Condition.TRUTH,
     "the write states `idempotency: none`, and no lock is stated",
-    "`singleton: false` names no lock",
+    "`singleton: false` is set and no lock is declared",
 )
 
 BEYOND_SAVED_IDS = Gap(
     "write elsewhere",
     Condition.TARGET,
     "a write goes to a provider, a service or a second store, or is `async`",
-    "a crash can come between a write and the saving of the ID",
+    "it can crash after the write but before storing the message ID",
 )
 WORK_IS_NOT_REPEATABLE = Gap(
     "write states none",
     Condition.TRUTH,
     "a write outside a store, or a harmful one, states `idempotency: none`",
-    "not all of its work is idempotent",
+    "its handler isn't fully idempotent",
 )
 BROKER_CANNOT = Gap(
     "broker cannot",
     Condition.TRUTH,
     "the broker cannot give that delivery",
-    "{technology} cannot give `delivery: {delivery}` here",
+    "{technology} can't provide `delivery: {delivery}` here",
 )
 CONSUMER_ASKS_AGAIN = Gap(
     "consumer asks again",
     Condition.TRUTH,
     "the consumer states `max_deliveries` above 1, or `commit: after-work`",
-    "{field} brings a message again, despite `delivery: at-most-once`",
+    "{field} causes redelivery despite `delivery: at-most-once`",
 )
 PUBLISHED_AGAIN = Gap(
     "published again",
     Condition.CAUSE,
     "a job starts again, a relay sends them, or a producer states `idempotent: false`",
-    "{publisher} publishes them again {moment}",
+    "'{publisher}' republishes them {moment}",
 )
 EACH_INSTANCE_GETS_IT = Gap(
     "broadcast",
@@ -258,57 +258,57 @@ READ_FROM_START = Gap(
     "replay",
     Condition.CAUSE,
     "the consumer reads the topic from its beginning (`replay`)",
-    "it reads the topic again from its beginning",
+    "it replays the topic from the beginning",
 )
 BEYOND_BROKER = Gap(
     "write outside",
     Condition.TARGET,
     "the consumer writes outside the broker",
-    "after a crash: exactly-once delivery covers only the broker",
+    "exactly-once delivery doesn't protect work outside the broker after a crash",
 )
 SENT_BACK = Gap(
     "redrive",
     Condition.CAUSE,
     "dead letters are sent again (`redrive`), or the consumer also reads them",
-    "it gets its dead letters again",
+    "dead-lettered messages are sent back to it",
 )
 STORED_COPY = Gap(
     "stored copy",
     Condition.CAUSE,
     "the broker can deliver another stored copy, as a standard queue of SQS does",
-    "{broker} can deliver another copy, whatever `max_deliveries` is",
+    "'{broker}' can redeliver a message regardless of `max_deliveries`",
 )
 LOG_COUNTS_NOTHING = Gap(
     "log",
     Condition.CAUSE,
     "the consumer of a log commits after its work",
-    "after a crash: a log does not count deliveries",
+    "a log-based broker doesn't count deliveries and redelivers after a crash",
 )
 NOT_ALL_CONSUMERS = Gap(
     "not all consumers",
     Condition.SHARE,
     "one consumer has no `dedupe`, or uses an ID of the broker",
-    "not all consumers of {queue} skip it by a key of the sender",
+    "not all consumers of {queue} deduplicate by the sender's key",
 )
 
 RECORD_IN_A_CACHE = Gap(
     "cache",
     Condition.DURATION,
     "it has no key, and goes to a cache, a search index or a best-effort store",
-    "{store} keeps no records",
+    "{store} isn't a system of record",
 )
 RECORD_IS_NOT_AWAITED = Gap(
     "record not waited for",
     Condition.ORDER,
     "it is `async`, is not `required`, has a `fallback`, or only some of these requests make it",
-    "not each request waits for the write to {store}",
+    "not every request waits for the write to {store}",
 )
 RECORD_OF_SOMETHING_ELSE = Gap(
     "other store",
     Condition.CAUSE,
     "it states `idempotency: natural`, and the result goes to another store",
-    "nothing says that {store} has an ID of this work",
-    "the earlier write to {store} is no record of it (else state its `idempotency.key`)",
+    "the earlier write to {store} declares no ID for this operation",
+    "the earlier write to {store} doesn't record this operation. If it does, set its `idempotency.key`",
 )
 
 KEY = Protection(

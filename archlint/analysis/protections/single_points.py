@@ -8,128 +8,128 @@ NEEDS_THE_LOST = Gap(
     "needs what is lost",
     Condition.INDEPENDENCE,
     "it needs what is lost: a store, a host, or a network that the call passes",
-    "{name} needs {lost} too",
+    "{name} also depends on {lost}",
 )
 ENDS_EARLY = Gap(
     "ends early",
     Condition.DURATION,
     "it ends before the instance, host or zone has recovered",
-    "{name} covers only {lasts} of an outage of {outage}",
+    "{name} covers only {lasts} of an outage that lasts {outage}",
 )
 FEW_HITS = Gap(
     "few hits",
     Condition.SHARE,
     "the `hit_ratio` of the cache is below 100%: its misses fail",
-    "{name} answers only {share} of the reads",
+    "{name} serves only {share} of reads",
 )
 NEEDS_A_SWITCH = Gap(
     "manual switch",
     Condition.DURATION,
     "it states `automatic: false`: requests fail until someone switches",
-    "someone must switch to {name}",
+    "switching to {name} is a manual step",
 )
 HAS_FAILED = Gap("failed", Condition.TRUTH, "it has `failed`, and was not `proven` since", "{name} failed on {date}")
 RUNS_NOTHING = Gap(
     "no instance",
     Condition.TRUTH,
     "it has `to: none`, a store with `nodes: 0`, or `replicas: 0` without autoscaling",
-    "{name} reaches no instance",
+    "{name} has no running instance",
 )
 LEADS_BACK = Gap(
     "leads back",
     Condition.INDEPENDENCE,
     "it is the caller itself",
-    "{name} leads back to the same call",
+    "{name} loops back to the same call",
 )
 STORE_HAS_NO_LOCK = Gap(
     "lock",
     Condition.CAUSE,
     "the cache is also the `store` of a lock",
-    "{cache} also keeps the lock {lock}, which `pass-through` does not replace",
+    "'{cache}' also holds the '{lock}' lock, which `pass-through` doesn't cover",
 )
 STORE_HAS_NO_JOBS = Gap(
     "jobs",
     Condition.CAUSE,
     "a broker `runs_on` the cache, or it `holds_jobs` and a caller writes",
-    "{cache} also takes writes that `pass-through` cannot send to its store",
+    "'{cache}' also takes writes that `pass-through` can't send to its backing datastore",
 )
 STORE_LACKS_WRITES = Gap(
     "write-back",
     Condition.INDEPENDENCE,
     "the cache acknowledges writes before its store has them (`write-back`)",
-    "the newest writes are only in {cache} (`write-back`), so `pass-through` does not find them in its store",
+    "the newest writes exist only in '{cache}' (`write-back`), so `pass-through` won't find them in the datastore",
 )
 NOTHING_BEHIND = Gap(
     "no store",
     Condition.TARGET,
     "no store is behind it (`backed_by`)",
-    "{cache} passes requests on, but no store is behind it",
+    "'{cache}' is set to pass requests through, but declares no backing datastore",
 )
 STORE_HAS_NO_NODE = Gap(
-    "no node", Condition.TRUTH, "`to` is a store with `nodes: 0`", "{standby} should take over, but has no node"
+    "no node", Condition.TRUTH, "`to` is a store with `nodes: 0`", "the failover target '{standby}' has no nodes"
 )
 TOO_FEW_VOTERS = Gap(
     "too few voters",
     Condition.INDEPENDENCE,
     "Redis has 2 nodes with Sentinel, or 1 or 2 shards as a cluster, and states no further `replication.voters`",
-    "a failover needs a majority of its {voters}, and the leader is one of them",
+    "failover needs a majority of its {voters}, which is impossible without the failed leader",
 )
 TWO_CONTROLLERS = Gap(
     "two controllers",
     Condition.INDEPENDENCE,
     "Kafka has 2 nodes in KRaft mode, and states no further `voters`",
-    "without `voters`, its 2 nodes are assumed to be its controllers, and a majority of 2 is 2",
+    "`voters` is not set, so its 2 nodes are assumed to be the controllers, and a majority of 2 needs both",
 )
 WAITS_FOR_ALL = Gap(
     "waits for all",
     Condition.INDEPENDENCE,
     "its settings leave a write no spare copy: `synchronous_standby_names`, `w`, `min-replicas-to-write`",
-    "by `{setting}`, each write waits for all copies that can confirm it",
+    "`{setting}` makes each write wait for every eligible replica",
 )
 EMBEDDED = Gap(
     "embedded",
     Condition.TRUTH,
     "the store is a library such as SQLite, gets writes, and states no `replication`",
-    "{store} is a library, so each node has only its own writes",
+    "'{store}' is an embedded database, so each node has only its own writes",
 )
 QUEUE_REFUSES = Gap(
     "queue refuses",
     Condition.DURATION,
     "the queue is full before the recovery, and then refuses what a request publishes",
-    "{topic} is full after {lasts}, and then refuses messages",
+    "'{topic}' fills up after {lasts} and then rejects messages",
 )
 QUEUE_DROPS = Gap(
     "queue drops",
     Condition.DURATION,
     "the queue is full before the recovery, and then drops messages that may not be lost",
-    "{topic} is full after {lasts}, and then loses messages",
+    "'{topic}' fills up after {lasts} and then drops messages",
 )
 MESSAGES_EXPIRE = Gap(
     "messages expire",
     Condition.DURATION,
     "`max_age` or `retention` ends before the recovery, and the messages may not be lost",
-    "{topic} deletes each message that has waited for {lasts}",
+    "messages in '{topic}' expire after {lasts}",
 )
 TAKES_NO_WRITE = Gap(
     "write",
     Condition.CAUSE,
     "the cache passes writes on (`write-through`), and a caller writes",
-    "stale entries of {cache} replace no write",
+    "serving stale entries from '{cache}' doesn't help writes",
 )
 ANSWERS_NO_READ = Gap(
-    "read", Condition.CAUSE, "the call reads: a queue gives no answer", "{name} is a queue, which answers no read"
+    "read", Condition.CAUSE, "the call reads: a queue gives no answer", "{name} is a queue, which can't serve reads"
 )
 DROPS_A_WRITE = Gap(
     "dropped write",
     Condition.CAUSE,
     "it drops a write to a datastore, also behind a service, in a `transactional` flow or under DurableWrite",
-    "{name} drops a write, but {flow} must keep all its writes",
+    "{name} drops a write, but the '{flow}' flow must not lose any",
 )
 NO_FULL_ANSWER = Gap(
     "no full answer",
     Condition.CAUSE,
     "the flow promises `full_answers`",
-    "a fallback gives only a reduced answer, but {flow} promises {share} of full answers",
+    "a fallback returns only a degraded response, but the SLO for '{flow}' requires {share} full responses",
 )
 SMALLER_SCOPE = Gap(
     "smaller scope",
@@ -141,7 +141,7 @@ NO_PROMOTION = Gap(
     "no promotion",
     Condition.TRUTH,
     "the copies lag more (`lag_p99`) than its `max_lag` allows",
-    "its copies lag up to {lag}, and `failover.max_lag` promotes none above {allowed}",
+    "its replicas lag by up to {lag}, and `failover.max_lag` blocks promotion above {allowed}",
 )
 COMMON_CAUSE = Gap(
     "common cause",
@@ -153,31 +153,31 @@ ALONE_IN_CELL = Gap(
     "alone in a cell",
     Condition.SHARE,
     "there are fewer than two for each of its `cells`",
-    "one of its {cells} cells has only one",
+    "one of its {cells} cells has only one instance",
 )
 STAYS_IN_ROTATION = Gap(
     "stays in rotation",
     Condition.SHARE,
     "their balancer states `health_check: none`, and neither ejects nor retries",
-    "{balancer} keeps sending requests to a dead instance",
+    "'{balancer}' keeps sending requests to a dead instance",
 )
 UNCOPIED_STATE = Gap(
     "internal topic",
     Condition.TARGET,
     "Kafka keeps one copy of the offsets of its consumers, or of the state of its transactions",
-    "it keeps one copy of {state}",
+    "it keeps only one replica of {state}",
 )
 TOO_LATE = Gap(
     "too late",
     Condition.DURATION,
     "the recovery takes longer than a `completion` or `max_lag` allows",
-    "messages wait for {wait}, and `{field}` allows {allowed}",
+    "messages wait for {wait}, but `{field}` allows only {allowed}",
 )
 UNMEASURED_RECOVERY = Gap(
     "unmeasured recovery",
     Condition.TRUTH,
     "one stated recovery takes longer than the measured downtime of a year",
-    "its measured availability includes no recovery of {recovery}",
+    "its measured availability is too high to include even one {recovery} recovery",
 )
 
 _INSTANCE = ("LAW120",)

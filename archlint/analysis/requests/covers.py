@@ -126,7 +126,7 @@ def covers_of(edge: Dependency) -> tuple[Cover, ...]:
 
 
 def _cover_of_step(edge: Dependency, user: Call | DependsOn, step: StandInSpec, target: Component | None) -> Cover:
-    name = f"the fallback of {user.owner.label}" if target is None else f"the fallback to {target.label}"
+    name = f"the fallback in '{user.owner.label}'" if target is None else f"the fallback to '{target.label}'"
     cover = Cover(name, () if target is None else (target,), step=step)
     if flaw := _flaw_of_step(edge, step, target, name):
         return replace(cover, flaw=flaw)
@@ -149,7 +149,7 @@ def _flaw_of_step(edge: Dependency, step: StandInSpec, target: Component | None,
     if not works(step):
         return gaps.HAS_FAILED.shortfall(name=name, date=str(step.failed))
     if step.automatic is False:
-        return gaps.NEEDS_A_SWITCH.shortfall(name=name if target is None else target.label)
+        return gaps.NEEDS_A_SWITCH.shortfall(name=name if target is None else f"'{target.label}'")
     if (target is not None and runs_nothing(target)) or (step.use in ("alternate", "queue") and step.to == NONE):
         return gaps.RUNS_NOTHING.shortfall(name=name)
     if step.use == "alternate" and target is edge.source:
@@ -164,7 +164,7 @@ def _flaw_of_step(edge: Dependency, step: StandInSpec, target: Component | None,
             if (flow.spec.transactional or "DurableWrite" in (flow.spec.requires or ())) and request_makes(call, flow):
                 return gaps.DROPS_A_WRITE.shortfall(name=name, flow=flow.name)
     if edge.kind == "through" and target is not None and _passes(call.caller, edge.targets[0], target):
-        return gaps.NEEDS_THE_LOST.shortfall(name=name, lost=edge.targets[0].label)
+        return gaps.NEEDS_THE_LOST.shortfall(name=name, lost=f"'{edge.targets[0].label}'")
     return None
 
 
@@ -194,7 +194,7 @@ def _passes(caller: Caller, network: Component, target: Component) -> bool:
 
 def _covers_of_cache(cache: Cache) -> Iterator[Cover]:
     """Yield what the cache answers while its store is down, if it states that it answers anything."""
-    cover = Cover(f"the cache {cache.label}", share=_hit_ratio(cache, unstated=1.0), lasts=entries_last(cache))
+    cover = Cover(f"the cache '{cache.label}'", share=_hit_ratio(cache, unstated=1.0), lasts=entries_last(cache))
     if cache.spec.on_error != "serve-stale":
         if miss_share(cache) < 1:
             yield cover
@@ -210,7 +210,7 @@ def cover_of_bypass(edge: Dependency, cache: Component) -> Cover | None:
     """Return how the store covers for a cache that is optional or has `on_error: pass-through`; None for others."""
     if not isinstance(cache, Cache):
         return None
-    name = f"the store behind {cache.label}"
+    name = f"the datastore behind '{cache.label}'"
     if cache in edge.targets and falls_back_to_store(edge):
         return Cover(name, (given(cache.backed_by),))
     if cache.spec.on_error != "pass-through":
@@ -268,7 +268,7 @@ def cover_of_failover(component: Component) -> Cover:
     edges = [edge for edge in component.outgoing if edge.kind in ("failover_to", "failover_controller")]
     scope = stated(component.spec, "failover.scope")
     return Cover(
-        f"the failover of {component.label}",
+        f"failover for '{component.label}'",
         needs=tuple(edge.targets[0] for edge in edges),
         scope=scope if scope in REACH else None,
         flaw=_lost_majority(component) or _refused_promotion(component),
@@ -298,7 +298,7 @@ def _lost_majority(store: Component) -> Shortfall | None:
     if stated(store.spec, "failover.controller") or not behaves(store, "needs-three-nodes"):
         return None
     voters = stated(store.spec, "voters") or stated(store.spec, "replication.voters") or stated(store.spec, "nodes")
-    return gaps.TOO_FEW_VOTERS.shortfall(voters="2 stated members") if voters == 2 else None
+    return gaps.TOO_FEW_VOTERS.shortfall(voters="2 declared members") if voters == 2 else None
 
 
 def _refused_promotion(store: Component) -> Shortfall | None:
