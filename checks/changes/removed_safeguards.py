@@ -61,7 +61,8 @@ def safeguard_removed(change: Change[Resource], revisions: Revisions) -> Iterato
         yield FileFinding(
             at=next(iter(removed.values())),
             summary=store_summary(store, new.physical or new.label, "loses deletion protection"),
-            message=f"The {store.noun} '{new.address}' is no longer protected by {names}, so a deploy can now delete it",
+            message=f"The {store.noun} '{new.address}' is no longer protected by {names}, "
+            "so a deploy can now delete it",
             quoted=tuple(removed),
             remedy=f"Restore {names}.",
         )
