@@ -29,9 +29,8 @@ class Breach(NamedTuple):
     """A hop that breaks a required capability.
 
     `message` says the fact and who is hurt; who requires the capability is appended later. `explains` lists elements
-    whose findings have the same cause. `ends_with_the_need` means that the last words of the message are the
-    requirement ("see it"), and not the damage. If `reported` is false, there is no finding, because another check
-    judges the same fact.
+    whose findings have the same cause. If `reported` is false, there is no finding, because another check judges the
+    same fact.
     """
 
     at: Element
@@ -47,7 +46,6 @@ class Breach(NamedTuple):
     related: tuple[Related, ...] = ()
     explains: tuple[Element, ...] = ()
     unstated: str = ""
-    ends_with_the_need: bool = False
     reported: bool = True
     also_assumes: tuple[str, ...] = ()
 
@@ -108,7 +106,7 @@ def technology_breach(gap: Missing, name: str, summary: str, *related: Related) 
     return Breach(
         at=gap.at,
         field=gap.field,
-        message=f"{name} runs {gap.technology}, where {gap.otherwise}{cause_text}",
+        message=f"'{name}' runs {gap.technology}, where {gap.otherwise}{cause_text}",
         summary=summary,
         remedy=gap.remedy,
         severity=WARNING if gap.said is None else ERROR,

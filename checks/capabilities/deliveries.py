@@ -37,9 +37,10 @@ def at_least_once_delivery(requirement: Requirement, journey: Journey, analyses:
             yield Breach(
                 at=publish,
                 field="acks",
-                message=f"{publish.publisher.label} does not learn whether {publish.name} has a message (`acks: none`)",
-                summary=f"{publish.publisher.label} can lose messages unnoticed",
-                remedy="Wait for the acknowledgement (" + quoted_edit("acks: all") + "), and send again without one.",
+                message=f"'{publish.publisher.label}' publishes to '{publish.name}' without waiting for an "
+                "acknowledgement (`acks: none`), so it can't tell whether a message arrived",
+                summary=f"'{publish.publisher.label}' can silently lose messages",
+                remedy="Wait for the acknowledgement (" + quoted_edit("acks: all") + "), and resend if none arrives.",
                 severity=ERROR,
                 explains=(publish,),
             )
@@ -54,17 +55,17 @@ def at_least_once_delivery(requirement: Requirement, journey: Journey, analyses:
             yield Breach(
                 at=publish,
                 field="on_failure",
-                message=f"{publish.publisher.label} drops messages for {publish.name} while the broker is down",
-                summary=f"{publish.publisher.label} drops messages while the broker is down",
-                remedy="Keep them until the broker is back (" + quoted_edit("on_failure: buffer") + ").",
+                message=f"'{publish.publisher.label}' drops messages for '{publish.name}' while the broker is down",
+                summary=f"'{publish.publisher.label}' drops messages in broker outages",
+                remedy="Buffer messages until the broker is back (" + quoted_edit("on_failure: buffer") + ").",
                 severity=ERROR,
             )
         elif stated(publish.spec, "buffer.durable") is False and publish.spec.via in (None, "direct"):
             yield Breach(
                 at=publish,
                 field="buffer.durable",
-                message=f"a restart of {publish.publisher.label} loses the messages in its buffer (`durable: false`)",
-                summary=f"a restart of {publish.publisher.label} loses messages",
+                message=f"'{publish.publisher.label}' loses its buffered messages when it restarts (`durable: false`)",
+                summary=f"'{publish.publisher.label}' loses messages on restart",
                 remedy=either(
                     "Keep the buffer on disk (" + quoted_edit("durable: true", under="buffer") + ")",
                     advise_outbox(publish),
@@ -75,9 +76,9 @@ def at_least_once_delivery(requirement: Requirement, journey: Journey, analyses:
             yield Breach(
                 at=topic,
                 field="delivery",
-                message=f"{topic.label} delivers a message at most once: one whose consumer fails is lost",
-                summary=f"{topic.label} loses messages of failed consumers",
-                remedy="Acknowledge a message after its work is done (" + quoted_edit("delivery: at-least-once") + ").",
+                message=f"'{topic.label}' uses at-most-once delivery, so a message is lost if its consumer fails",
+                summary=f"'{topic.label}' never redelivers messages",
+                remedy="Acknowledge messages after processing them (" + quoted_edit("delivery: at-least-once") + ").",
                 severity=ERROR,
             )
         else:
@@ -88,7 +89,7 @@ def at_least_once_delivery(requirement: Requirement, journey: Journey, analyses:
 
 def _judge_topic_delivery(topic: Topic, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether messages can be lost on the way into the broker, to the consumers or to the dead letters."""
-    summary, claimed = f"{topic.label} can lose messages", topic.spec.delivery is not None
+    summary, claimed = f"'{topic.label}' can lose messages", topic.spec.delivery is not None
     answer = answer_of(topic, "AtLeastOnceDelivery", "messages", analyses, *clients(topic))
     hop = judge_by_technology(answer, topic, summary, field="delivery", claimed=claimed)
     if isinstance(hop, Open) and not answer.undecided and does(topic, "delivers-again"):
@@ -108,9 +109,10 @@ def _early_ack_breach(consume: Consume) -> Breach:
     return Breach(
         at=consume,
         field="commit",
-        message=f"{consume.consumer.label} acknowledges a message of {consume.name} before its work: a crash loses it",
-        summary=f"a crash of {consume.consumer.label} loses messages",
-        remedy="Acknowledge a message after its work is done (" + quoted_edit("commit: after-work") + ").",
+        message=f"'{consume.consumer.label}' acknowledges each message from '{consume.name}' before processing it, "
+        "so a crash loses the message",
+        summary=f"'{consume.consumer.label}' loses messages if it crashes",
+        remedy="Acknowledge messages after processing them (" + quoted_edit("commit: after-work") + ").",
         severity=ERROR,
         explains=(consume,),
     )
@@ -126,11 +128,11 @@ def _dropped_message_breach(consume: Consume) -> Breach | None:
         at=consume,
         field="dead_letter",
         message=(
-            f"{consume.consumer.label} drops a message of {consume.name} after {show(tries, 'deliveries')}, "
-            "and keeps it nowhere (`dead_letter: none`)"
+            f"'{consume.consumer.label}' drops a message from '{consume.name}' after {show(tries, 'deliveries')}, "
+            "because it has no dead-letter queue (`dead_letter: none`)"
         ),
-        summary=f"{consume.consumer.label} drops messages that fail",
-        remedy="Add a topic for messages that fail, with an alert on it, and name it in `dead_letter`.",
+        summary=f"'{consume.consumer.label}' drops failed messages",
+        remedy="Add a dead-letter queue with an alert, and set `dead_letter` to its name.",
         severity=ERROR,
         evidence=(Evidence("deliveries", tries),),
     )
@@ -142,7 +144,7 @@ def at_most_once_delivery(requirement: Requirement, journey: Journey, analyses: 
         if not topic.consumers:
             continue
         if (gap := missing(topic, "AtMostOnceDelivery", "messages", analyses, *clients(topic))) is not None:
-            yield technology_breach(gap, topic.label, f"{topic.label} delivers some messages twice")
+            yield technology_breach(gap, topic.label, f"'{topic.label}' can deliver duplicates")
             continue
         loss = missing(topic, "AtLeastOnceDelivery", "messages", analyses, *clients(topic))
         if topic.spec.delivery is None and loss is not None:
@@ -162,13 +164,13 @@ def at_most_once_delivery(requirement: Requirement, journey: Journey, analyses: 
                 at=topic,
                 field="delivery",
                 message=(
-                    f"{topic.label} delivers a message again after a lost acknowledgement"
+                    f"'{topic.label}' redelivers a message if its acknowledgement is lost"
                     f"{f', as {default} does by default' if default else ''}"
                 ),
-                summary=f"{topic.label} delivers some messages twice",
+                summary=f"'{topic.label}' can deliver duplicates",
                 remedy=either(
-                    "Acknowledge before the work (" + quoted_edit("delivery: at-most-once") + ")",
-                    "Require ExactlyOnceEffect",
+                    "Acknowledge messages before processing them (" + quoted_edit("delivery: at-most-once") + ")",
+                    "Require ExactlyOnceEffect instead",
                 ),
                 severity=WARNING if default else ERROR,
             )

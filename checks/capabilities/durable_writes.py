@@ -32,6 +32,7 @@ from archlint.checks.capabilities.breaches import (
     with_settings_remedy,
 )
 from archlint.checks.outbox_advice import advise_instead_of_drop
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -75,7 +76,7 @@ def judge_failover(store: Datastore | Cache, call: Call, analyses: Analyses) -> 
         store.spec.failover or (automatic and has_trait(store, "copies", analyses))
     ):
         return
-    writer, summary = Related(call, "writes here"), f"a failover of {store.label} loses writes"
+    writer, summary = Related(call, "writes here"), f"'{store.label}' loses writes on failover"
     reported = store.spec.rpo is None  # it says how much may be lost, and LAW013 compares that
     lossy, lag = losses_without_a_current_copy(store, analyses.geography), lag_of(store)
     by_provider = does(store, "shares-its-storage") or does(store, "replaces-its-leader")
@@ -91,10 +92,10 @@ def judge_failover(store: Datastore | Cache, call: Call, analyses: Analyses) -> 
         yield Breach(
             at=store,
             field="replication.mode",
-            message=f"a failover of {store.label} loses the last {lag_text}acknowledged writes",
+            message=f"A failover of '{store.label}' loses the last {lag_text}acknowledged writes",
             summary=summary,
             remedy=(
-                "Let a write wait for a copy, and promote only that one ("
+                "Replicate synchronously, and only promote the synchronous replica ("
                 + quoted_edit("replication: {mode: sync}")
                 + ")."
             ),
@@ -115,18 +116,19 @@ def judge_failover(store: Datastore | Cache, call: Call, analyses: Analyses) -> 
 
 def _judge_store_durability(store: Component, call: Call, analyses: Analyses) -> Iterator[Hop]:
     """Yield whether a crash or failover of the store can lose an acknowledged write of the call."""
-    writer, summary = Related(call, "writes here"), f"a crash of {store.label} loses acknowledged writes"
+    writer, summary = Related(call, "writes here"), f"'{store.label}' loses writes if it crashes"
     if isinstance(store, Cache):
         if store.spec.strategy == "write-back":
             yield Breach(
                 at=store,
                 field="strategy",
-                message=f"{store.label} acknowledges a write before its store has it (`strategy: write-back`)",
+                message=f"'{store.label}' acknowledges writes before they reach the backing datastore "
+                "(`strategy: write-back`)",
                 summary=summary,
                 remedy=(
-                    "Write through the cache ("
+                    "Switch to write-through caching ("
                     + quoted_edit("strategy: write-through")
-                    + "), or write the store first."
+                    + "), or write to the datastore first."
                 ),
                 severity=ERROR,
                 related=(writer,),
@@ -143,13 +145,10 @@ def _judge_store_durability(store: Component, call: Call, analyses: Analyses) ->
         yield Breach(
             at=store,
             field="disk.persistent",
-            message=f"{store.label} has one node, and loses its disk when that is replaced (`persistent: false`)",
+            message=f"'{store.label}' has only one node and an ephemeral disk (`persistent: false`), "
+            "so replacing the node loses the data",
             summary=summary,
-            remedy=(
-                "Keep the data on a volume that outlives the node ("
-                + quoted_edit("persistent: true", under="disk")
-                + ")."
-            ),
+            remedy=("Store the data on a persistent volume (" + quoted_edit("persistent: true", under="disk") + ")."),
             severity=ERROR,
             related=(writer,),
         )
@@ -163,14 +162,14 @@ def _judge_store_durability(store: Component, call: Call, analyses: Analyses) ->
                 at=store,
                 field="durability.acknowledged_after",
                 message=(
-                    f"{store.label} acknowledges a write that only its memory has "
+                    f"'{store.label}' acknowledges writes while they are still only in memory "
                     f"(`acknowledged_after: {acknowledged}`)"
                 ),
                 summary=summary,
                 remedy=(
-                    "Acknowledge after the log is on disk ("
+                    "Acknowledge writes only after the log is on disk ("
                     + quoted_edit("acknowledged_after: fsync", under="durability")
-                    + ") or on a quorum."
+                    + ") or replicated to a quorum."
                 ),
                 severity=ERROR,
                 related=(writer,),
@@ -182,9 +181,9 @@ def _judge_store_durability(store: Component, call: Call, analyses: Analyses) ->
         yield Breach(
             at=store,
             field="technology",
-            message=f"{store.label} writes nothing to disk: what it held is lost with its last copy",
+            message=f"'{store.label}' keeps data only in memory, so everything is lost when its last replica stops",
             summary=summary,
-            remedy="Keep this data in a store that writes to disk.",
+            remedy="Move this data to a datastore that persists to disk.",
             related=(writer,),
             explains=(store,),
         )
@@ -208,8 +207,8 @@ def _judge_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[
         yield Breach(
             at=publish,
             field="on_failure",
-            message=f"{publisher} drops messages for {publish.name} while the broker is down (`on_failure: drop`)",
-            summary=f"{publisher} drops messages while the broker is down",
+            message=f"'{publisher}' drops messages for '{publish.name}' while the broker is down (`on_failure: drop`)",
+            summary=f"'{publisher}' drops messages in broker outages",
             remedy=advise_instead_of_drop(publish),
             severity=ERROR,
         )
@@ -235,7 +234,7 @@ def _judge_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[
     field = "durability.acknowledged_after"
     synced = stated(topic.broker.spec, field) == "fsync"
     if answer.lost and not (synced and answer.lost[0].is_default):
-        summary = f"{topic.label} can lose acknowledged messages"
+        summary = _lost_messages_summary(topic)
         yield technology_breach(answer.lost[0], topic.label, summary, Related(publish, "writes here"))
     elif ack_setting is not None and min_in_sync is not None:
         yield Kept(topic, f"`acks: {ack_setting.value}`, and {show(min_in_sync.value, 'copies')} in sync")
@@ -249,22 +248,25 @@ def _judge_publish_durability(publish: Publish, analyses: Analyses) -> Iterator[
         yield Open(topic.broker, (field,), "its technology is not known to give it")
 
 
+def _lost_messages_summary(topic: Topic) -> str:
+    return fitting(f"'{topic.label}' can lose acknowledged messages", f"'{topic.label}' can lose messages")
+
+
 def weak_acks_breach(publish: Publish, ack_setting: SettingValue) -> Breach:
     """Return the breach of a publisher that waits for no acknowledgement, or for the leader only."""
-    wait_text = "for no acknowledgement" if ack_setting.value == "none" else "for one copy only"
+    wait_text = "doesn't wait for an acknowledgement" if ack_setting.value == "none" else "waits for only one replica"
     return Breach(
         at=ack_setting.at,
         field=ack_setting.field,
         message=(
-            f"{publish.publisher.label} waits {wait_text} when it writes to {publish.name} (`acks: "
-            f"{ack_setting.value}`): "
-            "a broker that fails takes the message with it"
+            f"'{publish.publisher.label}' {wait_text} when publishing to '{publish.name}' "
+            f"(`acks: {ack_setting.value}`), so a broker failure loses messages"
         ),
-        summary=f"{publish.name} can lose messages of {publish.publisher.label}",
+        summary=f"`acks: {ack_setting.value}` in '{publish.publisher.label}' can lose data",
         remedy=(
-            "Wait for all copies in sync ("
+            "Wait for all in-sync replicas ("
             + quoted_edit("acks: all", publish)
-            + "), and require two ("
+            + "), and require at least two ("
             + quoted_edit("min_insync_replicas: 2", publish.topic)
             + ")."
         ),
@@ -286,16 +288,16 @@ def _judge_low_min_in_sync(
         at=min_in_sync.at,
         field=min_in_sync.field,
         message=(
-            f"{publish.publisher.label} writes to {topic.label} with `acks: "
-            f"all`{' (its default)' * ack_setting.by_default}, "
-            f"and {show(min_in_sync.value, 'copies')} in sync {'is' if min_in_sync.value == 1 else 'are'} enough"
-            f"{' by default' * min_in_sync.by_default}: if that one fails, acknowledged messages are lost"
+            f"'{publish.publisher.label}' publishes to '{topic.label}' with `acks: all`"
+            f"{' (its default)' * ack_setting.by_default}, "
+            f"but only {show(min_in_sync.value, 'replicas')} must be in sync"
+            f"{' by default' * min_in_sync.by_default}. If that replica fails, acknowledged messages are lost"
         ),
-        summary=f"{topic.label} can lose acknowledged messages",
+        summary=_lost_messages_summary(topic),
         remedy="Set `min_insync_replicas` to " + edit(min_in_sync.field, 2, min_in_sync.at) + more_copies + ".",
         severity=WARNING if min_in_sync.by_default else ERROR,
         evidence=(Evidence("copies that must be in sync", min_in_sync.value),),
-        related=(Related(publish, "waits for all copies", "acks"),),
+        related=(Related(publish, "waits for all in-sync replicas", "acks"),),
         explains=(topic,),
     )
 
@@ -304,8 +306,9 @@ def _unclean_election_breach(topic: Topic, election: SettingValue) -> Breach:
     return Breach(
         at=election.at,
         field=election.field,
-        message=f"a copy of {topic.label} that misses acknowledged messages may become the leader, and they are lost",
-        summary=f"{topic.label} can lose acknowledged messages",
+        message=f"'{topic.label}' allows unclean leader election, "
+        "so an out-of-sync replica may become leader and lose acknowledged messages",
+        summary=_lost_messages_summary(topic),
         remedy="Set `unclean.leader.election.enable` to `false`.",
         severity=ERROR,
         explains=(election.at,),

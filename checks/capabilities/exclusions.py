@@ -103,19 +103,21 @@ def _distant_leader_finding(
             at=fast_read.at,
             field=fast_read.field,
             message=(
-                f"the leader of {store.label} is {show(trip, 's')} away from {call.caller.label} ({origin} to {leader})"
-                ": a read that sees the last write takes at least that long, and no read takes less than 1ms"
+                f"The leader of '{store.label}' is a {show(trip, 's')} round trip from '{call.caller.label}' "
+                f"('{origin}' to '{leader}'). A linearizable read takes at least that long, "
+                "so it can't finish in under 1ms"
             ),
-            summary=f"{store.label} cannot be read within 1ms",
+            summary=f"'{store.label}' is too far away for 1ms reads",
             remedy=either(
-                f"Place the leader of {store.label} near {call.caller.label} (`primary`)", "Require one of both"
+                f"Place the leader of '{store.label}' near '{call.caller.label}' (`primary`)",
+                "Drop one of the two requirements",
             ),
             exposure=trip / MILLISECOND,
             evidence=(Evidence("round trip", trip, "s"),),
             formula="round trip to the leader < 1 ms",
             related=(
                 Related(linearizable.at, "requires LinearizableWrite", linearizable.field),
-                Related(store, "has its leader", "primary"),
+                Related(store, "leader location", "primary"),
             ),
             key=store.name,
         )

@@ -72,9 +72,9 @@ def _judge_survival(journey: Journey, failures: int, analyses: Analyses) -> Iter
             yield Breach(
                 at=component,
                 field="failover",
-                message=f"no copy of {component.label} takes writes when its leader fails (`failover: none`)",
-                summary=f"{component.label} survives no loss of its leader",
-                remedy="Let a copy take over (" + quoted_edit("failover: {automatic: true}") + ").",
+                message=f"No replica of '{component.label}' takes over writes when the leader fails (`failover: none`)",
+                summary=f"'{component.label}' has no failover",
+                remedy="Enable automatic failover (" + quoted_edit("failover: {automatic: true}") + ").",
                 severity=ERROR,
             )
         elif not majority and component in journey.written() and _may_lack_failover(component):
@@ -141,30 +141,30 @@ def _few_copies_breach(component: Component, field: str, copy_count: int, needed
     return Breach(
         at=component,
         field=field,
-        message=f"{component.label} has {show(copy_count, 'copies')} of each record and needs {needed}: "
-        f"it survives {survived}",
-        summary=f"{component.label} survives {survived}",
-        remedy="Keep " + edit(field, enough) + f" copies (`{field}`), each on a node of its own.",
+        message=f"'{component.label}' keeps {show(copy_count, 'replicas')} of each record and needs {needed} "
+        f"to respond, so it tolerates {survived}",
+        summary=f"'{component.label}' tolerates {survived}",
+        remedy="Keep " + edit(field, enough) + f" replicas (`{field}`), each on a different node.",
         severity=ERROR,
         exposure=enough / max(copy_count, 1),
         evidence=(Evidence("copies", copy_count), Evidence("needed", enough)),
-        formula="copies - copies that must answer >= failures",
+        formula="replicas - replicas that must respond >= failures",
     )
 
 
 def _few_instances_breach(component: Component, count: int, needed: int, failures: int, majority: bool) -> Breach:
     field = instances_field(component)
     survived = (count - 1) // 2 if majority else count - 1
-    rule = "a majority of them has to remain" if majority else "one of them has to remain"
+    rule = "a majority must stay up" if majority else "at least one must stay up"
     return Breach(
         at=component,
         field=field,
         message=(
-            f"{component.label} has {show(count, field)} and survives {show(survived, 'failures')}, "
-            f"not {show(failures)} ({rule})"
+            f"'{component.label}' has {show(count, field)} and {rule}, "
+            f"so it tolerates {show(survived, 'failures')} instead of {show(failures)}"
         ),
-        summary=f"{component.label} survives {show(survived, 'failures')}, not {show(failures)}",
-        remedy="Run " + edit_count(field, needed, field) + f" of {component.label}.",
+        summary=f"'{component.label}' tolerates {show(survived, 'failures')}, not {show(failures)}",
+        remedy="Run " + edit_count(field, needed, field) + f" of '{component.label}'.",
         severity=ERROR,
         exposure=needed / max(count, 1),
         evidence=(Evidence(field, count), Evidence("needed", needed)),

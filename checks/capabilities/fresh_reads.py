@@ -33,6 +33,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.naming import name_element, name_targets
 
 
 def read_your_writes(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Hop]:
@@ -86,13 +87,12 @@ def _late_write_breach(read: Call, write: Call) -> Breach:
         at=read,
         field="to",
         message=(
-            f"{read.caller.label} reads {read.called}, which {write.caller.label} writes after the answer: "
-            "for a while a user who has just saved does not see it"
+            f"'{read.caller.label}' reads from {name_targets(read)}, but '{write.caller.label}' only writes there "
+            "after the response is sent, so users don't see their own changes right away"
         ),
-        summary=f"{read.caller.label} may not see what was just saved",
-        remedy=either("Write before the answer", "Let the read wait for the version that the session has written"),
+        summary=f"'{read.caller.label}' may miss a user's own writes",
+        remedy=either("Finish the write before responding", "Make the read wait for the session's latest write"),
         related=(Related(write, "writes later"),),
-        ends_with_the_need=True,
     )
 
 
@@ -114,9 +114,9 @@ def _judge_stale_read(stale: OldRead) -> Iterator[Hop]:
             at=stale.call,
             field="primary_after_write",
             message=(
-                f"{stale.call.label} reads from the primary for {show(time_on_primary, 's')} after a write, "
-                f"but the replicas are "
-                f"up to {lag} behind: after that a user who has just saved may not see it"
+                f"'{stale.call.caller.label}' reads from the primary of {name_targets(stale.call)} for "
+                f"{show(time_on_primary, 's')} after a write, but the replicas lag by up to {lag}, "
+                "so users may not see their own changes"
             ),
             remedy=(
                 "Set `primary_after_write` to "
@@ -142,38 +142,40 @@ def _missed_write_breach(stale: OldRead) -> Breach:
     caller, answerer = stale.call.caller.label, stale.answers.label
     age = "" if stale.age is None or math.isinf(stale.age) else show(stale.age, "s")
     until = f"for {age}" if age else "for a while"
-    harm = f"{until} a user who has just saved does not see it"
+    harm = f"users don't see their own changes {until}"
     if stale.kind == "cache":
         kept_for = f"for {age}" if age else "until it is removed"
-        message = f"{answerer} keeps an entry {kept_for} after {stale.source.label} has changed: {harm}"
+        message = f"After a write to '{stale.source.label}', '{answerer}' keeps the stale entry {kept_for}, so {harm}"
         remedy: Remedy = (
-            f"Remove the entry when {stale.source.label} is written (" + quoted_edit("invalidation: explicit") + ")."
+            f"Invalidate the entry on every write to '{stale.source.label}' ("
+            + quoted_edit("invalidation: explicit")
+            + ")."
         )
     elif stale.kind == "replicas":
-        lag_text = f"are up to {age} behind" if age else "lag behind the primary"
+        lag_text = f"lag by up to {age}" if age else "lag behind the primary"
         duration = "for that long" if age else "for a while"
         message = (
-            f"{stale.call.label} reads replicas that {lag_text}: {duration} a user who has just saved does not see it"
+            f"'{caller}' reads {name_targets(stale.call)} from replicas that {lag_text}, "
+            f"so users don't see their own changes {duration}"
         )
         remedy = (
-            "Let a user who has just saved read from the primary, for longer than the lag: "
-            f"set `primary_after_write` of {stale.call.label} to "
+            "Route a user's reads to the primary after each write, for longer than the lag. "
+            f"On {name_element(stale.call)}, set `primary_after_write` to "
             + edit("primary_after_write", _time_on_primary(stale), stale.call)
             + "."
         )
     else:
         lag_text = f"is up to {age} behind" if age else "lags behind"
-        message = f"{caller} reads {answerer}, which {lag_text} {stale.source.label}: {harm}"
-        remedy = f"Read {stale.source.label} after a write of the same session."
+        message = f"'{caller}' reads from '{answerer}', which {lag_text} '{stale.source.label}', so {harm}"
+        remedy = f"Read from '{stale.source.label}' after a write in the same session."
     return Breach(
         at=stale.at,
         field="invalidation" if stale.kind == "cache" else stale.field,
         message=message,
-        summary=f"{caller} may not see what was just saved",
+        summary=f"'{caller}' may miss a user's own writes",
         remedy=remedy,
         evidence=(Evidence("lag", stale.age, "s"),) if age and stale.age is not None else (),
         related=() if stale.at is stale.call else (Related(stale.call, "reads here"),),
-        ends_with_the_need=True,
     )
 
 
@@ -189,15 +191,15 @@ def monotonic_reads(requirement: Requirement, journey: Journey, analyses: Analys
         elif not lagging:
             yield judge_store_read(call, target, "MonotonicReads", analyses)
         for stale in lagging:
-            lag_text = f"up to {show(stale.age, 's')}" if stale.age is not None else "by different times"
+            lag_text = f"up to {show(stale.age, 's')}" if stale.age is not None else "different amounts"
             yield Breach(
                 at=stale.at,
                 field="any_of" if stale.kind == "copy" else stale.field,
                 message=(
-                    f"{call.label} reads any of several copies, which are behind {lag_text}: "
-                    "a second read can return an older state than the first"
+                    f"'{call.caller.label}' reads {name_targets(call)} from any of several replicas that lag by "
+                    f"{lag_text}, so a second read can return older data than the first"
                 ),
-                summary=f"{call.caller.label} may read backwards in time",
+                summary=f"'{call.caller.label}' may see data go back in time",
                 remedy="Read from the primary (" + from_primary(stale) + ").",
                 evidence=() if stale.age is None else (Evidence("lag", stale.age, "s"),),
                 related=() if stale.at is call else (Related(call, "reads here"),),
@@ -235,7 +237,7 @@ def bounded_staleness(requirement: Requirement, journey: Journey, analyses: Anal
             elif stale.age is None:
                 yield Open(stale.answers, ("replication.lag_p99",))
             elif stale.age > requirement.figure:
-                yield staleness_breach(stale, requirement.figure, "the bound")
+                yield staleness_breach(stale, requirement.figure, "the staleness bound")
             else:
                 yield Kept(stale.answers, f"its data is up to {show(stale.age, 's')} old")
 
@@ -249,14 +251,14 @@ def _stale_fallback_breach(call: Call, limit: float) -> Iterator[Breach]:
         at=call,
         field=field,
         message=(
-            f"while {call.called} is down, {call.caller.label} uses cached data "
-            f"that is up to {show(max_age, 's')} old; "
-            f"the bound is {show(limit, 's')}"
+            f"While {name_targets(call)} is down, '{call.caller.label}' uses cached data "
+            f"that is up to {show(max_age, 's')} old, "
+            f"but the staleness bound is {show(limit, 's')}"
         ),
-        summary=f"{call.caller.label} uses data older than {show(limit, 's')}",
+        summary=f"'{call.caller.label}' uses data older than {show(limit, 's')}",
         remedy=either(
             "Set `max_age` to " + edit(field, show(limit, "s")),
-            "State the age that this call accepts (`max_staleness`)",
+            "Declare how much staleness this call tolerates (`max_staleness`)",
         ),
     )
 
@@ -270,8 +272,9 @@ def _serve_stale_breach(call: Call, cache: Component, limit: float) -> Iterator[
     yield Breach(
         at=cache,
         field="max_stale",
-        message=f"while its store is down, {cache.label} serves data {age_text}; the bound is {show(limit, 's')}",
-        summary=f"{cache.label} serves data older than {show(limit, 's')}",
+        message=f"While its backing datastore is down, '{cache.label}' serves data {age_text}, "
+        f"but the staleness bound is {show(limit, 's')}",
+        summary=f"'{cache.label}' serves data older than {show(limit, 's')}",
         remedy="Set `max_stale` to " + edit("max_stale", show(limit, "s")) + ".",
         related=(Related(call, "reads here"),),
     )
@@ -294,36 +297,43 @@ def staleness_breach(stale: OldRead, limit: float, limit_name: str) -> Breach:
     assert stale.age is not None
     age, allowed, caller = show(stale.age, "s"), show(limit, "s"), stale.call.caller.label
     ttl = limit - stale.inherited
-    accepts = f"{caller} accepts data of at most {allowed} ({limit_name})"
+    accepts = f"'{caller}' needs data no older than {allowed} ({limit_name})"
     if stale.kind == "cache":
         kept_for = "forever" if math.isinf(stale.age) else f"for {age}"
-        kept_for += f" ({show(stale.inherited, 's')} of it is the lag of its source)" if stale.inherited else ""
-        message = f"{stale.answers.label} keeps an entry {kept_for} after {stale.source.label} has changed; {accepts}"
+        kept_for += f" (including {show(stale.inherited, 's')} of upstream lag)" if stale.inherited else ""
+        message = (
+            f"'{stale.answers.label}' keeps a stale entry {kept_for} after a write to '{stale.source.label}', "
+            f"but {accepts}"
+        )
         remedy = (
             either(
-                f"Remove the entry when {stale.source.label} is written ("
+                f"Invalidate the entry on every write to '{stale.source.label}' ("
                 + quoted_edit("invalidation: commit-log")
                 + ")",
-                "Let entries live for " + edit("ttl", show(ttl, "s")),
+                "Set the TTL to " + edit("ttl", show(ttl, "s")),
             )
             if ttl >= 0
-            else f"Fill {stale.answers.label} from {stale.source.label}, and let entries live for {allowed}."
+            else f"Populate '{stale.answers.label}' directly from '{stale.source.label}', and set the TTL to {allowed}."
         )
     else:
-        message = f"{stale.answers.label} is up to {age} behind {stale.source.label}; {accepts}"
+        message = f"'{stale.answers.label}' is up to {age} behind '{stale.source.label}', but {accepts}"
         if stale.kind == "replicas":
-            message = f"{stale.call.label} reads replicas that are up to {age} behind; {accepts}"
-        remedy = f"Read {stale.source.label} itself (" + from_primary(stale) + f") when the lag is above {allowed}."
+            message = f"Reads from {name_targets(stale.call)} go to replicas that lag by up to {age}, but {accepts}"
+        remedy = (
+            f"Read from the primary of '{stale.source.label}' ("
+            + from_primary(stale)
+            + f") when the lag is above {allowed}."
+        )
         remedy = _advise_overlapping_quorums(stale) or remedy
     return Breach(
         at=stale.at,
         field=stale.field,
         message=message,
-        summary=f"{caller} gets data older than {allowed}",
+        summary=f"'{caller}' reads data older than {allowed}",
         remedy=remedy,
         exposure=None if math.isinf(stale.age) or not limit else stale.age / limit,
         evidence=(Evidence("age", stale.age, "s"), Evidence("accepted", limit, "s")),
-        formula="age of the data <= accepted age",
+        formula="data age <= allowed staleness",
         clears=(Clear("ttl", ttl, show(ttl, "s"), WARNING, stale.answers),)
         if stale.kind == "cache" and ttl > 0
         else (),
@@ -338,7 +348,7 @@ def _advise_overlapping_quorums(stale: OldRead) -> Remedy:
     if stale.field != "replication.read_quorum" or copies is None or written is None:
         return ""
     quorum = edit("replication.read_quorum", int(copies) - written + 1)
-    return "Let each read ask a copy that has the last write: set `replication.read_quorum` to " + quorum + "."
+    return "Set `replication.read_quorum` to " + quorum + ", so every read reaches a replica with the latest write."
 
 
 def causal_order(requirement: Requirement, journey: Journey, analyses: Analyses) -> Iterator[Hop]:

@@ -29,9 +29,10 @@ def horizontal_scale(requirement: Requirement, journey: Journey, analyses: Analy
             yield Breach(
                 at=store,
                 field="shards",
-                message=f"one node of {store.label} takes all writes (`shards: 1`), and more nodes do not add to it",
-                summary=f"more nodes of {store.label} take no more writes",
-                remedy="Split the data by a key (`shards`), each part with a writer of its own.",
+                message=f"A single node handles all writes to '{store.label}' (`shards: 1`), "
+                "so adding nodes doesn't add write capacity",
+                summary=f"writes to '{store.label}' can't scale out",
+                remedy="Shard the data by key (`shards`), with a separate writer for each shard.",
                 severity=ERROR,
                 related=(Related(call, "writes here"),),
             )
@@ -53,19 +54,18 @@ def serial_work_breaches(journey: Journey, analyses: Analyses) -> Iterator[Breac
                 at=service,
                 field="capacity.serial_fraction",
                 message=(
-                    f"{show(float(serial), 'fraction')} of the work of {service.label} is serial: no number of "
-                    "replicas "
-                    f"serves more than {show(replica_rate.value * max_speedup, '/s')}, "
-                    f"{show(factor, 'x')} the load of today, not 10x"
+                    f"{show(float(serial), 'fraction')} of the processing in '{service.label}' is serial, "
+                    f"so throughput is capped at {show(replica_rate.value * max_speedup, '/s')} with any number "
+                    f"of replicas. That is {show(factor, 'x')} the current load, short of the 10x target"
                 ),
-                summary=f"{service.label} can grow {show(factor, 'x')} at most",
+                summary=f"serial work caps '{service.label}' at {show(factor, 'x')} load",
                 remedy=either(
-                    "Shorten the serial part (`capacity.serial_fraction`)", "Give each shard or cell its own"
+                    "Shorten the serial part (`capacity.serial_fraction`)", "Split it across shards or cells"
                 ),
                 severity=ERROR,
                 exposure=GROWTH / factor,
                 evidence=(Evidence("load", load.value, "/s"), Evidence("most", replica_rate.value * max_speedup, "/s")),
-                formula="rate of one / serial fraction >= 10 x load",
+                formula="rate per replica / serial fraction >= 10 x load",
             )
 
 
@@ -81,9 +81,10 @@ def replica_limit_breaches(journey: Journey, times: float) -> Iterator[Breach]:
             yield Breach(
                 at=service,
                 field="stateful",
-                message=f"{service.label} keeps its state in its only replica: a second one would not have it",
-                summary=f"{service.label} cannot use a second replica",
-                remedy="Move the state to a store, or split it by a key.",
+                message=f"'{service.label}' keeps state in its only replica, "
+                "so a second replica wouldn't have that state",
+                summary=f"stateful '{service.label}' can't scale out",
+                remedy="Move the state to a datastore, or shard it by key.",
             )
         elif (
             peak_replicas := _replicas_at_peak_throughput(service)
@@ -91,10 +92,10 @@ def replica_limit_breaches(journey: Journey, times: float) -> Iterator[Breach]:
             yield Breach(
                 at=service,
                 field="capacity",
-                message=f"{service.label} has {show(count.value, 'replicas')}, "
-                f"and serves less with each beyond {peak_replicas}",
-                summary=f"{service.label} serves less beyond {show(peak_replicas, 'replicas')}",
-                remedy="Remove what the replicas share, or split them into `cells`.",
+                message=f"'{service.label}' has {show(count.value, 'replicas')}, "
+                f"and its throughput drops with every replica beyond {peak_replicas}",
+                summary=f"'{service.label}' slows down beyond {show(peak_replicas, 'replicas')}",
+                remedy="Remove the contention between replicas, or split them into `cells`.",
                 evidence=(Evidence("best number of replicas", peak_replicas),),
                 explains=(service,),
             )
@@ -122,10 +123,10 @@ def weak_scaling_breaches(journey: Journey) -> Iterator[Breach]:
             yield Breach(
                 at=service,
                 field="capacity",
-                message=f"{show(replica_growth, 'x')} the replicas of {service.label} "
-                f"served only {show(gain, 'x')} the load",
-                summary=f"more replicas of {service.label} add little",
-                remedy="Remove what the replicas share, or split them into `cells`.",
+                message=f"With {show(replica_growth, 'x')} as many replicas, '{service.label}' reached only "
+                f"{show(gain, 'x')} the throughput",
+                summary=f"'{service.label}' scales out poorly",
+                remedy="Remove the contention between replicas, or split them into `cells`.",
                 evidence=(Evidence("replicas", replica_growth, "x"), Evidence("throughput", gain, "x")),
-                formula="growth of throughput >= min(growth of replicas, 10) / 2",
+                formula="throughput growth >= min(replica growth, 10) / 2",
             )

@@ -27,15 +27,15 @@ def per_key_order(requirement: Requirement, journey: Journey, analyses: Analyses
         if not topic.consumers:
             continue
         ordering = topic.spec.ordering
-        summary = f"messages in {topic.label} can overtake each other"
+        summary = f"'{topic.label}' can reorder messages"
         if ordering == "none" or is_spread_at_random(topic):
             field = "ordering" if ordering == "none" else "key"
             yield Breach(
                 at=topic,
                 field=field,
-                message=f"messages of one key can overtake each other in {topic.label} (`{field}: none`)",
+                message=f"'{topic.label}' can deliver messages with the same key out of order (`{field}: none`)",
                 summary=summary,
-                remedy="Choose the partition by the key of the message (`key`), and let one consumer read a partition.",
+                remedy="Partition by message key (`key`), and use one consumer per partition.",
                 severity=ERROR,
             )
         else:
@@ -67,11 +67,12 @@ def _judge_dead_letter_order(consume: Consume, topic: Topic, summary: str, analy
         return Breach(
             at=consume,
             field="redrive",
-            message=f"{consume.consumer.label} gets a dead letter of {topic.label} after later messages of its key",
+            message=f"When a dead-lettered message from '{topic.label}' is redriven, "
+            f"'{consume.consumer.label}' receives it after newer messages with the same key",
             summary=summary,
             remedy=either(
-                "Stop the key until its failed message is handled",
-                "Never put one back (" + quoted_edit("redrive: false") + ")",
+                "Pause processing for a key until its failed message is handled",
+                "Never redrive failed messages (" + quoted_edit("redrive: false") + ")",
             ),
         )
     gap = missing(topic, "PerKeyOrder", "dead-letters", analyses)
@@ -89,9 +90,10 @@ def total_order(requirement: Requirement, journey: Journey, analyses: Analyses) 
             yield Breach(
                 at=topic,
                 field="partitions",
-                message=f"{topic.label} has {partitions} partitions, and each keeps an order of its own",
-                summary=f"{topic.label} has {partitions} orders, not one",
-                remedy=either("Give the messages that need one order the same `key`", "Use one partition"),
+                message=f"'{topic.label}' has {partitions} partitions, "
+                "and messages are only ordered within a partition",
+                summary=f"'{topic.label}' only orders per partition",
+                remedy=either("Use the same `key` for messages that must stay in order", "Use one partition"),
                 severity=ERROR,
                 evidence=(Evidence("partitions", partitions),),
             )
@@ -99,14 +101,12 @@ def total_order(requirement: Requirement, journey: Journey, analyses: Analyses) 
             yield Breach(
                 at=topic,
                 field="ordering",
-                message=f"{topic.label} keeps no order over all messages (`ordering: {ordering}`)",
-                summary=f"{topic.label} keeps no order over all messages",
+                message=f"'{topic.label}' doesn't guarantee ordering across all messages (`ordering: {ordering}`)",
+                summary=f"'{topic.label}' has no global ordering",
                 remedy=either(
-                    "Use one partition and one consumer", "Give the messages that need one order the same key"
+                    "Use one partition and one consumer", "Use the same key for messages that must stay in order"
                 ),
                 severity=ERROR,
             )
         else:
-            yield from _judge_topic_order(
-                topic, "TotalOrder", f"{topic.label} keeps no order over all messages", analyses
-            )
+            yield from _judge_topic_order(topic, "TotalOrder", f"'{topic.label}' has no global ordering", analyses)

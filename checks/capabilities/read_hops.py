@@ -16,10 +16,10 @@ from archlint.plugin import ERROR, Cache, Call, Component, Datastore, Related, e
 
 _WEAK = frozenset({"eventual", "bounded"})
 _SUMMARIES: Mapping[str, str] = {
-    "ReadYourWrites": "{caller} may not see what was just saved",
-    "MonotonicReads": "{caller} may read backwards in time",
-    "CausalOrder": "{store} may show effects before causes",
-    "BoundedStaleness": "{caller} may read data of any age",
+    "ReadYourWrites": "'{caller}' may miss a user's own writes",
+    "MonotonicReads": "'{caller}' may see data go back in time",
+    "CausalOrder": "'{store}' may show writes out of order",
+    "BoundedStaleness": "'{caller}' may read arbitrarily old data",
 }
 
 
@@ -112,7 +112,8 @@ def _judge_quorum_read(
             return Breach(
                 at=store,
                 field=local_levels[0][1],
-                message=f"`{local_levels[0][0]}` asks one region of {store.label}: a read in another misses writes",
+                message=f"`{local_levels[0][0]}` only waits for one region of '{store.label}', "
+                "so reads in another region miss writes",
                 summary=summary,
                 remedy=either("Read and write with `QUORUM`", "Keep each session in one region"),
                 related=(Related(call, "reads here"),),
@@ -128,12 +129,14 @@ def _causal_order_breach(store: Component, consistency: str, summary: str, reade
         at=store,
         field="consistency",
         message=(
-            f"{store.label} shows changes in any order (`consistency: {consistency}`): "
-            "a reader can see an answer before its question"
+            f"'{store.label}' makes writes visible in any order (`consistency: {consistency}`), "
+            "so a reader can see a reply before the original message"
         ),
         summary=summary,
         remedy=(
-            "Pass a token with each change and let readers wait for it (" + quoted_edit("consistency: causal") + ")."
+            "Pass a version token with each write, and make reads wait for that version ("
+            + quoted_edit("consistency: causal")
+            + ")."
         ),
         severity=ERROR,
         related=(reader,),
@@ -146,15 +149,11 @@ def _weak_consistency_breach(store: Component, consistency: str, summary: str, r
         at=store,
         field="consistency",
         message=(
-            f"{store.label} may return old data for a while after a write (`consistency: {consistency}`): "
-            "a user who has just saved does not see it"
+            f"'{store.label}' may return stale data for a while after a write (`consistency: {consistency}`), "
+            "so users don't see their own changes"
         ),
         summary=summary,
-        remedy=(
-            "Use reads that see the last write of the session, and state "
-            + quoted_edit("consistency: session")
-            + " or stronger."
-        ),
+        remedy=("Use session-consistent reads, and set " + quoted_edit("consistency: session") + " or stronger."),
         severity=ERROR,
         related=(reader,),
     )
@@ -164,8 +163,10 @@ def _disjoint_quorums_breach(store: Component, summary: str, reader: Related) ->
     return Breach(
         at=store,
         field="replication.read_quorum",
-        message=f"a read of {store.label} can miss all copies that have acknowledged the last write",
+        message=f"The read and write quorums of '{store.label}' don't always overlap, "
+        "so a read can miss the latest write",
         summary=summary,
-        remedy="Let reads and writes together ask more copies than there are, such as a majority each.",
+        remedy="Raise the read and write quorums until their sum exceeds the replica count, "
+        "for example to a majority each.",
         related=(reader,),
     )

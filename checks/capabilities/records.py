@@ -48,9 +48,9 @@ def full_audit_trail(requirement: Requirement, journey: Journey, analyses: Analy
     yield Breach(
         at=place,
         field=field,
-        message=f"{place.label} {how}, and nothing else on the way keeps what was changed",
-        summary=f"{place.label} forgets what was changed",
-        remedy="Keep each change in a log of its own, without compaction and for as long as an audit may ask.",
+        message=f"'{place.label}' {how}, and nothing else in the flow keeps the change history",
+        summary=f"'{place.label}' discards change history",
+        remedy="Write every change to a dedicated, uncompacted log, and retain it for as long as audits require.",
         severity=ERROR,
     )
 
@@ -63,14 +63,14 @@ def _why_history_is_lost(place: Component) -> tuple[str, str] | None:
     """Return the field by which a topic or store discards past changes, and a phrase for how; None if there is none."""
     if isinstance(place, Topic):
         if place.spec.cleanup in ("compact", "compact-delete"):
-            return "cleanup", f"keeps the last message of each key (`cleanup: {place.spec.cleanup}`)"
+            return "cleanup", f"keeps only the latest message per key (`cleanup: {place.spec.cleanup}`)"
         if is_compacted(place):
-            return "settings", "keeps the last message of each key (`cleanup.policy`)"
+            return "settings", "keeps only the latest message per key (`cleanup.policy`)"
         retention = setting.value if (setting := retention_of(place)) else place.spec.retention
         if isinstance(retention, int | float) and retention < AUDIT_RETENTION:
-            return "retention", f"keeps messages for {show(retention, 's')}"
+            return "retention", f"retains messages for only {show(retention, 's')}"
     elif isinstance(place, Datastore) and stated(place.spec, "delete.mode") == "hard":
-        return "delete.mode", "removes deleted records permanently (`mode: hard`)"
+        return "delete.mode", "deletes records permanently (`mode: hard`)"
     return None
 
 
@@ -88,11 +88,12 @@ def _dropped_audit_breach(journey: Journey) -> Iterator[Breach]:
         yield Breach(
             at=publish,
             field="on_failure",
-            message=f"while the broker is down, {publish.publisher.label} makes changes that {topic.label} misses",
-            summary=f"{topic.label} misses changes",
+            message=f"Changes made by '{publish.publisher.label}' while the broker is down are never recorded in "
+            f"'{topic.label}'",
+            summary=f"'{topic.label}' can miss audit events",
             remedy=advise_instead_of_drop(publish),
             severity=ERROR,
-            related=(Related(topic, "keeps the changes", "retention"),),
+            related=(Related(topic, "holds the audit trail", "retention"),),
         )
 
 
@@ -110,11 +111,11 @@ def confidentiality(requirement: Requirement, journey: Journey, analyses: Analys
         ):
             setting = named_setting(component, key)
             if setting is not None and flag(setting.value) is False:
-                where = "on its disks" if key in _DISK_ENCRYPTION_SETTINGS else "on the network"
+                where = "at rest" if key in _DISK_ENCRYPTION_SETTINGS else "in transit"
                 yield Breach(
                     at=component,
                     field=setting.field,
-                    message=f"the data of {component.label} can be read {where} (`{setting.key}` is off)",
-                    summary=f"{component.label} does not encrypt {where}",
-                    remedy=f"Turn encryption on (`{setting.key}`).",
+                    message=f"'{component.label}' doesn't encrypt data {where} (`{setting.key}` is off)",
+                    summary=f"'{component.label}' has no encryption {where}",
+                    remedy=f"Enable encryption (`{setting.key}`).",
                 )

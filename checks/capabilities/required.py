@@ -16,6 +16,7 @@ from archlint.analysis.capabilities.requirements import (
 from archlint.checks.capabilities.breaches import Breach, Open
 from archlint.checks.capabilities.verdicts import verdicts
 from archlint.plugin import ERROR, Finding, Flow, Related, System, Unknown, check
+from archlint.system.naming import name_flows
 
 HARM: Mapping[str, int] = MappingProxyType(
     {
@@ -85,21 +86,23 @@ def _misnamed_finding(misnamed: Misnamed, analyses: Analyses) -> Finding:
         spelled = "".join(filter(str.isalpha, misnamed.label.lower()))
         synonyms = (name for word, name in _SYNONYM_PREFIXES if spelled.startswith(word))
         suggestion = next(synonyms, None) or analyses.knowledge.similar_capability(misnamed.label)
-        message = f"`{misnamed.label}` is no capability" + (f"; did you mean `{suggestion}`?" if suggestion else "")
-        remedy = "Use a name that `archlint catalog capabilities` lists."
+        message = f"`{misnamed.label}` is not a known capability" + (
+            f". Did you mean `{suggestion}`?" if suggestion else ""
+        )
+        remedy = "Use a name from `archlint catalog capabilities`."
     elif misnamed.capability in PARAMETERS:
         example = f"{misnamed.capability}({PARAMETERS[misnamed.capability]})"
         message, remedy = (
-            f"`{misnamed.label}` states no figure that can be compared",
-            f"Write, for example, `{example}`.",
+            f"`{misnamed.label}` needs a valid parameter to check against",
+            f"Add the parameter, for example `{example}`.",
         )
     else:
-        message, remedy = f"{misnamed.capability} takes no figure", f"Write `{misnamed.capability}`."
+        message, remedy = f"`{misnamed.capability}` takes no parameter", f"Use plain `{misnamed.capability}`."
     return Finding(
         at=misnamed.at,
         field=f"requires[{misnamed.index}]",
         message=message,
-        summary=f"`{misnamed.label[:30]}` is no capability",
+        summary=f"invalid capability `{misnamed.label[:29]}`",
         remedy=remedy,
         key=misnamed.label,
     )
@@ -207,8 +210,7 @@ def _staleness_breaches(system: System, analyses: Analyses) -> Iterator[Breach |
 def _breach_finding(breach: Breach, requirements: Iterable[Requirement]) -> Finding:
     """Return the finding for a breach, with who requires the capability and where that is stated."""
     listed = list(requirements)
-    wording = ", which {} requires ({})" if breach.ends_with_the_need else "; {} requires {}"
-    required_text = wording.format(_requirer_text(listed), listed[0].capability) if listed else ""
+    required_text = f". This violates {listed[0].capability}, required by {_requirer_text(listed)}" if listed else ""
     stated_at = tuple(
         Related(requirement.at, f"requires {requirement.capability}", requirement.field) for requirement in listed
     )
@@ -239,4 +241,4 @@ def _requirer_text(requirements: list[Requirement]) -> str:
     flows = [requirement.at.name for requirement in requirements if isinstance(requirement.at, Flow)]
     if len(flows) < len(requirements):
         return "the system"
-    return f"flow {flows[0]}" if len(flows) == 1 else f"each of the flows {', '.join(flows[:3])}"
+    return name_flows(flows[:3])

@@ -28,6 +28,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.naming import name_targets
 
 _LEVELS_WITH_LAG = frozenset({"eventual", "bounded", "session", "causal"})
 _ISOLATED_LEVELS = frozenset({"serializable", "linearizable"})
@@ -57,8 +58,9 @@ def linearizable_write(requirement: Requirement, journey: Journey, analyses: Ana
                 yield Breach(
                     at=stale.at,
                     field=stale.field,
-                    message=f"{call.label} reads copies that are {lag_text}behind: some still see the old value",
-                    summary=f"{call.caller.label} may read a value that was replaced",
+                    message=f"'{call.caller.label}' reads {name_targets(call)} from replicas that are "
+                    f"{lag_text}behind, so some reads still return the old value",
+                    summary=f"'{call.caller.label}' may read stale data",
                     remedy="Read from the primary (" + from_primary(stale) + ").",
                     evidence=() if stale.age is None else (Evidence("lag", stale.age, "s"),),
                     related=() if stale.at is call else (Related(call, "reads here"),),
@@ -72,11 +74,12 @@ def _stale_cache_breach(call: Call, stale: OldRead) -> Breach:
     return Breach(
         at=call,
         field="to",
-        message=f"{call.caller.label} reads {stale.answers.label}, which has the old value {duration} after a write",
-        summary=f"{call.caller.label} may read a value that was replaced",
-        remedy=f"Read {stale.source.label} itself where the last write has to be seen.",
+        message=f"'{call.caller.label}' reads from '{stale.answers.label}'. After a write, "
+        f"that cache keeps the old value {duration}",
+        summary=f"'{call.caller.label}' may read stale data",
+        remedy=f"Read directly from '{stale.source.label}' wherever you need the latest write.",
         severity=ERROR,
-        related=(Related(stale.at, "keeps entries for this time", stale.field),),
+        related=(Related(stale.at, "caches entries for this long", stale.field),),
     )
 
 
@@ -95,7 +98,7 @@ def _first_writes(journey: Journey) -> Iterator[tuple[Call, Datastore]]:
 
 def _judge_linearizability(store: Datastore, call: Call, read: Call, analyses: Analyses) -> Hop:
     """Return whether the store shows the write of `call` to `read` at once, and loses no concurrent write."""
-    summary = f"{store.label} may lose or hide one of two writes"
+    summary = f"'{store.label}' may lose a concurrent write"
     access = Related(call, "reads here" if call.reads else "writes here")
     conditional = call.spec.idempotency == "compare-and-set"
     consistency = store.spec.consistency
@@ -105,10 +108,10 @@ def _judge_linearizability(store: Datastore, call: Call, read: Call, analyses: A
         breach = Breach(
             at=store,
             field="consistency",
-            message=f"{store.label} shows a write to some before others (`consistency: {consistency}`)",
-            summary=f"{store.label} shows a write to some before others",
+            message=f"Some readers of '{store.label}' see a write before others do (`consistency: {consistency}`)",
+            summary=f"'{store.label}' isn't linearizable",
             remedy=(
-                "Use reads and writes that ask a majority or the leader, and state "
+                "Send reads and writes through the leader or a majority quorum, and set "
                 + quoted_edit("consistency: linearizable")
                 + "."
             ),
@@ -122,16 +125,17 @@ def _judge_linearizability(store: Datastore, call: Call, read: Call, analyses: A
         return Breach(
             at=store,
             field="conflict_resolution",
-            message=f"of two writes at the same time {store.label} keeps the later one, and acknowledges both",
+            message=f"'{store.label}' uses last-write-wins, "
+            "so it acknowledges two concurrent writes but keeps only the later one",
             summary=summary,
             remedy=(
-                "Write on a condition (compare-and-set), "
-                "or let one node take the writes of a record (`replication.mode`)."
+                "Use conditional writes (compare-and-set), "
+                "or route all writes for a record to one node (`replication.mode`)."
             ),
             severity=ERROR,
             related=(access,),
         )
-    summary, claimed = f"{store.label} shows a write to some before others", consistency == "linearizable"
+    summary, claimed = f"'{store.label}' isn't linearizable", consistency == "linearizable"
     if not answer.lost and reads_replicas(read, store) and read.may_read:
         answer = answer_of(store, "LinearizableWrite", "replica-reads", analyses, read.caller)
         answer = answer._replace(lost=())  # the reads of copies are reported with their lag
@@ -153,9 +157,10 @@ def multi_leader_breach(store: Datastore, call: Call, answer: Answer, analyses: 
     return Breach(
         at=store,
         field="replication.mode",
-        message=f"several nodes of {store.label} accept writes: two writes of one record are both acknowledged",
-        summary=f"{store.label} may lose or hide one of two writes",
-        remedy="Let one node take the writes of a record (`replication.mode`).",
+        message=f"Several nodes of '{store.label}' accept writes, "
+        "so two conflicting writes to one record are both acknowledged",
+        summary=f"'{store.label}' may lose a concurrent write",
+        remedy="Route all writes for a record to one node (`replication.mode`).",
         severity=ERROR,
         related=(Related(call, "reads here" if call.reads else "writes here"),),
     )
@@ -165,18 +170,18 @@ def serializable_transaction(requirement: Requirement, journey: Journey, analyse
     """Yield the outcomes for SerializableTransaction: breaches for weak isolation, reads of copies, and sagas."""
     for call, store in _first_writes(journey):
         consistency, writer = store.spec.consistency, Related(call, "writes here")
-        summary = f"transactions in {store.label} can disturb each other"
+        summary = f"weak transaction isolation in '{store.label}'"
         answer = answer_of(store, "SerializableTransaction", "writes", analyses, call.caller)
         if consistency is not None and consistency not in _ISOLATED_LEVELS:
             breach = Breach(
                 at=store,
                 field="consistency",
                 message=(
-                    f"{store.label} does not isolate transactions fully (`consistency: {consistency}`): "
-                    "two of them can act on what the other has just changed"
+                    f"'{store.label}' doesn't fully isolate transactions (`consistency: {consistency}`), "
+                    "so one can act on data that another has just changed"
                 ),
                 summary=summary,
-                remedy="Use the serializable isolation of the store, and repeat transactions that it aborts.",
+                remedy="Use the serializable isolation level, and retry aborted transactions.",
                 severity=ERROR,
                 related=(writer,),
             )
@@ -207,7 +212,7 @@ def serializable_transaction(requirement: Requirement, journey: Journey, analyse
             if answer.given:
                 continue
             if not list(old_reads(call, analyses)):
-                summary = f"{call.caller.label} may decide on old data"
+                summary = f"'{call.caller.label}' may act on stale data"
                 claimed = stated(target.spec, "consistency") in _ISOLATED_LEVELS
                 yield judge_by_technology(
                     answer, target, summary, field="reads_from" if not claimed else "consistency", claimed=claimed
@@ -217,8 +222,9 @@ def serializable_transaction(requirement: Requirement, journey: Journey, analyse
                 yield Breach(
                     at=stale.at,
                     field=stale.field,
-                    message=f"{call.label} reads copies, which show a state that is no longer true to a transaction",
-                    summary=f"{call.caller.label} may decide on old data",
+                    message=f"'{call.caller.label}' reads {name_targets(call)} from replicas, "
+                    "so its transactions see stale data",
+                    summary=f"'{call.caller.label}' may act on stale data",
                     remedy="Read from the primary in transactions (" + from_primary(stale) + ").",
                     related=() if stale.at is call else (Related(call, "reads here"),),
                 )
@@ -227,7 +233,9 @@ def serializable_transaction(requirement: Requirement, journey: Journey, analyse
             yield Breach(
                 at=transaction,
                 field="protocol",
-                message=f"others see the work of {transaction.name} half done: the steps of a saga commit one by one",
-                summary=f"others see {transaction.name} half done",
-                remedy="Mark half-done work so that others leave it alone, or keep the data in one store.",
+                message=f"The saga '{transaction.name}' commits its steps one by one, "
+                "so other requests see its intermediate state",
+                summary=f"saga '{transaction.name}' exposes partial state",
+                remedy="Mark in-progress records as pending so other requests skip them, "
+                "or keep the data in one datastore.",
             )

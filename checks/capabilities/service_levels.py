@@ -14,7 +14,9 @@ from archlint.analysis.replication.writes import has_one_writer
 from archlint.analysis.requests.slo_scope import window_of
 from archlint.checks.capabilities.breaches import Breach
 from archlint.checks.capabilities.growth import replica_limit_breaches, serial_work_breaches, weak_scaling_breaches
+from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
+from archlint.phrases import listed
 from archlint.plugin import (
     ERROR,
     Cache,
@@ -34,15 +36,16 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.naming import name_targets
 
 MILLISECOND = 1e-3
 MAX_TAIL_RATIO = 10.0
 """The limit for the 99th percentile divided by the median."""
 HIGH_AVAILABILITY = 0.999
 _AVAILABILITY_FIELDS = (
-    ("measured.availability", "was available"),
-    ("own.availability", "is available"),
-    ("sla.availability", "promises to work"),
+    ("measured.availability", "a measured availability"),
+    ("own.availability", "an availability"),
+    ("sla.availability", "an SLA"),
 )
 _TRACE_WORDS = ("trac", "span", "telemetry", "otel", "apm", "jaeger", "zipkin", "tempo", "x-ray", "xray")
 GROWTH = 10.0
@@ -58,9 +61,10 @@ def sub_millisecond_read(requirement: Requirement, journey: Journey, analyses: A
             yield Breach(
                 at=target,
                 field="zones",
-                message=f"{target.label} is {show(trip, 's')} away from {call.caller.label}: each read takes that long",
-                summary=f"{target.label} is {show(trip, 's')} away",
-                remedy=f"Place a copy of {target.label} in the region of {call.caller.label} (`zones`).",
+                message=f"'{target.label}' is a {show(trip, 's')} round trip from '{call.caller.label}', "
+                "so every read takes that long",
+                summary=f"round trip to '{target.label}' takes {show(trip, 's')}",
+                remedy=f"Place a replica of '{target.label}' in the same region as '{call.caller.label}' (`zones`).",
                 severity=ERROR,
                 exposure=trip / MILLISECOND,
                 evidence=(Evidence("round trip", trip, "s"),),
@@ -72,9 +76,9 @@ def sub_millisecond_read(requirement: Requirement, journey: Journey, analyses: A
             yield Breach(
                 at=target,
                 field=field,
-                message=f"1 of 100 reads of {target.label} takes {show(p99, 's')} or more",
-                summary=f"reads of {target.label} take {show(p99, 's')}",
-                remedy="Keep the data in the memory of the caller, or in a cache in its zone.",
+                message=f"Reads from '{target.label}' have a p99 latency of at least {show(p99, 's')}",
+                summary=f"reads from '{target.label}' take {show(p99, 's')} at p99",
+                remedy="Keep the data in the caller's memory, or in a cache in the same zone.",
                 exposure=p99 / MILLISECOND,
                 evidence=(Evidence("p99", p99, "s"),),
                 formula="p99 < 1 ms",
@@ -110,14 +114,14 @@ def _slow_misses_breach(cache: Cache, reader: Related) -> Iterator[Breach]:
             at=cache,
             field="hit_ratio",
             message=(
-                f"{show(1 - hit_ratio, 'fraction')} of the reads of {cache.label} reach {source.label}, "
-                f"where half of them take {show(p50, 's')} or more: more than 1 of 100 reads takes that long"
+                f"{show(1 - hit_ratio, 'fraction')} of reads miss '{cache.label}' and go to '{source.label}', "
+                f"whose median latency is {show(p50, 's')}, so more than 1 in 100 reads takes at least that long"
             ),
-            summary=f"misses of {cache.label} take {show(p50, 's')}",
-            remedy=either("Raise the hit ratio to " + edit("hit_ratio", "99%"), "Fill the cache before it is read"),
+            summary=f"cache misses on '{cache.label}' take {show(p50, 's')}",
+            remedy=either("Raise the hit ratio to " + edit("hit_ratio", "99%"), "Pre-warm the cache"),
             exposure=p50 / MILLISECOND,
             evidence=(Evidence("misses", 1 - hit_ratio, "fraction"), Evidence("median of the source", p50, "s")),
-            formula="misses / 2 <= 1%, or median of the source < 1 ms",
+            formula="misses / 2 <= 1%, or source median < 1 ms",
             related=(reader,),
         )
 
@@ -131,11 +135,11 @@ def predictable_tail(requirement: Requirement, journey: Journey, analyses: Analy
             at=entry,
             field=field,
             message=(
-                f"1 of 100 requests to {entry.label} takes {show(p99, 's')} or more, "
+                f"'{entry.label}' has a p99 latency of at least {show(p99, 's')}, "
                 f"{show(p99 / p50, 'x')} the median ({show(p50, 's')})"
             ),
-            summary=f"the p99 of {entry.label} is {show(p99 / p50, 'x')} its median",
-            remedy="Limit each `queue`, give the slow part a `timeout`, and `hedge` reads.",
+            summary=f"p99 of '{entry.label}' is {show(p99 / p50, 'x')} its median",
+            remedy="Bound every `queue`, set a `timeout` on the slow calls, and hedge reads (`hedge`).",
             exposure=p99 / p50 / MAX_TAIL_RATIO,
             evidence=(Evidence("p50", p50, "s"), Evidence("p99", p99, "s")),
             formula="p99 / p50 < 10",
@@ -154,10 +158,12 @@ def high_availability(requirement: Requirement, journey: Journey, analyses: Anal
             yield Breach(
                 at=flow,
                 field="slo.availability",
-                message=f"{flow.name} promises {show(promised, 'fraction')}; high availability is 99.9% or more",
-                summary=f"{flow.name} promises less than 99.9%",
+                message=f"The '{flow.name}' flow has an SLO of {show(promised, 'fraction')}, "
+                "but high availability means 99.9% or more",
+                summary=f"the SLO of '{flow.name}' is below 99.9%",
                 remedy=either(
-                    "Promise at least " + edit("slo.availability", "99.9%") + " (`slo.availability`)", "Require less"
+                    "Raise the SLO to at least " + edit("slo.availability", "99.9%") + " (`slo.availability`)",
+                    "Drop the requirement",
                 ),
                 severity=ERROR,
                 exposure=(1 - promised) / (1 - HIGH_AVAILABILITY),
@@ -169,8 +175,8 @@ def high_availability(requirement: Requirement, journey: Journey, analyses: Anal
         bound = availability_bound(component)
         # Skip the measured figure if there were too few requests to tell.
         sources = _AVAILABILITY_FIELDS[1:] if bound is not None and bound < HIGH_AVAILABILITY else _AVAILABILITY_FIELDS
-        figures = ((field, verb, stated(component.spec, field)) for field, verb in sources)
-        field, verb, availability = next(
+        figures = ((field, noun, stated(component.spec, field)) for field, noun in sources)
+        field, noun, availability = next(
             (figure for figure in figures if isinstance(figure[2], int | float)), ("", "", None)
         )
         if isinstance(availability, int | float) and availability < HIGH_AVAILABILITY:
@@ -178,11 +184,11 @@ def high_availability(requirement: Requirement, journey: Journey, analyses: Anal
                 at=component,
                 field=field,
                 message=(
-                    f"{component.label} {verb} {show(availability, 'fraction')} of the time, "
-                    f"and no request succeeds without it"
+                    f"'{component.label}' has {noun} of {show(availability, 'fraction')}, "
+                    "and every request depends on it"
                 ),
-                summary=f"{component.label} {verb} {show(availability, 'fraction')}",
-                remedy=f"Add a fallback for {component.label}, or a second one.",
+                summary=f"'{component.label}' offers only {show(availability, 'fraction')} uptime",
+                remedy=f"Add a fallback for '{component.label}', or make it redundant.",
                 exposure=(1 - availability) / (1 - HIGH_AVAILABILITY),
                 evidence=(Evidence(field.partition(".")[0], availability, "fraction"),),
             )
@@ -197,13 +203,18 @@ def graceful_degradation(requirement: Requirement, journey: Journey, analyses: A
             continue
         is_read = call.reads or (call.may_read and not isinstance(target, Datastore))
         if (is_read and spec.fallback) or stated(target.spec, "tier") == "best-effort":
-            reason = "`fallback: none`" if spec.fallback else "it is best-effort, and the call states no `fallback`"
+            reason = "`fallback: none`" if spec.fallback else "a best-effort dependency with no `fallback` set"
             yield Breach(
                 at=call,
                 field="fallback",
-                message=f"{call.caller.label} answers nothing while {call.called} fails ({reason})",
-                summary=f"{call.caller.label} answers nothing without {call.called}",
-                remedy="Answer without this part while it is down (" + quoted_edit("fallback: degrade") + ").",
+                message=f"'{call.caller.label}' can't respond at all while {name_targets(call)} is down ({reason})",
+                summary=fitting(
+                    f"'{call.caller.label}' fails when {name_targets(call)} is down",
+                    f"'{call.caller.label}' doesn't degrade gracefully",
+                ),
+                remedy="Return a partial response while the dependency is down ("
+                + quoted_edit("fallback: degrade")
+                + ").",
             )
 
 
@@ -228,11 +239,11 @@ def elastic_scale(requirement: Requirement, journey: Journey, analyses: Analyses
                 at=store,
                 field="shards",
                 message=(
-                    f"one node of {store.label} takes all writes, {show(capacity, '/s')} at most: that is "
-                    f"{show(factor, 'x')} the load of today, not 10x, and more nodes do not add to it"
+                    f"A single node handles all writes to '{store.label}', up to {show(capacity, '/s')}. That is "
+                    f"{show(factor, 'x')} the current load, short of the 10x target, and adding nodes doesn't help"
                 ),
-                summary=f"{store.label} can take {show(factor, 'x')} today's writes",
-                remedy="Split the data by a key (`shards`), each part with a writer of its own.",
+                summary=f"writes to '{store.label}' only scale to {show(factor, 'x')}",
+                remedy="Shard the data by key (`shards`), with a separate writer for each shard.",
                 exposure=GROWTH * writes.value / capacity,
                 evidence=(Evidence("writes", writes.value, "/s"), Evidence("capacity", capacity, "/s")),
                 formula="10 x writes <= capacity of one writer",
@@ -246,12 +257,10 @@ def elastic_capacity(requirement: Requirement, journey: Journey, analyses: Analy
             yield Breach(
                 at=component,
                 field="autoscaling",
-                message=f"{component.label} has the same size at any load (`autoscaling: none`)",
-                summary=f"{component.label} has the same size at any load",
+                message=f"'{component.label}' doesn't scale with load (`autoscaling: none`)",
+                summary=f"'{component.label}' doesn't autoscale",
                 remedy=(
-                    "Let the number of instances follow the requests in flight ("
-                    + quoted_edit("autoscaling: concurrency")
-                    + ")."
+                    "Autoscale on the number of in-flight requests (" + quoted_edit("autoscaling: concurrency") + ")."
                 ),
             )
         elif (max_replicas := stated(component.spec, "replicas.max")) and max_replicas == stated(
@@ -260,10 +269,10 @@ def elastic_capacity(requirement: Requirement, journey: Journey, analyses: Analy
             yield Breach(
                 at=component,
                 field="replicas.max",
-                message=f"{component.label} has {show(max_replicas, 'replicas')} at "
-                f"any load (`min` and `max` are equal)",
-                summary=f"{component.label} has the same size at any load",
-                remedy="Raise `replicas.max` to what the highest load needs.",
+                message=f"'{component.label}' is fixed at {show(max_replicas, 'replicas')}, "
+                "because `min` and `max` are equal",
+                summary=f"'{component.label}' doesn't autoscale",
+                remedy="Raise `replicas.max` enough to cover the highest load.",
             )
 
 
@@ -274,13 +283,13 @@ def multi_tenancy(requirement: Requirement, journey: Journey, analyses: Analyses
             if is_limited_by_tenant(component):
                 continue
             tenants = stated(component.spec, "tenancy.tenants")
-            others = f"the other {show(tenants - 1, 'tenants')}" if tenants and tenants > 1 else "all others"
+            others = f"the other {show(tenants - 1, 'tenants')}" if tenants and tenants > 1 else "all other tenants"
             yield Breach(
                 at=component,
                 field="tenancy.isolation",
-                message=f"one tenant of {component.label} can take the share of {others} (`isolation: none`)",
-                summary=f"one tenant can use up {component.label}",
-                remedy="Give each tenant a quota (" + quoted_edit("isolation: quota", under="tenancy") + ").",
+                message=f"One noisy tenant on '{component.label}' can starve {others} (`isolation: none`)",
+                summary=f"'{component.label}' has no tenant isolation",
+                remedy="Enforce per-tenant quotas (" + quoted_edit("isolation: quota", under="tenancy") + ").",
                 severity=ERROR,
                 explains=(component,),
             )
@@ -300,12 +309,12 @@ def real_time_metrics(requirement: Requirement, journey: Journey, analyses: Anal
             at=monitoring_of(journey),
             field="detection",
             message=(
-                f"an alert comes after {show(detection_time, 's')}, "
-                f"and {flow.name} may be down for {show(budget, 's')} "
-                f"in {show(window_of(flow), 's')}"
+                f"Alerts take {show(detection_time, 's')} to fire, "
+                f"but the error budget of the '{flow.name}' flow is only {show(budget, 's')} "
+                f"per {show(window_of(flow), 's')}"
             ),
-            summary="alerts come after the error budget is spent",
-            remedy=manual_step(f"Alert on the error rate of users well within {show(budget, 's')} (`detection`)."),
+            summary="alerts fire after the error budget is spent",
+            remedy=manual_step(f"Alert on the user-facing error rate well within {show(budget, 's')} (`detection`)."),
             exposure=detection_time / budget if budget else None,
             evidence=(Evidence("detection", detection_time, "s"), Evidence("downtime allowed", budget, "s")),
             formula="detection <= (1 - availability) x window",
@@ -334,9 +343,9 @@ def no_monitoring_breach(requirement: Requirement, journey: Journey, analyses: A
         yield Breach(
             at=monitoring,
             field="",
-            message="nothing watches the system (`operations.monitoring: none`)",
-            summary="nothing watches the system",
-            remedy="Watch latency, traffic, errors and saturation (`operations.monitoring.signals`).",
+            message="The system has no monitoring (`operations.monitoring: none`)",
+            summary="the system has no monitoring",
+            remedy="Monitor latency, traffic, errors and saturation (`operations.monitoring.signals`).",
             severity=ERROR,
         )
 
@@ -351,7 +360,7 @@ def distributed_tracing(requirement: Requirement, journey: Journey, analyses: An
         yield Breach(
             at=monitoring,
             field="signals",
-            message=f"monitoring has {', '.join(signals)}, and states no traces: nobody can follow one request",
-            summary="monitoring states no traces",
-            remedy="Pass a trace ID with each call and message, and add `traces` to `signals`.",
+            message=f"Monitoring lists {listed(signals)} but not traces, so you can't follow a request end to end",
+            summary="monitoring doesn't list traces",
+            remedy="Propagate a trace ID with each call and message, and add `traces` to `signals`.",
         )

@@ -34,13 +34,14 @@ from archlint.plugin import (
     quoted_edit,
     show,
 )
+from archlint.system.naming import name_targets
 
 _REQUEST_LIFETIME = 86_400.0
 """Seconds after which a request is assumed to get no more retries."""
 _RESENDS = {
-    Retry: "retries after a failure",
-    Hedge: "sends a second request when the first is slow",
-    Restart: "starts again after a failure",
+    Retry: "retries failed writes",
+    Hedge: "hedges slow writes",
+    Restart: "restarts after a failure and repeats its writes",
 }
 
 
@@ -59,7 +60,7 @@ def _unreliable_idempotency_breach(call: Call, store: Datastore, analyses: Analy
     """Yield a breach if the technology or the several leaders of the store make an idempotency key unreliable."""
     # A key or a condition stops the second try only where one place decides on both tries.
     answer = answer_of(store, "ExactlyOnceEffect", "writes", analyses, call.caller)
-    summary = f"{call.called} may do a write of {call.caller.label} twice"
+    summary = f"writes to {name_targets(call)} may be duplicated"
     if answer.lost:
         yield technology_breach(answer.lost[0], store.label, summary, Related(call, "writes here"))
     elif (rivals := multi_leader_breach(store, call, answer, analyses)) is not None:
@@ -86,19 +87,18 @@ def _judge_repeated_write(call: Call, analyses: Analyses) -> Iterator[Hop]:
     if resend is None or not call.writes:
         yield Open(call, ("retries" if resend is None else "access",))
         return
-    lack = "and nothing detects the duplicate" if spec.idempotency else "and states no `idempotency`"
+    lack = " with no idempotency key" if spec.idempotency else " and doesn't set `idempotency`"
     if shortfall is not None:
-        lack = f"and {shortfall.reason}"
+        lack = f", and {shortfall.reason}"
     resend_text = _RESENDS[type(resend)]
     yield Breach(
         at=call,
         field="idempotency",
-        message=f"{call.caller.label} {resend_text} when it writes to {call.called}, "
-        f"{lack}: {call.called} may do it twice",
-        summary=f"{call.called} may do a write of {call.caller.label} twice",
+        message=f"'{call.caller.label}' {resend_text} to {name_targets(call)}{lack}. A write may be applied twice",
+        summary=f"writes to {name_targets(call)} may be duplicated",
         also_assumes=assumed_by(shortfall),
         remedy=(
-            f"Send a key that stays the same for every try, and let {call.called} skip a key that it has seen ("
+            f"Send the same idempotency key on every attempt, and skip repeated keys in {name_targets(call)} ("
             + quoted_edit("idempotency: {key: request_id}")
             + f"). {ID_FROM_SENDER}."
         ),
@@ -126,8 +126,8 @@ def _expired_key_breach(edge: Call | Consume, analyses: Analyses) -> Breach | Un
     return Breach(
         at=edge,
         field=field,
-        message=f"a key is forgotten after {show(ttl, 's')} (`{field}`), and a repeat can come {when}",
-        summary="a late repeat is processed as new",
+        message=f"Keys expire after {show(ttl, 's')} (`{field}`), but a duplicate can arrive {when}",
+        summary="a late duplicate is processed as new",
         remedy="Keep keys for " + edit(field, at_least(longest, "s").text) + "."
         if can_be_kept
         else "Limit the retries and deliveries.",
@@ -149,9 +149,7 @@ def _judge_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Ho
     if consume.topic is not None:
         gap = missing(consume.topic, "ExactlyOnceEffect", "messages", analyses, consume.consumer)
         if gap is not None:
-            yield technology_breach(
-                gap, consume.topic.label, f"{consume.consumer.label} may process {consume.name} twice"
-            )
+            yield technology_breach(gap, consume.topic.label, f"'{consume.consumer.label}' may process a message twice")
     shortfall = shortfall_of_dedupe(consume)
     if consume.spec.dedupe not in (None, "none") and shortfall is None:
         yield _expired_key_breach(consume, analyses) or Kept(consume, "`dedupe` recognises a second delivery")
@@ -170,23 +168,22 @@ def _judge_repeated_message(consume: Consume, analyses: Analyses) -> Iterator[Ho
     if tolerates_duplicates(consume, analyses):
         yield Kept(consume, "a second delivery changes nothing")
         return
-    lack = "and nothing detects the duplicates" if consume.spec.dedupe else "and states no `dedupe`"
+    lack = " and doesn't deduplicate them" if consume.spec.dedupe else " and doesn't set `dedupe`"
     if shortfall is not None:
-        lack = f"and {shortfall.reason}"
+        lack = f", and {shortfall.reason}"
     reason = f" ({default} delivers at least once)" if default else ""
     yield Breach(
         at=consume,
         field="dedupe",
         message=(
-            f"{consume.consumer.label} gets some messages of {consume.name} more than once{reason}, {lack}: "
-            "the work of a message can be done twice"
+            f"'{consume.consumer.label}' can receive duplicate messages from '{consume.name}'{reason}{lack}. "
+            "A message may be processed twice"
         ),
-        summary=f"{consume.consumer.label} may process {consume.name} twice",
+        summary=f"'{consume.consumer.label}' may process a message twice",
         also_assumes=assumed_by(shortfall),
         remedy=(
-            "Save the ID of each message in the transaction of its work, and skip known IDs ("
-            + quoted_edit("dedupe: {by: event_id}")
-            + f"). {ID_FROM_SENDER}."
+            "Store each message ID in the same transaction as the handler's writes, "
+            "and skip IDs you have already seen (" + quoted_edit("dedupe: {by: event_id}") + f"). {ID_FROM_SENDER}."
         ),
         severity=ERROR,
         explains=(consume,),
@@ -211,14 +208,15 @@ def _judge_writes_outside_broker(consume: Consume) -> Iterator[Hop]:
                 at=call,
                 field="idempotency",
                 message=(
-                    f"`delivery: exactly-once` of {topic.label} does not cover {call.called}: if "
-                    f"{call.caller.label} crashes between that write and its acknowledgement, it writes again"
+                    f"`delivery: exactly-once` on '{topic.label}' doesn't cover writes to {name_targets(call)}. If "
+                    f"'{call.caller.label}' crashes after the write but before acknowledging the message, "
+                    "it writes again"
                 ),
-                summary=f"{call.called} may do a write of {call.caller.label} twice",
+                summary=f"writes to {name_targets(call)} may be duplicated",
                 remedy=(
-                    "Send the ID of the message as a key ("
+                    "Send the message ID as an idempotency key ("
                     + quoted_edit("idempotency: {key: event_id}")
-                    + f"), if {call.called} honours one. {ID_FROM_SENDER}."
+                    + f"), if {name_targets(call)} supports one. {ID_FROM_SENDER}."
                 ),
                 severity=ERROR,
                 related=(Related(topic, "covers only the broker", "delivery"),),

@@ -255,7 +255,7 @@ def _remedy(lost: list[Reason], technology: str) -> Remedy:
     # Name every change: fixing one setting of two would leave the capability broken.
     guarantees = [reason.guarantee for reason in lost]
     if any(guarantee.key is None and guarantee.remedy is None for guarantee in guarantees):
-        return f"{technology} has no setting that gives it: use a technology that does."
+        return f"Switch to a technology that provides this guarantee. {technology} has no setting for it."
     values: dict[str | None, str] = {}
     for guarantee in guarantees:
         if guarantee.remedy is None and guarantee.kept_by:
@@ -266,7 +266,7 @@ def _remedy(lost: list[Reason], technology: str) -> Remedy:
         statement = f"settings: {{{pairs}}}"
         # Edits for only some of the steps would not give the capability.
         quoted = manual_step(f"`{statement}`") if steps or ANY in values.values() else quoted_edit(statement)
-        steps.append(f"Change the configuration of {technology}, and state it as " + quoted + ".")
+        steps.append(f"Reconfigure {technology} (" + quoted + ").")
     return joined(" ", steps)
 
 
