@@ -52,7 +52,8 @@ def ambiguous_number(system: System, analyses: Analyses) -> Iterator[Finding]:
         yield Finding(
             at=holder_of(system, path[:-1]),
             field=field,
-            message=f"`{text}` means {plain}{unit}; {whole},{decimals}{unit} would be written {whole}{decimals}{unit}",
+            message=f"`{text}` is read as {plain}{unit}. If you meant {whole},{decimals}{unit}, "
+            f"write {whole}{decimals}{unit}",
             summary=f"`{text}` means {plain}{unit}, not {whole}{decimals}{unit}",
             remedy=either(*("Write " + (edit(field, reading) if field else reading) for reading in readings)),
         )

@@ -26,7 +26,7 @@ WORTH_SAYING = 5
 def manifest_says_little(evaluation: Evaluation, analyses: Analyses, options: SaysLittle) -> Iterator[Finding]:
     """Most checks cannot run because their fields are not stated.
 
-    What it finds: less than half of the checks that apply have enough data (the option `least` sets the share). The
+    What it finds: less than half of the applicable checks have enough data (the option `least` sets the share). The
     remedy names the five fields that help most.
 
     Why it matters: a check without data has not passed. Few findings do not mean that the system is safe.
@@ -67,8 +67,8 @@ def manifest_says_little(evaluation: Evaluation, analyses: Analyses, options: Sa
     fields = ", ".join(f"`{name}` ({count})" for name, count in best_fields)
     yield Finding(
         at=evaluation,
-        message=f"Only {show(evaluation.share, 'fraction')} of the checks that apply have enough data",
+        message=f"Only {show(evaluation.share, 'fraction')} of the applicable checks have enough data",
         summary=f"only {show(evaluation.share, 'fraction')} of the checks have enough data",
         evidence=(Evidence("evaluated share", evaluation.share, "fraction"),),
-        remedy=f"Add {fields}. The number after a field says how many checks it helps.",
+        remedy=f"Add {fields}. The numbers show how many checks need each field.",
     )

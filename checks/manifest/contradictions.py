@@ -15,7 +15,9 @@ from archlint.analysis.primitives.message_loss import is_disposable
 from archlint.analysis.requests.kinds import in_sequence
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import does, is_home_made
+from archlint.checks.summaries import fitting
 from archlint.fix import named_edit
+from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -28,6 +30,7 @@ from archlint.plugin import (
     Datastore,
     Evidence,
     Finding,
+    Flow,
     Iterator,
     Publish,
     Related,
@@ -43,6 +46,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import dataclass, replace
+from archlint.system.naming import name_element
 
 TOLERANCE = 1.1
 """Two measured figures may differ by this factor before one of them must be wrong."""
@@ -51,7 +55,7 @@ HEARTBEATS = 10
 """Heartbeats in one election timeout, as the defaults of etcd have it."""
 
 _PERCENTILES = ("p50", "p90", "p95", "p99", "p999")
-MEASURE_AGAIN = "Measure both again and state what you measured."
+MEASURE_AGAIN = "Measure both values again and update the manifest."
 
 
 @dataclass(frozen=True, slots=True)
@@ -136,12 +140,16 @@ def figures_contradict(system: System, analyses: Analyses) -> Iterator[Finding]:
 
 
 def _contradiction_finding(element: Any, contradiction: Contradiction) -> Finding:
-    name = element.label if isinstance(element, Component | Call) else element.name
+    name = name_element(element) if isinstance(element, Component | Call | Flow) else f"'{element.name}'"
     return Finding(
         at=element,
         field=contradiction.field,
-        message=f"{name}: {contradiction.problem}",
-        summary=f"two fields of {name} disagree",
+        message=f"Conflicting values for {name}: {contradiction.problem}",
+        summary=fitting(
+            f"inconsistent `{contradiction.field}` on {name}",
+            f"conflicting values for {name}",
+            f"inconsistent `{contradiction.field}`",
+        ),
         severity=contradiction.severity,
         evidence=contradiction.evidence,
         remedy=contradiction.remedy,
@@ -190,7 +198,7 @@ def _inverted_bounds(spec: object, lower: str, upper: str, unit: str) -> Iterato
             lower,
             f"`{lower}` ({show(lower_value, unit)}) is above `{upper}` ({show(upper_value, unit)})",
             (Evidence(lower, lower_value, unit), Evidence(upper, upper_value, unit)),
-            "Correct one of the two.",
+            "Correct one of the two values.",
         )
 
 
@@ -241,7 +249,7 @@ def _replica_contradictions(service: Service) -> Iterator[Contradiction]:
     if minimum is not None and maximum is not None and minimum > maximum:
         yield Contradiction(
             "replicas.min",
-            f"the minimum is {show(minimum, 'replicas')}, the maximum is {maximum}",
+            f"the minimum is {show(minimum, 'replicas')}, but the maximum is {maximum}",
             (Evidence("min", minimum), Evidence("max", maximum)),
             "Set " + named_edit("replicas.min", maximum) + " or less.",
         )
@@ -256,7 +264,8 @@ def _throughput_contradictions(service: Service) -> Iterator[Contradiction]:
     if capacity.per_replica > TOLERANCE * possible_rate:
         yield Contradiction(
             "capacity.per_replica",
-            f"a replica cannot serve the stated {show(capacity.per_replica, '/s')}, because its slots allow "
+            f"a replica can't serve the declared {show(capacity.per_replica, '/s')}, "
+            "because its concurrency only allows "
             f"{show(possible_rate, '/s')} ({show(capacity.concurrency)} / {show(capacity.service_time, 's')})",
             (
                 Evidence("per_replica", capacity.per_replica, "/s"),
@@ -271,7 +280,7 @@ def _store_count_contradictions(store: Datastore | Cache | Broker) -> Iterator[C
     if isinstance(factor, int) and nodes is not None and factor > nodes and not does(store, "shares-its-storage"):
         yield Contradiction(
             "replication.factor",
-            f"{factor} copies do not fit on {show(nodes, 'nodes')}",
+            f"{factor} replicas don't fit on {show(nodes, 'nodes')}",
             (Evidence("factor", factor), Evidence("nodes", nodes)),
             "Set `replication.factor` to " + edit("replication.factor", nodes) + " or less.",
         )
@@ -280,7 +289,7 @@ def _store_count_contradictions(store: Datastore | Cache | Broker) -> Iterator[C
         if isinstance(size, int) and size > factor:
             yield Contradiction(
                 f"replication.{quorum}",
-                f"a quorum of {size} is more than the {show(factor, 'copies')}",
+                f"a quorum of {size} is impossible with {show(factor, 'replicas')}",
                 (Evidence(quorum, size), Evidence("factor", factor)),
                 f"Set `replication.{quorum}` to " + edit(f"replication.{quorum}", factor) + " or less.",
             )
@@ -300,7 +309,7 @@ def _copy_contradictions(topic: Topic) -> Iterator[Contradiction]:
     if copies is not None and nodes is not None and copies > nodes and does(topic, "keeps-partitions") is False:
         yield Contradiction(
             "replication_factor",
-            f"{copies} copies do not fit on {show(nodes, 'nodes')}",
+            f"{copies} replicas don't fit on {show(nodes, 'nodes')}",
             (Evidence("replication_factor", copies), Evidence("nodes", nodes)),
             "Set `replication_factor` to " + edit("replication_factor", nodes) + " or less.",
             WARNING,
@@ -314,7 +323,8 @@ def _heartbeat_contradictions(store: Datastore | Cache | Broker) -> Iterator[Con
     if heartbeat is not None and timeout is not None and heartbeat >= timeout:
         yield Contradiction(
             "consensus.heartbeat",
-            f"the leader sends a heartbeat every {show(heartbeat, 's')}, and is replaced after {show(timeout, 's')}",
+            f"the leader sends a heartbeat every {show(heartbeat, 's')}, "
+            f"but the election timeout is only {show(timeout, 's')}",
             (Evidence("heartbeat", heartbeat, "s"), Evidence("election timeout", timeout, "s")),
             "Set `consensus.heartbeat` to " + edit("consensus.heartbeat", show(timeout / HEARTBEATS, "s")) + ".",
             WARNING,
@@ -327,9 +337,9 @@ def _share_contradictions(service: Service) -> Iterator[Contradiction]:
     if total > TOLERANCE:
         yield Contradiction(
             "operations",
-            f"the shares of its operations add up to {show(total, 'fraction')} of its requests",
+            f"the operations add up to {show(total, 'fraction')} of all requests",
             (Evidence("sum of the shares", total, "fraction"),),
-            "Correct the `share` of its operations.",
+            "Correct the `share` of each operation.",
             WARNING,
         )
 
@@ -340,15 +350,15 @@ def _consistency_contradictions(store: Datastore) -> Iterator[Contradiction]:
     if spec.conflict_resolution == "last-write-wins" and spec.consistency in ("linearizable", "serializable"):
         yield Contradiction(
             "conflict_resolution",
-            f"it is not {spec.consistency}, because last-write-wins drops acknowledged writes",
+            f"it can't be {spec.consistency}, because last-write-wins drops acknowledged writes",
             remedy="Change `conflict_resolution`, or lower `consistency`.",
         )
     zones = stated(spec, "zones")
     if spec.primary is not None and zones is not None and zones != NONE and spec.primary not in zones:
         yield Contradiction(
             "primary",
-            f"the primary is in {spec.primary}, which is not in its `zones`",
-            remedy=f"Add {spec.primary} to `zones`, or correct `primary`.",
+            f"the primary is in '{spec.primary}', which isn't listed in `zones`",
+            remedy=f"Add '{spec.primary}' to `zones`, or correct `primary`.",
         )
 
 
@@ -367,13 +377,13 @@ def _own_availability_contradictions(component: Component) -> Iterator[Contradic
     ):
         yield Contradiction(
             "own.availability",
-            f"its own availability is {show(availability, 'fraction')}, but its failures and repairs give "
+            f"its own availability is {show(availability, 'fraction')}, but its failure rate and recovery time imply "
             f"{show(1 - downtime, 'fraction')}",
             (
                 Evidence("availability", availability, "fraction"),
                 Evidence("1 - failures x repair", 1 - downtime, "fraction"),
             ),
-            "State two of `availability`, `failures` and `repair`: they give the third.",
+            "Set only two of `availability`, `failures` and `repair`. The third is derived from them.",
         )
     availability_alone = availability if availability is not None else None if downtime is None else 1 - downtime
     measured = measured_availability(component)
@@ -385,10 +395,11 @@ def _own_availability_contradictions(component: Component) -> Iterator[Contradic
     ):
         yield Contradiction(
             "own.availability" if availability is not None else "own.failures",
-            f"with its dependencies it was measured at {show(measured, 'fraction')}, but alone it reaches only "
+            f"its measured availability, including dependencies, is {show(measured, 'fraction')}, "
+            "but its own availability is only "
             f"{show(availability_alone, 'fraction')}",
             (Evidence("measured", measured, "fraction"), Evidence("own", availability_alone, "fraction")),
-            "Correct `own`, or `measured`: dependencies can only lower the availability.",
+            "Correct `own` or `measured`. Dependencies can only lower availability.",
         )
 
 
@@ -403,7 +414,7 @@ def _zone_count_contradictions(component: Component) -> Iterator[Contradiction]:
     if isinstance(count, int) and total != count + (standbys if isinstance(standbys, int) else 0):
         yield Contradiction(
             field,
-            f"it has {show(count, field)}, but {total} in its zones",
+            f"it has {show(count, field)}, but the counts in `zones` add up to {total}",
             (Evidence(field, count), Evidence("in zones", total)),
             "Correct the total or the counts in `zones`.",
         )
@@ -417,14 +428,14 @@ def _mean_latency_contradictions(caller: Caller) -> Iterator[Contradiction]:
     for field, name in (("latency.mean", "mean latency"), ("capacity.service_time", "service time")):
         stated_time = stated(caller.spec, field)
         if stated_time is not None and stated_time * TOLERANCE < total:
-            names = ", ".join(call.targets[0].name for call in waits)
+            names = listed_names(call.targets[0].name for call in waits)
             yield Contradiction(
                 field,
                 f"its {name} is {show(stated_time, 's')}, but its requests wait {show(total, 's')} for {names}",
                 (Evidence(name, stated_time, "s"), Evidence("sum of the means it waits for", total, "s")),
                 f"Set `{field}` to "
                 + edit(field, at_least(total, "s").text)
-                + " or more: it includes the time of the calls.",
+                + " or more, because it includes the time spent waiting for calls.",
             )
             return
 
@@ -447,13 +458,13 @@ def _call_contradictions(call: Call) -> Iterator[Contradiction]:
     if call.writes and stated(spec, "fallback.use") == "cached":
         yield Contradiction(
             "fallback.use",
-            "a cached answer replaces a write, so the write is lost",
+            "a failed write falls back to a cached response, so the write is lost",
             remedy="Use a queue as the fallback for this write.",
         )
     if spec.asynchronous and spec.deadline == "propagated":
         yield Contradiction(
             "deadline",
-            "the deadline of the request ends a call that must outlive it",
+            "this asynchronous call must outlive the request, but inherits its deadline",
             remedy="Set " + quoted_edit("deadline: own") + " for this call.",
         )
     if spec.retries is not None and spec.retries != NONE:
@@ -469,12 +480,12 @@ def _lost_messages(publish: Publish, analyses: Analyses) -> Iterator[Contradicti
     if not (is_delivered or _may_lose_nothing(topic)) or is_disposable(topic, publish.publisher):
         return
     name = publish.publisher.label
-    promise = f"but the topic states `delivery: {topic.spec.delivery}`"
+    promise = f"but the topic declares `delivery: {topic.spec.delivery}`"
     if not is_delivered:
-        promise = f"but {topic.broker.label} may lose none (`rpo: 0s`)"
+        promise = f"but '{topic.broker.label}' must not lose any (`rpo: 0s`)"
     acknowledgement = acks(publish, analyses)
     if acknowledgement is not None and acknowledgement.value == NONE:
-        problem = f"{name} waits for no acknowledgement and so loses messages unnoticed, {promise}"
+        problem = f"'{name}' doesn't wait for acknowledgements and silently loses messages, {promise}"
         yield Contradiction(
             "acks",
             problem,
@@ -484,8 +495,8 @@ def _lost_messages(publish: Publish, analyses: Analyses) -> Iterator[Contradicti
         )
     # An RPO is about what the broker has accepted.
     if publish.spec.on_failure == "drop" and is_delivered:
-        problem = f"{name} drops messages while the broker is down, {promise}"
-        remedy = "Keep them until the broker is back (" + quoted_edit("on_failure: buffer") + ")."
+        problem = f"'{name}' drops messages while the broker is down, {promise}"
+        remedy = "Buffer messages until the broker is back (" + quoted_edit("on_failure: buffer") + ")."
         yield Contradiction("on_failure", problem, remedy=remedy, severity=WARNING, loses_messages=True)
 
 
@@ -498,15 +509,16 @@ def _size_contradictions(publish: Publish) -> Iterator[Contradiction]:
     if size > TOLERANCE * topic.spec.message_size and is_home_made(topic):
         yield Contradiction(
             "size",
-            f"a message has {show(size, 'B')}, but the largest of the topic has {show(topic.spec.message_size, 'B')}",
+            f"published messages are {show(size, 'B')}, "
+            f"but the topic's maximum is {show(topic.spec.message_size, 'B')}",
             (Evidence("size", size, "B"), Evidence("message_size", topic.spec.message_size, "B")),
-            "Correct `size`, or `message_size` of the topic.",
+            "Correct `size` or the topic's `message_size`.",
             WARNING,
         )
 
 
 def _may_lose_nothing(topic: Topic) -> bool:
-    """Return whether the broker has an RPO of zero, and the topic states no weaker delivery."""
+    """Return whether the broker has an RPO of zero, and the topic declares no weaker delivery."""
     if topic.broker.spec.rpo is None or topic.spec.delivery is not None:
         return False
     from archlint.analysis.availability.lost_writes import rpo_of
@@ -520,7 +532,7 @@ def _retry_contradictions(policy: Any, call_timeout: Any) -> Iterator[Contradict
     if isinstance(base, float) and isinstance(longest, float) and base > longest:
         yield Contradiction(
             "retries.base",
-            f"the first retry wait ({show(base, 's')}) is above the longest one ({show(longest, 's')})",
+            f"the initial retry backoff ({show(base, 's')}) is above the maximum backoff ({show(longest, 's')})",
             (Evidence("base", base, "s"), Evidence("max", longest, "s")),
             "Set `retries.base` to " + edit("retries.base", show(longest, "s")) + " or less.",
         )
@@ -528,7 +540,8 @@ def _retry_contradictions(policy: Any, call_timeout: Any) -> Iterator[Contradict
     if isinstance(try_timeout, float) and isinstance(call_timeout, float) and try_timeout > call_timeout > 0:
         yield Contradiction(
             "retries.per_try_timeout",
-            f"one try can take {show(try_timeout, 's')}, but the whole call only {show(call_timeout, 's')}",
+            f"one attempt can take {show(try_timeout, 's')}, "
+            f"but the whole call times out after {show(call_timeout, 's')}",
             (Evidence("per_try_timeout", try_timeout, "s"), Evidence("timeout", call_timeout, "s")),
             "Set `retries.per_try_timeout` to "
             + edit("retries.per_try_timeout", show(call_timeout, "s"))

@@ -55,7 +55,8 @@ def date_in_the_future(system: System, analyses: Analyses) -> Iterator[Finding]:
                     f"`{path[-1]}` is {day.isoformat()}, which is in the future (today is {analyses.today.isoformat()})"
                 ),
                 summary=f"`{path[-1]}` is in the future ({day.isoformat()})",
-                remedy=f"Write the date of the test or the measurement. Remove `{path[-1]}` until there is one.",
+                remedy="Use the actual date of the test or measurement. If it hasn't happened yet, "
+                f"remove `{path[-1]}`.",
             )
 
 

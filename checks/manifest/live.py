@@ -6,7 +6,8 @@ from typing import TYPE_CHECKING
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import holder_of
-from archlint.phrases import first_few
+from archlint.checks.summaries import fitting
+from archlint.phrases import first_few, listed_names
 from archlint.plugin import WARNING, Finding, Iterator, NotApplicable, Related, System, Trait, check
 
 if TYPE_CHECKING:
@@ -64,13 +65,16 @@ def copy_differs(system: System, analyses: Analyses) -> Iterator[Finding]:
     layers = _layers(system)
     for copy in layers.copies:
         if not copy.is_same:
-            statement = f"{copy.path[1]} states `{copy.field}: {copy.stated}`"
+            statement = f"The manifest sets `{copy.field}: {copy.stated}` on '{copy.path[1]}'"
             source = layers.places.get(copy.by, "a deployment file")
             yield Finding(
                 at=holder_of(system, copy.path),
-                message=f"{statement}, but {source} says {copy.drafted}; the file counts",
-                summary=f"{copy.path[1]} differs from its file",
-                remedy=f"Remove it here, or change the file. If the file is misread, add `misread: [{copy.misread}]`.",
+                message=f"{statement}, but {source} says {copy.drafted}. The deployment file takes precedence",
+                summary=fitting(
+                    f"'{copy.path[1]}' differs from its deployment file", "the manifest differs from a deployment file"
+                ),
+                remedy="Remove the value from the manifest, or change the deployment file. "
+                f"If archlint misread the file, add `misread: [{copy.misread}]`.",
                 related=(Related(holder_of(system, copy.by), f"the file says {copy.drafted}"),),
             )
 
@@ -116,20 +120,25 @@ def not_deployed(system: System, analyses: Analyses) -> Iterator[Finding]:
           shop-web: {image: shop/web:1.4}
     """
     layers = _layers(system)
-    unread = f"; not read: {first_few(layers.unread, _MAX_NAMED_FILES)}" if layers.unread else ""
+    unread = f". Not read: {first_few(layers.unread, _MAX_NAMED_FILES)}" if layers.unread else ""
     for orphan in layers.orphans:
-        similar_text = f"; the files have {', '.join(f'`{name}`' for name in orphan.near)}" if orphan.near else ""
+        similar_text = f". The files do define {listed_names(orphan.near)}" if orphan.near else ""
         if orphan.is_left_out:
-            remedy = "Remove the entry, or give it the name that the files have."
+            remedy = "Remove the entry, or rename it to match the deployment files."
         elif orphan.near:
-            remedy = f"If that is the same, state `deployed: {orphan.near[0]}`. Else state `deployed: elsewhere`."
+            remedy = (
+                f"If that is the same component, set `deployed: {orphan.near[0]}`. Otherwise set `deployed: elsewhere`."
+            )
         else:
-            remedy = "State its name in the files under `deployed`, or `deployed: elsewhere`. If it is gone, remove it."
+            remedy = (
+                "Set `deployed` to its name in the deployment files, or set `deployed: elsewhere`. "
+                "If it no longer exists, remove it."
+            )
         yield Finding(
             at=holder_of(system, orphan.path),
             field="deployed",
-            message=f"No file that was read deploys `{orphan.name}`{similar_text}{unread}",
-            summary=f"no file deploys {orphan.name}",
+            message=f"'{orphan.name}' isn't in any deployment file that archlint read{similar_text}{unread}",
+            summary=f"no file deploys '{orphan.name}'",
             quoted=(orphan.name, *orphan.near),
             remedy=remedy,
         )

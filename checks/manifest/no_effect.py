@@ -77,7 +77,7 @@ def unknown_technology(component: Component, analyses: Analyses) -> Iterator[Fin
         at=component,
         field="technology",
         message=message,
-        summary=f"the limits of {component.label} are not checked",
+        summary=f"'{component.label}' uses an unknown technology",
         remedy=remedy,
     )
 
@@ -114,10 +114,10 @@ def unused_origin(system: System, analyses: Analyses) -> Iterator[Finding]:
     if "origins" not in system.document.text:
         raise NotApplicable
     for path, route in unused_origins(system):
-        because = f"{path[-1]} states no figure at `{route}`"
-        write = "Write the route of a figure that is stated here, or remove the entry."
+        because = f"'{path[-1]}' has no value at `{route}`"
+        write = "Use the path of a value that is set here, or remove the entry."
         fact = NoEffect(holder_of(system, path), f"origins[{json.dumps(route)}]", because, write, shown="origins")
-        yield no_effect_finding(fact, "an origin names no figure")
+        yield no_effect_finding(fact, "an `origins` entry matches no value")
 
 
 @check(
@@ -162,10 +162,10 @@ def misspelt_setting(component: Component, analyses: Analyses) -> Iterator[Findi
     from archlint.analysis.settings.misspellings import misspelt_keys
 
     for written, known_key in misspelt_keys(component):
-        because = f"no check reads a setting of that name; did you mean `{known_key}`?"
+        because = f"no check reads a setting with that name. Did you mean `{known_key}`?"
         field = route_of_key("settings", written)
-        fact = NoEffect(component, field, because, f"Write `{known_key}`.", shown=written, key=written)
-        yield no_effect_finding(fact, f"a setting of {component.label} looks misspelt")
+        fact = NoEffect(component, field, because, f"Rename it to `{known_key}`.", shown=written, key=written)
+        yield no_effect_finding(fact, f"a setting on '{component.label}' looks misspelt")
 
 
 @check(
@@ -217,6 +217,8 @@ def unused_misread(system: System, analyses: Analyses) -> Iterator[Finding]:
     if layers is None:
         raise NotApplicable
     for path, reason in layers.idle:
-        write = "Write the route of something that the files state, or remove the entry."
-        fact = NoEffect(holder_of(system, path), "", f"in the files, {reason}", write, shown="misread")
-        yield no_effect_finding(fact, "an entry of `misread` drops nothing")
+        write = "Use the path of a value that the deployment files set, or remove the entry."
+        fact = NoEffect(
+            holder_of(system, path), "", f"it matches nothing in the deployment files: {reason}", write, shown="misread"
+        )
+        yield no_effect_finding(fact, "a `misread` entry matches nothing")

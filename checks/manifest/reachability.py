@@ -95,16 +95,18 @@ def component_unreachable(component: Component, analyses: Analyses) -> Iterator[
         yield Finding(
             at=component,
             severity=INFO,
-            message=f"{component.label} writes, but the manifest states nothing that starts its work",
-            summary=f"nothing starts the work of {component.label}",
-            remedy=either("Add the call, flow or `consumes` that starts it", f"State the `load` of {component.label}"),
+            message=f"'{component.label}' writes data, but nothing in the manifest triggers it",
+            summary=f"nothing triggers '{component.label}'",
+            remedy=either(
+                "Add the call, flow or `consumes` entry that triggers it", f"Set `load` on '{component.label}'"
+            ),
         )
         return
     yield Finding(
         at=component,
-        message=f"Nothing in the manifest uses the {component.kind} {component.label}",
-        summary=f"nothing uses {component.label}",
-        remedy=either(f"Add the call, publish, dependency or flow that uses {component.short_label}", "Remove it"),
+        message=f"Nothing in the manifest uses the {component.kind} '{component.label}'",
+        summary=f"nothing uses '{component.label}'",
+        remedy=either(f"Add the call, publish, dependency or flow that uses '{component.short_label}'", "Remove it"),
     )
 
 

@@ -28,6 +28,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import NamedTuple
+from archlint.system.naming import name_element
 
 IN_MEMORY = ("dragonfly", "memcached", "redis", "valkey")
 """Technologies that keep all of their data in memory."""
@@ -116,14 +117,17 @@ def size_does_not_fit(component: Component, analyses: Analyses) -> Iterator[Find
             field=content.field,
             severity=content.severity,
             message=(
-                f"{content.noun} has {show(content.size, 'B')}; "
-                f"{component.label} has {show(room.size, 'B')} of {room.noun}"
+                f"{content.noun} needs {show(content.size, 'B')}, "
+                f"but '{component.label}' has only {show(room.size, 'B')} of {room.noun}"
             ),
-            summary=fitting(f"{show(content.size, 'B')} do not fit into {component.label}", "a size does not fit"),
+            summary=fitting(
+                f"{show(content.size, 'B')} doesn't fit in '{component.label}'",
+                "not enough disk or memory for the data",
+            ),
             exposure=content.size / room.size if room.size else None,
             evidence=(Evidence("needed", content.size, "B"), Evidence("room", room.size, "B")),
-            remedy=f"Raise `{room.field}` of {component.label}, or correct `{content.field}`.",
-            related=(Related(component, "has this room", room.field),),
+            remedy=f"Raise `{room.field}` on '{component.label}', or correct `{content.field}`.",
+            related=(Related(component, "available space", room.field),),
             assumes=content.assumes or room.assumes,
             key=f"{component.name} {room.field}",
         )
@@ -136,18 +140,18 @@ def _contents_and_rooms(component: Component, analyses: Analyses) -> Iterator[tu
         yield from _entries_and_memory(component, analyses)
     field, limit = memory_limit(component)
     if isinstance(component, Caller) and limit is not None:
-        room = Room(field, "memory in each instance", limit)
+        room = Room(field, "memory per instance", limit)
         yield from ((content, room) for content in _contents_of_instance(component))
 
 
 def _data_of(store: Datastore | Cache | Broker) -> Content | None:
     """Return one copy of the store's data: its `size`, or its `records` x `entry_size`; None if that is not stated."""
     if store.spec.size is not None:
-        return Content(store, "size", f"The data of {store.label}", store.spec.size)
+        return Content(store, "size", f"The data in '{store.label}'", store.spec.size)
     records, entry_size = stated(store.spec, "records"), stated(store.spec, "entry_size")
     if records is None or entry_size is None:
         return None
-    noun = f"The data of {store.label} ({show(records, 'records')} of {show(entry_size, 'B')})"
+    noun = f"The data in '{store.label}' ({show(records, 'records')} of {show(entry_size, 'B')})"
     return Content(store, "records", noun, records * entry_size)
 
 
@@ -156,8 +160,8 @@ def _rooms_for_data(store: Datastore | Cache | Broker) -> Iterator[Room]:
     from archlint.analysis.limits.disks import disk_of, is_enlarged
 
     nodes = replication_of(store).most_nodes_per_copy
-    assumes = "" if nodes else "one node holds all data, as no `nodes` or `shards` are stated"
-    where = f" on {show(nodes, 'nodes')}" if nodes and nodes > 1 else ""
+    assumes = "" if nodes else "one node holds all data, because neither `nodes` nor `shards` is set"
+    where = f" across {show(nodes, 'nodes')}" if nodes and nodes > 1 else ""
     disk = stated(store.spec, "disk.size")
     if isinstance(store, Datastore):
         # With a growth, OPS041 says when the disk is full.
@@ -180,7 +184,10 @@ def _entries_and_memory(cache: Cache, analyses: Analyses) -> Iterator[tuple[Cont
     if used is None or memory is None or is_judged or memory >= CACHED_PART * used:
         return
     field = next(name for name in ("memory.working_set", "keys", "size") if stated(cache.spec, name) is not None)
-    yield Content(cache, field, f"What is in use of {cache.label}", used, INFO), Room("memory.size", "memory", memory)
+    yield (
+        Content(cache, field, f"The working set of '{cache.label}'", used, INFO),
+        Room("memory.size", "memory", memory),
+    )
 
 
 def _contents_of_instance(caller: Caller) -> Iterator[Content]:
@@ -188,20 +195,24 @@ def _contents_of_instance(caller: Caller) -> Iterator[Content]:
     working_set, per_request = stated(caller.spec, "memory.working_set"), stated(caller.spec, "memory.per_request")
     # With both figures, LAW025 adds them up.
     if working_set is not None and per_request is None:
-        yield Content(caller, "memory.working_set", f"The working set of {caller.label}", working_set)
+        yield Content(caller, "memory.working_set", f"The working set of '{caller.label}'", working_set)
     if per_request is not None and working_set is None:
-        yield Content(caller, "memory.per_request", f"One request to {caller.label}", per_request)
+        yield Content(caller, "memory.per_request", f"One request to '{caller.label}'", per_request)
     yield from _batches(caller)
     for publish in caller.publishes:
         buffer = stated(publish.spec, "buffer.size") or publish.spec.buffer
         is_durable = stated(publish.spec, "buffer.durable")
         if isinstance(buffer, int | float) and not is_durable:
             severity = INFO if is_durable is None else WARNING
-            yield Content(publish, "buffer", f"The buffer for {publish.name}", buffer, severity, "it is kept in memory")
+            yield Content(
+                publish, "buffer", f"The buffer for '{publish.name}'", buffer, severity, "the buffer is kept in memory"
+            )
     for call in dict.fromkeys((*caller.calls, *caller.incoming_calls)):
         for field in () if any(map(keeps_objects, call.targets)) else ("payload", "response"):
             if size := stated(call.spec, field):
-                yield Content(call, field, f"One {field} of {call.label}", size, INFO, "it is not streamed")
+                yield Content(
+                    call, field, f"One {field} on {name_element(call)}", size, INFO, f"the {field} isn't streamed"
+                )
 
 
 def _batches(consumer: Caller) -> Iterator[Content]:
@@ -211,7 +222,7 @@ def _batches(consumer: Caller) -> Iterator[Content]:
             continue
         sizes = [consume.topic.spec.message_size, *(publish.spec.size for publish in consume.topic.publishers)]
         if largest := max(filter(None, sizes), default=None):
-            noun = f"A batch of {show(count, 'messages')} of {show(largest, 'B')}"
+            noun = f"A batch of {show(count, 'messages')} of {show(largest, 'B')} each"
             # `message_size` is that of the largest message, and most may be far smaller.
             is_usual = any(publish.spec.size == largest for publish in consume.topic.publishers)
             yield Content(consume, "batch", noun, count * largest, WARNING if is_usual else INFO, "the batch is full")

@@ -79,36 +79,42 @@ def derived_and_stated_load_differ(component: Component, analyses: Analyses) -> 
         ratio = derived / stated_load
         if LESS <= ratio <= MORE:
             continue
-        name, stated_text, sent_text = component.label, show(stated_load, "/s"), show(derived, "/s")
+        name, stated_text, sent_text = f"'{component.label}'", show(stated_load, "/s"), show(derived, "/s")
         part = field.partition(".")[2].replace("peak", "total")
         if part != "total":
             stated_text = f"{part} of {stated_text}"
         is_certain = ratio > MORE and analyses.coinciding_peaks.certain(component, part) > stated_load
         is_measured = was_measured(component, field)
-        remedy: Remedy = either("Measure the peak and state it", f"Correct the rates and shares of the calls to {name}")
+        remedy: Remedy = either(
+            "Measure the peak and update the manifest", f"Correct the rates and shares of the calls to {name}"
+        )
         if is_measured:
             remedy = _remedy_for_measured_load(component, field, ratio)
             is_certain = is_certain and _is_contradicted(component, stated_load, part)
         if is_measured and ratio > MORE:
             message = (
-                f"{name} has {stated_text} as measured, which the checks use; "
-                f"the manifest's callers would send {sent_text}"
+                f"{name} declares {stated_text} as measured, but its callers in the manifest would send {sent_text}. "
+                "Checks use the measured value"
             )
         elif is_certain:
-            message = f"{name} states {stated_text}, but its callers send {sent_text}"
+            message = f"{name} declares {stated_text}, but its callers send {sent_text}"
         elif ratio > MORE:
-            message = f"{name} states {stated_text}; its callers send up to {sent_text} if they peak at the same time"
+            message = (
+                f"{name} declares {stated_text}, but its callers send up to {sent_text} if they peak at the same time"
+            )
         else:
             message = (
-                f"{name} states {stated_text}, but its known callers send only {sent_text}; "
-                "some callers are missing from the manifest"
+                f"{name} declares {stated_text}, but its known callers send only {sent_text}, "
+                "so some callers are missing from the manifest"
             )
         yield Finding(
             at=component,
             field=field,
             severity=WARNING if is_certain else INFO,
             message=message,
-            summary=f"{name} states {stated_text}, callers send {sent_text}",
+            summary=fitting(
+                f"{name} declares {stated_text} but gets {sent_text}", f"load on {name} doesn't match its callers"
+            ),
             exposure=ratio if is_certain else None,
             evidence=(
                 Evidence("callers send", derived, "/s"),
@@ -138,14 +144,17 @@ def _rate_below_requests(publish: Publish, analyses: Analyses) -> Iterator[Findi
         field="rate",
         severity=WARNING if is_certain else INFO,
         message=(
-            f"{publisher.label} states {rate_text} to {publish.name}, which the checks use; "
-            f"by `share` and `per_request` its requests publish {sent_text}"
+            f"'{publisher.label}' declares a publish rate of {rate_text} to '{publish.name}', "
+            f"but `share` and `per_request` imply {sent_text}. Checks use the declared rate"
         ),
-        summary=fitting(f"{publisher.label} states {rate_text}, publishes {sent_text}", "two rates of one publish"),
+        summary=fitting(
+            f"'{publisher.label}' declares {rate_text} but publishes {sent_text}",
+            "the declared publish rate is too low",
+        ),
         exposure=sent / rate if is_certain else None,
         evidence=(Evidence("requests publish", sent, "/s"), Evidence("stated rate", rate, "/s")),
-        formula="requests publish = requests x share x per_request",
-        remedy=either("Remove `rate`, so that the requests decide", "Correct `share` and `per_request`"),
+        formula="publish rate = requests x share x per_request",
+        remedy=either("Remove `rate` to derive it from the request rate", "Correct `share` and `per_request`"),
     )
 
 
@@ -163,10 +172,12 @@ def _is_contradicted(component: Component, measured: float, part: str) -> bool:
 def _remedy_for_measured_load(component: Component, field: str, ratio: float) -> Remedy:
     """Return the remedy for a measured load of which the callers send `ratio` times as much."""
     if ratio < LESS:
-        return f"Add the missing callers of {component.label}, or raise the rates of those that are stated."
+        return f"Add the missing callers of '{component.label}', or raise the rates of the declared ones."
     if component.entered_by:
-        return either("Lower the `peak` of its flows", f"Delete `{field}`, to plan for that peak")
-    return f"Correct the `share` of the calls to {component.label}: only {show(1 / ratio, 'fraction')} of them arrive."
+        return either("Lower the `peak` of its flows", f"Remove `{field}` to plan for that peak")
+    return (
+        f"Correct the `share` of the calls to '{component.label}'. Only {show(1 / ratio, 'fraction')} of them arrive."
+    )
 
 
 def _loads_from_callers(component: Component, analyses: Analyses) -> Iterator[tuple[str, float]]:

@@ -24,7 +24,7 @@ def unused_waiver(waiver: Waiver, analyses: Analyses) -> Iterator[Finding]:
 
     At 3 AM: the list of accepted risks has fifteen entries, of which four exist, and no one knows which.
 
-    How to fix: remove the entry. If the finding has moved, copy its route into `path`.
+    How to fix: remove the entry. If the finding has moved, update `path` to match.
 
     When it is wrong: the manifest is checked under several profiles, and only one of them has the finding.
 
@@ -66,7 +66,7 @@ def unused_waiver(waiver: Waiver, analyses: Analyses) -> Iterator[Finding]:
             at=waiver,
             field=waiver.mistake.field,
             message=f"The waiver has no effect: {waiver.mistake.message}",
-            summary=f"the waiver of `{waiver.name}` has no effect",
+            summary=f"the waiver for `{waiver.name}` has no effect",
             remedy=waiver.mistake.remedy,
         )
     elif waiver.unknown_productions:
@@ -74,18 +74,18 @@ def unused_waiver(waiver: Waiver, analyses: Analyses) -> Iterator[Finding]:
         yield Finding(
             at=waiver,
             field="productions",
-            message=f"The waiver of `{waiver.name}` names a production that the system does not have: {names}",
-            summary=f"the waiver of `{waiver.name}` names no production",
-            remedy=either("Write the name that the report of `archlint check` has for it", "Remove the name"),
+            message=f"The waiver for `{waiver.name}` refers to an unknown production environment: {names}",
+            summary=f"unknown environment in `{waiver.name}` waiver",
+            remedy=either("Use the environment name that `archlint check` prints", "Remove the name"),
         )
     elif waiver.unused and not waiver.missing:
         path = waiver.spec.path
         where = f"at `{path}`" if path else "in this manifest"
-        moved_hint = " If the finding has moved, copy its route into `path`." if path else ""
+        moved_hint = " If the finding has moved, update `path` to match." if path else ""
         yield Finding(
             at=waiver,
-            message=f"The waiver of `{waiver.name}` matches no finding {where}",
-            summary=f"the waiver of `{waiver.name}` has no effect",
+            message=f"The waiver for `{waiver.name}` matches no finding {where}",
+            summary=f"the waiver for `{waiver.name}` has no effect",
             remedy=f"Remove the waiver.{moved_hint}",
         )
 
@@ -141,10 +141,10 @@ def expired_waiver(waiver: Waiver, analyses: Analyses) -> Iterator[Finding]:
             at=waiver,
             field="until",
             message=(
-                f"The waiver of `{waiver.name}` ended on {until.isoformat()}, {_days_ago_text(until, analyses)}; "
-                + ("its finding is reported again" if waiver.matches else "it matches no finding")
+                f"The waiver for `{waiver.name}` expired on {until.isoformat()}, {_days_ago_text(until, analyses)}, "
+                + ("so its finding is reported again" if waiver.matches else "and matches no finding")
             ),
-            summary=f"the waiver of `{waiver.name}` ended {_days_ago_text(until, analyses)}",
+            summary=f"the waiver for `{waiver.name}` expired {_days_ago_text(until, analyses)}",
             remedy=(
                 either("Fix the cause and remove the waiver", "Ask its owner to set a new date in `until`")
                 if waiver.matches
@@ -205,9 +205,9 @@ def waiver_incomplete(waiver: Waiver, analyses: Analyses) -> Iterator[Finding]:
         yield Finding(
             at=waiver,
             field=waiver.missing[0],
-            message=f"The waiver of `{waiver.name}` has no {_join_fields(waiver.missing, 'or')}, "
+            message=f"The waiver for `{waiver.name}` has no {_join_fields(waiver.missing, 'or')}, "
             f"so it suppresses nothing",
-            summary=f"the waiver of `{waiver.name}` is incomplete",
+            summary=f"the waiver for `{waiver.name}` is incomplete",
             remedy=f"Add {_join_fields(waiver.missing, 'and')}, or remove the waiver.",
         )
 
@@ -261,8 +261,8 @@ def unused_ignore(ignore: Ignore, analyses: Analyses) -> Iterator[Finding]:
         removal = "the comment" if ignore.unused == ignore.names else f"`{name}` from it"
         yield Finding(
             at=ignore,
-            message=f"The ignore of `{name}` {problem}",
-            summary=f"the ignore of `{name}` has no effect",
+            message=f"The ignore comment for `{name}` {problem}",
+            summary=f"unused ignore for `{name}`",
             remedy=either(f"Remove {removal}", "Move the comment to the line of the finding"),
             key=name,
         )
@@ -326,8 +326,8 @@ def malformed_ignore(ignore: Ignore, analyses: Analyses, options: MalformedIgnor
     if options.require_reason and ignore.names and not ignore.reason:
         yield Finding(
             at=ignore,
-            message=f"The ignore of {', '.join(f'`{name}`' for name in ignore.names)} gives no reason",
+            message=f"The ignore comment for {', '.join(f'`{name}`' for name in ignore.names)} gives no reason",
             summary=f"the ignore comment on line {ignore.place.line} has no reason",
-            remedy="Write the reason after the brackets.",
+            remedy="Add a reason after the brackets.",
             key="reason",
         )

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 IDS_SHOWN = 8
 
-_OWN_FIELDS = "State what it admits as `rate_limit` or `capacity`, and any other limit under `ceilings`."
+_OWN_FIELDS = "Use `rate_limit` or `capacity` for request limits, and `ceilings` for any other limit."
 
 
 def unused_limits(component: Component) -> Iterator[NoEffect]:
@@ -63,13 +63,13 @@ def _technologies_used(component: Component) -> Iterator[Technology | None]:
 def _why_not_settable(limit: Limit) -> tuple[str, str]:
     """Return the reason and the Fix for a key that names a limit which `limits` does not change, or no check reads."""
     if limit.raisable:
-        because = "no figure of a manifest is compared with this limit"
-        return because, "State the limit under `ceilings`, with its `use`."
-    because = "it is a hard limit, which no account can raise"
+        because = "no check uses this limit"
+        return because, "Move the limit to `ceilings`, and set `use` to the current usage."
+    because = "this is a hard limit that can't be raised"
     if limit.kind != "hard":
-        because = "it is a published figure, and no quota or default"
+        because = "this is a published value, not an adjustable quota or default"
     write = (
-        "Remove it. If the vendor has changed the figure, correct it in a file of your own under `technologies` in "
+        "Remove it. If the vendor has changed the value, override it in your own file, listed under `technologies` in "
         "archlint.toml."
     )
     return because, write
@@ -78,16 +78,16 @@ def _why_not_settable(limit: Limit) -> tuple[str, str]:
 def _why_unknown(component: Component, technology: Technology | None, figure: float) -> tuple[str, str]:
     """Return the reason and the Fix for a key that names no limit."""
     if technology is None and technology_of(component) is None:
-        return "`limits` changes the limits of a `technology`, and none is stated", _OWN_FIELDS
+        return "`limits` overrides a technology's limits, and `technology` is not set", _OWN_FIELDS
     limits = [] if technology is None else list(filter(_can_be_set, technology.limits))
     if technology is None or not limits:
-        return "the catalogue has no limit of its technology that can be set", _OWN_FIELDS
+        return "the catalogue has no adjustable limits for this technology", _OWN_FIELDS
     limits.sort(key=lambda limit: not _has_unit_of(limit, figure))
     ids = list(dict.fromkeys(f"`{limit.id}`" for limit in limits))
-    write = f"Write one of its limits: {', '.join(ids[:IDS_SHOWN])}."
+    write = f"Use one of these limits: {', '.join(ids[:IDS_SHOWN])}."
     if len(ids) > IDS_SHOWN:
-        write += f" `archlint explain {technology.slug}` lists all."
-    return f"{technology.name} has no limit of that name", write
+        write += f" `archlint explain {technology.slug}` lists them all."
+    return f"{technology.name} has no limit with that name", write
 
 
 def _has_unit_of(limit: Limit, figure: float) -> bool:
@@ -103,7 +103,7 @@ def _overridden_by(
     """Yield the field and the setting that give a limit another value than its entry under `limits`, which wins."""
     from archlint.analysis.limits.stated_limits import configured
 
-    because = f"`limits.{key}` states another value, and wins"
+    because = f"`limits.{key}` overrides it with a different value"
     fields = [known.field for known in technology.settings if known.key == limit.key]
     fields += [default.field for default in technology.defaults if default.key == limit.key]
     field = next(filter(None, fields), None)
@@ -111,7 +111,7 @@ def _overridden_by(
     if field is not None and isinstance(figure, int | float):
         is_different = not isclose(figure, amount)
         if is_different and is_handwritten(component.system, (*component.path, *field.split("."))):
-            yield NoEffect(component, field, f"for this limit {because}", KEEP_ONE)
+            yield NoEffect(component, field, f"{because} for this limit", KEEP_ONE)
     setting = StatedSettings().find(component, technology, limit.key, *limit.also) if limit.key else None
     if setting is None or not is_handwritten(component.system, (*component.path, "settings", setting.key)):
         return

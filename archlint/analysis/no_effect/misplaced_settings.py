@@ -27,7 +27,7 @@ READ_BY_NAME = frozenset(
 """Keys that are also the name of a limit or a field, and that checks read whatever the technology is."""
 
 _LIMIT_WORDS = frozenset({"limit", "max", "per", "qps", "quota", "rpm", "rps"})
-_BECAUSE = "no check reads a setting of that name"
+_BECAUSE = "no check reads a setting with that name"
 
 
 def misplaced_settings(component: Component) -> Iterator[NoEffect]:
@@ -41,11 +41,11 @@ def misplaced_settings(component: Component) -> Iterator[NoEffect]:
         # The field comes first: `shards` are those of one stream, and not the quota of the account.
         field = _field_named(component, key, str(value))
         if field is not None and stated(component.spec, field) is None:
-            write = f"State it as `{field}`, outside `settings`."
+            write = f"Move the value from `settings` to `{field}`."
         elif field is None and (limit := _limit_named(component, key)):
-            write = f"Write `limits: {{{limit.id}: {value}}}`."
+            write = f"Use `limits: {{{limit.id}: {value}}}` instead."
         elif field is None and _is_own_limit(component, key):
-            write = "State a rate as `rate_limit` or `capacity`, and any other limit under `ceilings`, with its `use`."
+            write = "Use `rate_limit` or `capacity` for a rate. Put any other limit under `ceilings`, with its `use`."
         else:
             continue
         yield NoEffect(component, route_of_key("settings", key), _BECAUSE, write, shown=f"{key}: {value}")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from archlint.records import NamedTuple
 from archlint.system.elements import Element
 
-KEEP_ONE = "Keep the one that production has, and remove the other."
+KEEP_ONE = "Keep the value that matches production, and remove the other."
 """The Fix for two values of one fact."""
 
 

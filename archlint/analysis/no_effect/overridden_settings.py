@@ -26,5 +26,5 @@ def overridden_settings(component: Component) -> Iterator[NoEffect]:
         seen.add(setting)
         field_path = (*component.path, *field.split("."))
         if is_handwritten(system, field_path) and is_handwritten(system, (*component.path, "settings", setting.key)):
-            because = f"`{field}` states {value_at(system.document.data, field_path)}, and a field wins over a setting"
+            because = f"`{field}` is set to {value_at(system.document.data, field_path)} and overrides `settings`"
             yield NoEffect(component, setting.field, because, KEEP_ONE, shown=f"{setting.key}: {setting.value}")
