@@ -32,6 +32,7 @@ from archlint.analysis.requests.paths import Entry, Reliance, alternatives, entr
 from archlint.analysis.requests.slo_scope import SloScope, fronts_of, is_best_effort
 from archlint.analysis.technology import behaves
 from archlint.analysis.values import Known, Unknown
+from archlint.phrases import listed_names
 from archlint.records import dataclass, field, replace
 from archlint.system.elements import Cache, Component, Datastore, Dependency, External, Flow, System, given, stated
 
@@ -107,6 +108,16 @@ class SinglePoint:
         return (
             self.element.label if len(names) == 1 else f"the {self.element.kind} of the leader ({' or '.join(names)})"
         )
+
+    @property
+    def quoted_label(self) -> str:
+        """Return the name of what is lost, for a sentence."""
+        if isinstance(self.element, Instance):
+            return f"'{self.element.of.label}'"
+        if not self.others:
+            return self.element.quoted_label
+        names = listed_names([domain.name for domain in (self.element, *self.others)], "or")
+        return f"the leader's {self.element.noun} ({names})"
 
     @property
     def draft(self) -> bool:

@@ -32,7 +32,19 @@ class Domain:
         """Return the domain as a report names it, such as "zone a"."""
         if self.kind == "zone" and self.name.startswith("of-"):  # a draft knows only what stands in it
             return f"the zone of {self.name.removeprefix('of-')}"
-        return f"{self.kind.replace('_', ' ').replace('-', ' ')} {self.name}"
+        return f"{self.noun} {self.name}"
+
+    @property
+    def quoted_label(self) -> str:
+        """Return the label for a sentence, such as "zone 'a'"."""
+        if self.kind == "zone" and self.name.startswith("of-"):
+            return f"the zone of '{self.name.removeprefix('of-')}'"
+        return f"{self.noun} '{self.name}'"
+
+    @property
+    def noun(self) -> str:
+        """Return the kind in plain words, such as "power feed"."""
+        return self.kind.replace("_", " ").replace("-", " ")
 
 
 @dataclass(frozen=True, slots=True)

@@ -192,7 +192,7 @@ class Lapses:
             return any(requirements.critical_elements(node, [point.element]) for node in nodes)
 
         reach = reach_of(point.element) if isinstance(point.element, Domain) else 0
-        outage = Outage(seconds, reach, point.label, stops)
+        outage = Outage(seconds, reach, point.quoted_label, stops)
         if isinstance(shortfall := shortfall_of(cover_of_takeover(point.place), outage), Shortfall):
             return shortfall
         for edge in _edges_above(*(lost for lost in point.components if lost in self._protected)):
@@ -226,7 +226,7 @@ class Lapses:
         return cover if seconds is None else replace(cover, lasts=min(cover.lasts, seconds))
 
     def _cover_of_buffer(self, publish: Publish) -> Cover:
-        name = f"the buffer of {publish.publisher.label}"
+        name = f"the buffer in '{publish.publisher.label}'"
         seconds = None if publish.topic is None else self._time_to_fill(publish, publish.topic)
         return Cover(name, missing=Missing(publish, "buffer")) if seconds is None else Cover(name, lasts=seconds)
 
@@ -293,7 +293,7 @@ def _other_targets(edge: Dependency) -> tuple[Cover, ...]:
 
 
 def _cover_of_alternative(target: Component) -> Cover:
-    name = f"the alternative {target.label}"
+    name = f"the alternative '{target.label}'"
     return Cover(name, (target,), flaw=RUNS_NOTHING.shortfall(name=name) if runs_nothing(target) else None)
 
 

@@ -198,7 +198,7 @@ class RecoveryCycles:
                 holds_both = domain in target_shares and target_shares[domain].whole and share.whole
                 if has_rto and holds_both and len(need.alternatives) == 1:
                     back = Need(target, (need.source,), Why("placed", target, "zones"))
-                    yield RecoveryCycle((target, need.source), (back, need), (), "certain", domain.label)
+                    yield RecoveryCycle((target, need.source), (back, need), (), "certain", domain.quoted_label)
                     break
 
     def _needs_more_than_requests(self, component: Component) -> bool:

@@ -70,7 +70,7 @@ def time_without_failover(component: Component) -> Known[float]:
     """
     times = [time.seconds for time in _stated_times(component, "instance", with_promise=False)]
     seconds = max(times) if times else response_time(component.system)
-    return assumed(MANUAL_REPAIR, "a repair by people") if seconds is None else Known(seconds)
+    return assumed(MANUAL_REPAIR, "a manual recovery") if seconds is None else Known(seconds)
 
 
 def promised_time(component: Component, lost: str) -> RecoveryTime | None:

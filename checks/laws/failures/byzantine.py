@@ -95,10 +95,10 @@ def too_few_for_byzantine(component: Component, analyses: Analyses) -> Iterator[
         at=component,
         field=field,
         message=(
-            f"{name} must tolerate {show(faults, 'Byzantine faults')}, which needs {show(needed)} members; "
-            f"it has {show(members)}, which tolerate {show(tolerated)}"
+            f"'{name}' needs {show(needed)} members to tolerate {show(faults, 'Byzantine faults')}. "
+            f"With only {show(members)}, it tolerates {show(tolerated)}"
         ),
-        summary=f"{name} needs {show(needed)} members, it has {show(members)}",
+        summary=f"'{name}' needs {show(needed)} members but has {show(members)}",
         exposure=needed / members if members else None,
         evidence=(
             Evidence("members", members),
@@ -169,10 +169,10 @@ def even_quorum(component: Component, analyses: Analyses) -> Iterator[Finding]:
         field=field,
         severity=severity,
         message=(
-            f"{name} has {show(voters, 'voters')} and {show(majority(voters))} must agree, so it tolerates the loss of "
-            f"{show(tolerated)}; {show(fewer)} would tolerate the same"
+            f"'{name}' has {show(voters, 'voters')} and a quorum of {show(majority(voters))}, so it tolerates "
+            f"{show(tolerated, 'failures')}. That is no better than {show(fewer, 'voters')}"
         ),
-        summary=f"{name} has {show(voters, 'voters')}, {show(fewer)} would be enough",
+        summary=f"'{name}' has {show(voters, 'voters')}, no safer than {show(fewer)}",
         evidence=(
             Evidence("voters", voters),
             Evidence("majority", majority(voters)),
@@ -181,9 +181,7 @@ def even_quorum(component: Component, analyses: Analyses) -> Iterator[Finding]:
         ),
         formula="majority = floor(voters / 2) + 1; losses tolerated = voters - majority",
         clears=() if is_derived else (Clear(field, fewer, str(fewer), severity),),
-        remedy=either(
-            "Run " + _voters(component, field, voters + 1) + ", each in a zone or rack of its own", run_fewer
-        ),
+        remedy=either("Run " + _voters(component, field, voters + 1) + ", each in its own zone or rack", run_fewer),
     )
 
 
@@ -241,23 +239,23 @@ def replicas_cannot_form_quorum(store: Datastore, analyses: Analyses) -> Iterato
         at=store,
         field="replication.read_quorum",
         message=(
-            f"{store.label} promises to be {consistency}, but a read can miss the last write: writes wait for "
-            f"{show(write)} of {show(copies)} copies, reads for {show(read)}"
+            f"'{store.label}' declares {consistency} consistency, but a read can miss the latest write. Writes wait "
+            f"for {show(write)} of {show(copies)} replicas and reads for {show(read)}, so the quorums may not overlap"
         ),
-        summary=f"reads from {store.label} can miss the last write",
+        summary=f"reads from '{store.label}' can be stale",
         exposure=(copies + 1) / (write + read) if write + read else None,
         evidence=(
             Evidence("copies", copies),
             Evidence("write quorum", write),
             Evidence("read quorum", read),
         ),
-        formula="read quorum + write quorum > copies",
+        formula="read quorum + write quorum > replicas",
         clears=tuple(_quorum_clears(copies, write, read)),
         remedy=either(
             "Set `read_quorum` to "
             + edit("replication.read_quorum", show(copies - write + 1))
-            + ", so that reads and writes overlap",
-            "Promise less, if readers can live with old data (" + quoted_edit("consistency: eventual") + ")",
+            + ", so the read and write quorums overlap",
+            "Relax the guarantee if stale reads are acceptable (" + quoted_edit("consistency: eventual") + ")",
         ),
     )
 
@@ -284,7 +282,7 @@ def _voters(component: Component, field: str, count: int) -> Remedy:
         return manual_step(show(count, "voters"))
     shards = stated(component.spec, "shards") or 1
     if field == "nodes" and shards > 1:
-        return f"{count} voters for each shard (" + quoted_edit(f"nodes: {count * shards}") + ")"
+        return f"{count} voters per shard (" + quoted_edit(f"nodes: {count * shards}") + ")"
     voters = edit_count(field, count, "voters")
     nodes = stated(component.spec, "nodes")
     if field != "nodes" and isinstance(nodes, int) and nodes < count:

@@ -9,6 +9,7 @@ from archlint.analysis.replication.failover import coordinates, spreads_itself
 from archlint.analysis.replication.partitions import STRONG, isolated_copies_reject, may_accept_conflicting_writes
 from archlint.analysis.requests.standbys import failover_targets
 from archlint.analysis.technology import behaves, slug_of
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -134,15 +135,15 @@ def partition_behaviour_undeclared(component: Component, analyses: Analyses) -> 
         component.label,
         may_accept_conflicting_writes(component) and not _needs_coordination_store(component),
     )
-    harm = "; both sides of a partition can accept writes that conflict" if may_conflict else ""
+    harm = ". Both sides of a network partition can accept conflicting writes (split brain)" if may_conflict else ""
     yield Finding(
         at=component,
         field="on_partition",
         message=(
-            f"{name} has copies in {show(domains or 0, 'failure domains')}, but does not state whether an isolated "
-            f"copy serves or rejects requests{harm}"
+            f"'{name}' has replicas in {show(domains or 0, 'failure domains')}, but doesn't declare whether an "
+            f"isolated replica serves or rejects requests{harm}"
         ),
-        summary=f"{name} states no partition behaviour",
+        summary=f"'{name}' doesn't set `on_partition`",
         evidence=(Evidence("copies", need(component, copies)), Evidence("failure domains", domains or 0)),
         remedy=_partition_remedy(component),
         unstated="on_partition",
@@ -154,21 +155,21 @@ def partition_behaviour_undeclared(component: Component, analyses: Analyses) -> 
 def _partition_remedy(store: Component) -> Remedy:
     if stated(store.spec, "failover.fencing") is False:
         return (
-            f"Shut out the old leader of {store.label} before a new one takes writes ("
+            f"Fence the old leader of '{store.label}' before a new one accepts writes ("
             + quoted_edit("failover.fencing: true")
-            + "). An isolated copy then rejects requests ("
+            + "). An isolated replica then rejects requests ("
             + quoted_edit("on_partition: reject")
             + ")."
         )
     reject = (
-        f"Let a copy of {store.label} reject writes while it cannot reach most others ("
+        f"Reject writes on any '{store.label}' replica that can't reach a majority ("
         + quoted_edit("on_partition: reject")
         + ")"
     )
     if not isinstance(store, Datastore) or stated(store.spec, "consistency") in STRONG:
         return either(reject)
     merge = (
-        "Let all copies serve, if conflicts can be merged ("
+        "Keep serving from all replicas if conflicts can be merged ("
         + quoted_edit("on_partition: serve")
         + ", "
         + quoted_edit("conflict_resolution: merge")
@@ -183,7 +184,7 @@ def _partition_remedy(store: Component) -> Remedy:
     severity=ERROR,
     harm=5,
     when=1,
-    purpose="So that its promises hold on several nodes",
+    purpose="To keep its consistency guarantee across nodes",
 )
 def cap_contradiction(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """A store promises strong consistency but serves on both sides of a partition.
@@ -233,21 +234,22 @@ def cap_contradiction(store: Datastore, analyses: Analyses) -> Iterator[Finding]
         at=store,
         field="on_partition",
         message=(
-            f"{store.label} promises to be {consistency} but serves on every side of a network partition; "
-            "no store can do both"
+            f"'{store.label}' declares {consistency} consistency but keeps serving on every side of a network "
+            "partition. No datastore can do both (CAP theorem)"
         ),
-        summary=f"{store.label} cannot be {consistency} in a partition",
+        summary=fitting(
+            f"'{store.label}' loses consistency in a network partition",
+            f"a partition breaks '{store.label}' consistency",
+        ),
         evidence=(Evidence("consistency", str(consistency)), Evidence("during a partition", str(behaviour))),
-        formula="during a partition a store is linearizable, or every live node answers, but not both",
+        formula="during a partition, a datastore can be linearizable or available on every live node, but not both",
         clears=(
             Clear("on_partition", "reject", "reject", WARNING),
             Clear("consistency", "eventual", "eventual", WARNING),
         ),
         remedy=either(
-            "Let a copy reject requests while it cannot reach most others ("
-            + quoted_edit("on_partition: reject")
-            + ")",
-            "Promise less, if readers can live with old data (" + quoted_edit("consistency: eventual") + ")",
+            "Reject requests on any replica that can't reach a majority (" + quoted_edit("on_partition: reject") + ")",
+            "Relax the guarantee if stale reads are acceptable (" + quoted_edit("consistency: eventual") + ")",
         ),
-        related=(Related(store, f"promises to be {consistency}", "consistency"),),
+        related=(Related(store, f"declares {consistency} consistency", "consistency"),),
     )

@@ -24,6 +24,7 @@ from archlint.plugin import (
     show,
 )
 from archlint.system.elements import Dependency
+from archlint.system.naming import name_element, name_targets
 
 NAMED = 5
 """How many members of a cycle a finding names."""
@@ -79,20 +80,21 @@ def dependency_cycle(system: System, analyses: Analyses) -> Iterator[Finding]:
 
 def _advise_break(cycle: Cycle) -> Remedy:
     if not isinstance(cycle.closing, Call):
-        return f"Break the cycle: let {cycle.members[-1].label} work without {cycle.members[0].label}"
+        return f"Break the cycle by making '{cycle.members[-1].label}' work without '{cycle.members[0].label}'"
     if answer_is_needed(cycle.closing):
-        caller, called = cycle.closing.caller.label, cycle.closing.called
+        caller, called = cycle.closing.caller.label, name_targets(cycle.closing)
         return manual_step(
-            f"Break the cycle: give {caller} what it needs of {called} in the request, or as its own copy"
+            f"Break the cycle by passing the data from {called} to '{caller}' in the request, "
+            "or by keeping a local copy"
         )
-    advice = "Break the cycle: do not wait for the answer of this call (" + _without_waiting([cycle.closing]) + ")"
+    advice = "Break the cycle by making this call asynchronous (" + _without_waiting([cycle.closing]) + ")"
     closings = (other.closing for other in islice(further_cycles(cycle), NAMED))
     calls = [call for call in closings if isinstance(call, Call) and call.system is cycle.closing.system]
     calls = [call for call in calls if not answer_is_needed(call)]
     if not calls:
         return advice
-    names = listed_changes([call.label for call in calls])
-    return advice + ". To break the other cycles of this group, also set " + _without_waiting(calls) + " on " + names
+    names = listed_changes([name_element(call) for call in calls])
+    return advice + ". To break the remaining cycles, also set " + _without_waiting(calls) + " on " + names
 
 
 def _without_waiting(calls: list[Call]) -> Remedy:
@@ -109,27 +111,22 @@ def _cycle_finding(cycle: Cycle, analyses: Analyses) -> Finding:
     is_endless = cycle.endless and is_promised and not any(map(_is_drafted, cycle.edges))
     names = [member.label for member in cycle.members]
     path = " -> ".join([*names, names[0]])
-    more_members = (
-        f"; {show(len(cycle.others), 'more components')} {_belong_or_belongs(len(cycle.others))} to it"
-        if cycle.others
-        else ""
-    )
+    more_members = f". The cycle also involves {show(len(cycle.others), 'more components')}" if cycle.others else ""
     return Finding(
         at=cycle.closing,
         severity=ERROR if is_endless else INFO,
-        message=f"{path} is a cycle of {len(names)}: {_describe_effect(cycle, endless=is_endless)}{more_members}",
-        summary=f"{cycle.members[-1].label} is in a cycle of {show(len(names), 'components')}",
+        message=(
+            f"There is a dependency cycle of {show(len(names), 'components')} ({path}). "
+            f"{_describe_effect(cycle, endless=is_endless)}{more_members}"
+        ),
+        summary=f"'{cycle.members[-1].label}' is in a dependency cycle",
         evidence=(Evidence("cycle", path), Evidence("members", len(names) + len(cycle.others))),
-        remedy=either(_advise_break(cycle), "Move what both need into another component"),
+        remedy=either(_advise_break(cycle), "Extract the shared functionality into a separate component"),
         related=tuple(
-            Related(edge.item, f"{edge.source.label} needs {_next_member_label(cycle, position)}")
+            Related(edge.item, f"'{edge.source.label}' depends on '{_next_member_label(cycle, position)}'")
             for position, edge in enumerate(cycle.edges[:-1][:NAMED])
         ),
     )
-
-
-def _belong_or_belongs(count: int) -> str:
-    return "belongs" if count == 1 else "belong"
 
 
 def _next_member_label(cycle: Cycle, position: int) -> str:
@@ -138,10 +135,10 @@ def _next_member_label(cycle: Cycle, position: int) -> str:
 
 def _describe_effect(cycle: Cycle, *, endless: bool) -> str:
     if endless:
-        return "each request waits for the next one, and none ends"
+        return "Each request waits for the next, so none completes"
     if any(edge.kind == "depends_on" for edge in cycle.edges):
-        return "if one of them fails, all of them fail"
-    return "some requests may wait for others in the same component and hold slots on both sides"
+        return "If one fails, they all fail"
+    return "Some requests may call back into a component that is waiting for them, tying up workers on both sides"
 
 
 def _is_drafted(edge: Dependency) -> bool:

@@ -5,12 +5,14 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.budget_owners import DependencyLimit, over
 from archlint.analysis.availability.losses import bridge_of
+from archlint.analysis.availability.measurements import own_availability
 from archlint.analysis.availability.service_levels import service_level
 from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.machines import has_nodes
 from archlint.analysis.technology import catalogue_of
 from archlint.checks.alternatives import accept_risk
 from archlint.checks.laws.failures.ways_around import lower_objective, measure_instead_of_sla, work_without
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -126,7 +128,7 @@ def promise_above_dependency(component: Component, analyses: Analyses) -> Iterat
     retry_note = (
         ""
         if over(best_ceiling, worst.budget)
-        else f" if it has outages; if single requests fail, retries give {show(best_ceiling, 'fraction')}"
+        else f". If failures are transient errors, not outages, retries raise that to {show(best_ceiling, 'fraction')}"
     )
     is_certain = any(
         limit.basis in FACTUAL_BASES and over(limit.if_retried or limit.ceiling, limit.budget)
@@ -135,9 +137,11 @@ def promise_above_dependency(component: Component, analyses: Analyses) -> Iterat
     yield _limit_finding(
         exceeded_limits,
         severity=ERROR if is_certain else WARNING,
-        message=f"{flow} promises {objective}, but {name} ({_describe_basis(worst)}) "
-        f"limits it to {ceiling}{retry_note}",
-        summary=f"{name} limits {flow} to {ceiling}, not {objective}",
+        message=f"'{flow}' has a {objective} SLO, but its dependency '{name}' ({_describe_basis(worst)}) "
+        f"limits its availability to {ceiling}{retry_note}",
+        summary=fitting(
+            f"'{name}' limits '{flow}' to {ceiling} (SLO {objective})", f"'{name}' limits uptime to {ceiling}"
+        ),
         remedy=either(_repair(worst), lower_objective(worst.flow, with_room)),
         explained_flows=tuple(limit.flow for limit in exceeded_limits if analyses.budget_owners.explains(limit.flow)),
     )
@@ -208,10 +212,12 @@ def error_budget_owned_by_one(component: Component, analyses: Analyses) -> Itera
         large_limits,
         severity=INFO,
         message=(
-            f"{name} ({_describe_basis(worst)}) {verb} {share} of the error budget of {flow} and limits it to "
-            f"{show(worst.ceiling, 'fraction')}"
+            f"'{name}' ({_describe_basis(worst)}) {verb} {share} of the '{flow}' error budget "
+            f"and limits its availability to {show(worst.ceiling, 'fraction')}"
         ),
-        summary=f"{name} {verb} {share} of the {flow} budget",
+        summary=fitting(
+            f"'{name}' {verb} {share} of the '{flow}' error budget", f"'{name}' {verb} {share} of error budget"
+        ),
         remedy=either(_repair(worst), accept_risk("LAW103")),
     )
 
@@ -220,12 +226,12 @@ def _repair(limit: DependencyLimit) -> Remedy:
     """Return the advice that takes the dependency's limit off the flow, with no final period."""
     dependency = limit.dependency
     if _cached_edge(dependency) is not None:
-        return f"Raise `max_age` of the cached answer far above the repair time of {dependency.label}"
+        return f"Raise `max_age` on the cached response to well above the recovery time of '{dependency.label}'"
     is_managed = not has_nodes(dependency) and not isinstance(dependency, External)
     if (is_managed and limit.basis not in FACTUAL_BASES) or _published_sla(limit) is not None:
-        return measure_instead_of_sla(dependency.label)
+        return measure_instead_of_sla(f"'{dependency.label}'")
     if not dependency.incoming_calls:
-        return f"Remove the causes of the outages of {dependency.label}, and state its new `measured.availability`"
+        return f"Fix the causes of outages in '{dependency.label}', then update its `measured.availability`"
     return work_without(dependency, limit.flow.name)
 
 
@@ -284,25 +290,27 @@ def _limit_finding(
             Evidence("error budget a year", budget.in_year, "s"),
             *([] if budget.in_window is None else [Evidence("error budget a window", budget.in_window, "s")]),
         ),
-        formula="exposure = (1 - availability at most) / (1 - objective)",
+        formula="exposure = (1 - maximum availability) / (1 - SLO)",
         remedy=remedy,
-        related=tuple(Related(limit.flow, "waits for it", "slo.availability") for limit in limits[:MAX_NAMED]),
+        related=tuple(Related(limit.flow, "depends on it", "slo.availability") for limit in limits[:MAX_NAMED]),
         concerns=(worst.dependency, *explained_flows),
         lost=(worst.dependency.host.label,),
     )
 
 
 def _describe_basis(limit: DependencyLimit) -> str:
-    """Return where the dependency's availability comes from, such as "measured 99.9%" or "contract 99.5%"."""
+    """Return where the dependency's availability comes from, such as "measured 99.9%" or "SLA 99.5%"."""
     spec = limit.dependency.spec
     if limit.basis == "measured":
         return f"measured {show(stated(spec, 'measured.availability'), 'fraction')}"
     contract = stated(spec, "sla.availability")
     if contract is not None:
-        return f"contract {show(contract, 'fraction')}"
+        return f"SLA {show(contract, 'fraction')}"
     if limit.basis == "contract":
-        return "by the SLA of its provider"
-    return limit.source or f"promises {show(stated(spec, 'slo.availability'), 'fraction')}"
+        return "based on its provider's SLA"
+    if limit.source and (own := own_availability(limit.dependency)) is not None:
+        return f"declared availability {show(own, 'fraction')}"
+    return limit.source or f"SLO {show(stated(spec, 'slo.availability'), 'fraction')}"
 
 
 def _published_sla(limit: DependencyLimit) -> Citation | None:

@@ -17,13 +17,15 @@ from archlint.analysis.formulas.blocks import Interval
 from archlint.analysis.machines import has_nodes
 from archlint.analysis.name_servers import looks_like_dns
 from archlint.checks.alternatives import quoted_on_each
-from archlint.checks.laws.failures.single_points.phrases import listed
+from archlint.checks.laws.failures.single_points.phrases import NAMED as NAMED_IN_MESSAGE
 from archlint.checks.laws.failures.ways_around import (
     lower_objective,
     measure_instead_of_sla,
     work_without_enough,
 )
+from archlint.checks.summaries import fitting
 from archlint.fix import Alternative, FieldEdit, manual_step
+from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -184,7 +186,7 @@ def _lower_for_default_rates(finding: Finding) -> Finding:
     return replace(
         finding,
         severity=INFO,
-        message=f"{finding.message}; the miss is smaller than the uncertainty of default failure rates",
+        message=f"{finding.message}. The gap is within the margin of error of the default failure rates",
         clears=tuple(replace(clear, severity=INFO) for clear in finding.clears),
     )
 
@@ -200,31 +202,35 @@ def _below_slo_finding(
     )
     at_most = "" if _is_narrow(usual) else "at most "
     worst_cause_note = (
-        f"; {largest_causes[0].label} {_cost_or_costs(largest_causes[0])} the most "
-        f"({show(largest_causes[0].downtime, 's')} a year)"
+        f". The largest contributor is {_name_cause(largest_causes[0])} "
+        f"({show(largest_causes[0].downtime, 's')} per year)"
         if largest_causes
         else ""
     )
     clears = _clears_of_objective(flow, usual.low)
-    partial_note = "; it is large and was followed only in part" if at_most and availability.is_in_part else ""
+    partial_note = ". The flow is too large to analyse fully" if at_most and availability.is_in_part else ""
     return Finding(
         at=flow,
         field="slo.availability",
         severity=severity,
         message=(
-            f"{flow.name} promises {objective}, but its expected availability is {at_most}{expected}: "
-            f"{show(unavailability * YEAR, 's')} of downtime a year, "
-            f"and {show(budget.in_year, 's')} is allowed{worst_cause_note}{partial_note}"
+            f"'{flow.name}' has a {objective} SLO, but its expected availability is {at_most}{expected}. "
+            f"That is {show(unavailability * YEAR, 's')} of downtime per year, "
+            f"and the SLO allows {show(budget.in_year, 's')}{worst_cause_note}{partial_note}"
         ),
-        summary=f"{flow.name} promises {objective}, expect {expected}",
+        summary=fitting(
+            f"'{flow.name}' is expected to reach {expected} (SLO {objective})",
+            f"'{flow.name}' is likely to miss its {objective} SLO",
+            f"'{flow.name}' is likely to miss its SLO",
+        ),
         exposure=unavailability / (budget.in_year / YEAR) if budget.in_year else math.inf,
         evidence=(
             *_availability_evidence(availability, budget, largest_causes),
             *_source_evidence(largest_causes, analyses),
         ),
         formula=(
-            "availability = the sum, over the states of failure domains, of their probability x the product of all "
-            "that a request needs; of alternatives, 1 - the product of their failures"
+            "availability = sum over failure domain states of (probability x product of required availabilities); "
+            "for alternatives, 1 - product of their failure probabilities"
         ),
         clears=clears,
         remedy=_availability_remedy(availability, budget, largest_causes),
@@ -238,7 +244,7 @@ def _below_slo_finding(
 def _root_cause(flow: Flow, contribution: Contribution) -> Related | None:
     """Return the place in the manifest that causes this downtime: the topology or a component, or None."""
     if isinstance(contribution.part, Domain) and contribution.part.kind in ("region", "provider"):
-        return Related(flow.system, "has the places", "topology")
+        return Related(flow.system, "defines the topology", "topology")
     return next(
         (replace(related, field="measured.availability") for related in _related_components([contribution])), None
     )
@@ -256,15 +262,15 @@ def _lower_for_published_slas(finding: Finding, availability: FlowAvailability, 
     """Return the finding as information that asks for the measured availability of managed services."""
     # An SLA says when a provider pays money back. It is no forecast of downtime.
     name, objective = availability.flow.name, show(budget.availability, "fraction")
-    covered, worst = show(availability.at("usual").high, "fraction"), availability.contributions(1)[0].label
+    covered, worst = show(availability.at("usual").high, "fraction"), _name_cause(availability.contributions(1)[0])
     return replace(
         finding,
         severity=INFO,
         message=(
-            f"{name} promises {objective}, but reaches only {covered} if its managed services deliver no more than "
-            f"their published SLAs; {worst} counts the most"
+            f"'{name}' has a {objective} SLO, but reaches only {covered} if its managed services do no better than "
+            f"their published SLAs. The largest source of downtime is {worst}"
         ),
-        summary=f"{name} promises {objective}, SLAs cover {covered}",
+        summary=fitting(f"SLAs give '{name}' only {covered} (SLO {objective})", f"SLAs don't cover the '{name}' SLO"),
         clears=tuple(replace(clear, severity=INFO) for clear in finding.clears),
         remedy=either(measure_instead_of_sla(worst), lower_objective(availability.flow, availability.at("usual").low)),
         unstated="measured.availability",
@@ -278,15 +284,15 @@ def _partly_analysed_finding(availability: FlowAvailability, budget: Budget) -> 
         at=flow,
         field="slo.availability",
         severity=INFO,
-        message=f"{flow.name} is large and was followed only in part: it is not known whether it meets {objective}",
-        summary=f"{flow.name} was followed only in part",
+        message=f"The '{flow.name}' flow is too large to analyse fully, so its {objective} SLO can't be verified",
+        summary=f"'{flow.name}' was only partly analysed",
         evidence=(
             Evidence("at most", availability.at("usual").high, "fraction"),
             Evidence("objective", budget.availability, "fraction"),
         ),
         remedy=either(
-            f"Run `archlint slo --of {flow.label}`, which spends more time on it",
-            "State `measured.availability` of the services that it calls",
+            f"Run `archlint slo --of {flow.label}` for a deeper analysis",
+            "Set `measured.availability` on the services it calls",
         ),
     )
 
@@ -300,17 +306,22 @@ def _above_promises_finding(flow: Flow, budget: Budget, limits: list[DependencyL
         at=flow,
         field="slo.availability",
         severity=WARNING,
-        message=f"{flow.name} promises {objective}, but needs {listed(names)}, which together promise only {promised}",
-        summary=f"{flow.name} promises {objective}, its parts {promised}",
+        message=(
+            f"'{flow.name}' has a {objective} SLO, but depends on {listed_names(names, most=NAMED_IN_MESSAGE)}, "
+            f"whose SLOs combine to only {promised}"
+        ),
+        summary=fitting(
+            f"dependency SLOs limit '{flow.name}' to {promised}", f"dependency SLOs combine to only {promised}"
+        ),
         exposure=spent(1.0 - combined_promise, budget),
         evidence=(
             Evidence("promised together", combined_promise, "fraction"),
             Evidence("objective", budget.availability, "fraction"),
         ),
-        formula="promised together = the product of the objectives of all that each request needs",
+        formula="combined SLO = product of the SLOs of all required dependencies",
         remedy=either(_without_weakest_promises(flow, budget, limits), lower_objective(flow, combined_promise)),
         related=tuple(
-            Related(limit.dependency, f"promises {show(limit.ceiling, 'fraction')}", "slo.availability")
+            Related(limit.dependency, f"has a {show(limit.ceiling, 'fraction')} SLO", "slo.availability")
             for limit in limits[:NAMED]
         ),
         shares=(f"objective of {names[0]}",),
@@ -322,8 +333,13 @@ def _is_narrow(interval: Interval) -> bool:
     return interval.high - interval.low <= TIGHT
 
 
-def _cost_or_costs(contribution: Contribution) -> str:
-    return "cost" if isinstance(contribution.part, Change) else "costs"
+def _name_cause(cause: Contribution) -> str:
+    """Return the source of downtime for a sentence: "'db'", "zone 'a'" or "'code' changes"."""
+    if isinstance(cause.part, Domain):
+        return cause.part.quoted_label
+    if isinstance(cause.part, Change):
+        return f"'{cause.part.name}' changes"
+    return f"'{cause.label}'" if hasattr(cause.part, "of") else cause.label
 
 
 def _availability_evidence(
@@ -367,15 +383,15 @@ def _availability_remedy(availability: FlowAvailability, budget: Budget, largest
     promise_less = lower_objective(flow, availability.at("usual").low)
     if not largest_causes:
         return either(promise_less)
-    part, label = largest_causes[0].part, largest_causes[0].label
+    part, label = largest_causes[0].part, _name_cause(largest_causes[0])
     if isinstance(part, Change):
         return either(
-            f"Release {label} in small steps, and roll back bad ones (" + safe_release(part.name) + ")",
+            f"Roll out {label} gradually, and roll back bad ones (" + safe_release(part.name) + ")",
             promise_less,
         )
     if isinstance(part, Domain):
         return either(
-            f"Let {flow.name} survive the loss of {label}; `archlint impact --of {flow.name}` shows what stops it",
+            f"Make '{flow.name}' survive the loss of {label}. Run `archlint impact --of {flow.name}` to see what fails",
             promise_less,
         )
     component = part.of if isinstance(part, Own) else None
@@ -384,10 +400,8 @@ def _availability_remedy(availability: FlowAvailability, budget: Budget, largest
     if isinstance(component, External | Service) and component.incoming_calls:
         return either(_without_costliest_dependencies(availability, budget), promise_less)
     if isinstance(component, Service):
-        return either(
-            f"Remove the causes of the outages of {label}, and state its new `measured.availability`", promise_less
-        )
-    return either(f"Make {label} redundant: run it in several `zones`, with an automatic `failover`", promise_less)
+        return either(f"Fix the causes of outages in {label}, then update its `measured.availability`", promise_less)
+    return either(f"Run {label} in multiple `zones` with automatic `failover`", promise_less)
 
 
 def _without_costliest_dependencies(availability: FlowAvailability, budget: Budget) -> Remedy:
@@ -414,13 +428,13 @@ def _remedy_of_managed_service(service: Component, flow: Flow, promise_less: Rem
     """Return the advice for a managed service: make the call optional, measure it, or lower the objective."""
     # No setting makes a managed queue or bucket redundant, and its SLA is only a floor.
     if not service.incoming_calls or looks_like_dns(service):
-        return either(measure_instead_of_sla(service.label), promise_less)
+        return either(measure_instead_of_sla(f"'{service.label}'"), promise_less)
     optional = (
-        f"Make the call to {service.label} optional ("
+        f"Make the call to '{service.label}' optional ("
         + quoted_on_each("required: false", service.incoming_calls)
-        + f"), if {flow.name} can answer without it"
+        + f") if '{flow.name}' can work without it"
     )
-    return either(optional, measure_instead_of_sla(service.label))
+    return either(optional, measure_instead_of_sla(f"'{service.label}'"))
 
 
 def _label_of_loss(cause: Contribution) -> str:
@@ -434,7 +448,7 @@ def _related_components(largest_causes: list[Contribution]) -> Iterator[Related]
     for contribution in largest_causes:
         component = getattr(contribution.part, "of", None)
         if isinstance(component, Component):
-            yield Related(component, f"costs {show(contribution.downtime, 's')} a year")
+            yield Related(component, f"causes {show(contribution.downtime, 's')} of downtime per year")
 
 
 @dataclass(frozen=True, slots=True)
@@ -500,14 +514,14 @@ def call_depth(flow: Flow, analyses: Analyses, options: Depth) -> Iterator[Findi
     yield Finding(
         at=flow,
         field="entry",
-        message=f"{flow.name} waits for {calls} calls in a row: {_format_chain(chain)}",
-        summary=f"{flow.name} waits for {calls} calls in a row",
+        message=f"'{flow.name}' waits for a chain of {calls} calls: {_format_chain(chain)}",
+        summary=f"'{flow.name}' waits for a chain of {calls} calls",
         exposure=calls / options.most if options.most else math.inf,
         evidence=(Evidence("calls in a row", calls), Evidence("at most", options.most)),
-        formula="availabilities multiply, and latencies add up, over all calls in a row",
+        formula="along a call chain, availabilities multiply and latencies add up",
         remedy=either(
-            f"Let {chain[0].label} make its calls in parallel (equal `stage`)",
-            manual_step("Make the writes whose result no user needs `async: true`"),
+            f"Make the calls from '{chain[0].label}' in parallel (same `stage`)",
+            manual_step("Set `async: true` on writes that users don't need to wait for"),
         ),
     )
 

@@ -13,7 +13,9 @@ from archlint.analysis.availability.parts import Leader, Own
 from archlint.analysis.formulas.thresholds import at_most, exceeds
 from archlint.analysis.replication.failover import fails_over_itself, has_two_failovers
 from archlint.checks.laws.failures.end_to_end import promises_something, safe_release
+from archlint.checks.summaries import fitting
 from archlint.fix import joined
+from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
     NONE,
@@ -151,7 +153,7 @@ def _change_cost_finding(
     worst = max(changes, key=lambda change: change.downtime)
     total_downtime = sum(change.downtime for change in changes)
     exposure = spent(total_downtime / YEAR, budget)
-    names = ", ".join(dict.fromkeys((worst.name, *(change.name for change in changes))))
+    names = listed_names(dict.fromkeys((worst.name, *(change.name for change in changes))))
     objective, allowed = show(budget.availability, "fraction"), show(budget.in_year, "s")
     element = Element(worst.system, worst.name, ("changes", worst.name), worst.system.manifest.changes[worst.name])
     explained_flows = tuple(
@@ -162,14 +164,17 @@ def _change_cost_finding(
         field="steps" if worst.share.least > 0.1 else "failure_rate",
         severity=severity,
         message=(
-            f"Bad changes ({names}) cost {flow.flow.name} {show(total_downtime, 's')} a year; "
-            f"its objective of {objective} "
-            f"allows {allowed} (changes of {worst.name}: {show(worst.per_year)} a year, "
-            f"{show(worst.failure_rate, 'fraction')} bad, {show(worst.restore, 's')} to restore, "
-            f"{show(worst.share.least, 'fraction')} of users affected)"
-            f"{'' if severity is ERROR else '; above 75% little is left for failures'}"
+            f"Failed {names} changes cause {show(total_downtime, 's')} of downtime per year for '{flow.flow.name}', "
+            f"and its {objective} SLO allows {allowed}. "
+            f"Of {show(worst.per_year)} '{worst.name}' changes per year, {show(worst.failure_rate, 'fraction')} fail, "
+            f"each taking {show(worst.restore, 's')} to restore "
+            f"and affecting {show(worst.share.least, 'fraction')} of users"
+            f"{'' if severity is ERROR else '. Using over 75% of the error budget leaves little for other failures'}"
         ),
-        summary=f"bad changes cost {show(exposure, 'fraction')} of the {flow.flow.name} error budget",
+        summary=fitting(
+            f"bad changes use {show(exposure, 'fraction')} of the '{flow.flow.name}' error budget",
+            f"bad changes use {show(exposure, 'fraction')} of the error budget",
+        ),
         exposure=exposure,
         evidence=(
             Evidence("changes a year", worst.per_year),
@@ -180,14 +185,14 @@ def _change_cost_finding(
             Evidence("error budget a year", budget.in_year, "s"),
             *([] if budget.in_window is None else [Evidence("error budget a window", budget.in_window, "s")]),
         ),
-        formula="expected downtime = the sum of changes a year x failure rate x restore x users affected",
+        formula="expected downtime = sum of changes per year x failure rate x restore time x users affected",
         clears=_clears_of_change(worst, exposure) if len(changes) == 1 else (),
         remedy=(
-            "Release in small steps, watch each for longer than detection takes, "
+            "Roll out in stages, monitor each stage for longer than it takes to detect a problem, "
             "and roll back bad changes automatically (" + safe_release(element.name) + ")."
         ),
         related=tuple(
-            Related(other_flow, "has this budget", "slo.availability") for other_flow in flows_over_limit[:NAMED]
+            Related(other_flow, "sets this SLO", "slo.availability") for other_flow in flows_over_limit[:NAMED]
         ),
         concerns=(element, *explained_flows),
     )
@@ -345,15 +350,15 @@ def _slow_manual_recoveries(flow: FlowAvailability) -> Iterator[tuple[tuple[str,
         if _failover_fits_budget(store, flow):
             continue
         if stated(store.spec, "failover") == NONE:
-            message_start = f"{store.label} has no failover, so a manual recovery takes"
+            message_start = f"'{store.label}' has no failover, so a manual recovery takes"
             yield ("datastores", store.name), "failover", message_start
         elif stated(store.spec, "failover.automatic") is False and not has_two_failovers(store):
-            message_start = f"{store.label} has a manual failover, which takes"
+            message_start = f"'{store.label}' has a manual failover, which takes"
             yield ("datastores", store.name), "failover.automatic", message_start
     for change in flow.felt_changes:
         is_manual = stated(change.system.manifest.changes[change.name], "rollback") in ("manual", NONE)
         if is_manual and change.failure_rate and not _bad_change_fits_budget(change, flow):
-            yield ("changes", change.name), "rollback", f"The rollback of {change.name} changes is manual and takes"
+            yield ("changes", change.name), "rollback", f"Rolling back '{change.name}' changes is manual and takes"
 
 
 def _failover_fits_budget(store: Datastore, flow: FlowAvailability) -> bool:
@@ -426,11 +431,11 @@ def _slow_repair_finding(
         field=field,
         severity=severity,
         message=(
-            f"{message_start} {time} (detect, acknowledge, mitigate); "
-            f"{name} at {show(budget.availability, 'fraction')} allows "
-            f"{show(window, 's')} {'even in a quarter' if budget.in_window is None else 'per window'}"
+            f"{message_start} {time} (detect, acknowledge, mitigate). "
+            f"The {show(budget.availability, 'fraction')} SLO for '{name}' allows only {show(window, 's')} of downtime "
+            f"{'even over a whole quarter' if budget.in_window is None else 'per window'}"
         ),
-        summary=f"manual recovery takes {show(repair.total, 's')}, {name} allows {show(window, 's')}",
+        summary=f"manual recovery takes {show(repair.total, 's')}, SLO allows {show(window, 's')}",
         exposure=repair.total / window if window else math.inf,
         evidence=(
             Evidence("flow", worst.flow.name),
@@ -446,10 +451,10 @@ def _slow_repair_finding(
             Evidence("manual recovery", repair.total, "s"),
             Evidence("error budget a window", window, "s"),
         ),
-        formula="manual recovery = detection + acknowledge + mitigate; error budget = (1 - objective) x window",
+        formula="manual recovery = detection + acknowledge + mitigate; error budget = (1 - SLO) x window",
         clears=tuple(_clears_of_repair(repair, window, element, severity)),
         remedy=_automation_remedy(element, field, worst),
-        related=tuple(Related(flow.flow, "has this budget", "slo.availability") for flow in flows[:NAMED]),
+        related=tuple(Related(flow.flow, "sets this SLO", "slo.availability") for flow in flows[:NAMED]),
     )
 
 
@@ -464,18 +469,18 @@ def _clears_of_repair(repair: Repair, window_budget: float, element: Element, se
 def _automation_remedy(element: Element, field: str, flow: FlowAvailability) -> Remedy:
     if field == "rollback":
         return (
-            f"Roll back {element.name} changes automatically when a watched step fails ("
+            f"Roll back '{element.name}' changes automatically when a rollout stage fails ("
             + quoted_edit("rollback: automatic")
             + ")."
         )
     if field.startswith("failover"):
         failover = quoted_edit("failover: {automatic: true}")
-        advice = f"Let {element.name} fail over automatically (" + failover + ")"
+        advice = f"Enable automatic failover for '{element.name}' (" + failover + ")"
         if changes := _changes_without_fast_rollback(flow):  # else a bad change still needs the manual recovery
             rollbacks = [quoted_edit(f"changes.{name}.rollback: automatic", from_top=True) for name in changes]
             advice += ", and roll back bad changes automatically (" + joined(", ", rollbacks) + ")"
         return either(advice, _PROMISE_LESS)
-    return either(f"Automate the recovery, and state its new time as `{field}`", _PROMISE_LESS)
+    return either(f"Automate the recovery, then update `{field}` with the new time", _PROMISE_LESS)
 
 
-_PROMISE_LESS = "Set an objective that manual recovery can meet"
+_PROMISE_LESS = "Choose an SLO that manual recovery can meet"

@@ -21,6 +21,7 @@ from archlint.analysis.replication.counts import copies_of
 from archlint.analysis.replication.failover import provider_fails_over
 from archlint.analysis.replication.members import replication_mode
 from archlint.analysis.technology import behaves
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -61,7 +62,7 @@ def _must_keep_writes(store: Store) -> bool:
     applies=_must_keep_writes,
     harm=5,
     when=2,
-    purpose="So that a failover loses no writes",
+    purpose="To avoid losing writes in a failover",
     traits=(Trait.LOSES_DATA,),
 )
 def failover_loses_writes(store: Datastore | Cache | Broker, analyses: Analyses) -> Iterator[Finding]:
@@ -166,30 +167,27 @@ def _lost_message_findings(queue: Broker | Cache) -> Iterator[Finding]:
         field="replication.mode",
         severity=WARNING if must_be_kept(queue) else INFO,
         message=(
-            f"{queue.label} accepts {contents} before a replica has them: "
-            f"a failover loses those that are not replicated "
-            "yet, and their senders get no error"
+            f"'{queue.label}' acknowledges {contents} before replicating them, "
+            f"so a failover loses any unreplicated {contents} and the senders see no error"
         ),
-        summary=f"failover of {queue.label} loses accepted {contents}",
+        summary=f"'{queue.label}' loses {contents} on failover",
         remedy=_lost_messages_remedy(queue, contents),
-        related=(Related(queue, "what the failover covers", "failover"),),
+        related=(Related(queue, "defines the failover", "failover"),),
     )
 
 
 def _lost_messages_remedy(queue: Broker | Cache, contents: str) -> Remedy:
     if not behaves(queue, "replicates-asynchronously"):
         wait = (
-            f"Let {queue.label} confirm {contents} only when a replica has them ("
+            f"Configure '{queue.label}' to acknowledge {contents} only after replicating them ("
             + quoted_edit("replication: {mode: sync}")
             + ")"
         )
         return either(wait, _advise_stating_rpo(queue))
     # An outbox does not help: it forgets a message as soon as the queue has accepted it.
     return (
-        f"Keep {contents} that must not be lost in a database until they are done, and send the missing ones "
-        f"again on a timer. Then state on {queue.label} that it may lose its last seconds ("
-        + quoted_edit(f"rpo: {_tolerable_loss(queue)}")
-        + ")."
+        f"Store critical {contents} in a database until they are processed, and periodically resend missing ones. "
+        f"Then declare how much data '{queue.label}' may lose (" + quoted_edit(f"rpo: {_tolerable_loss(queue)}") + ")."
     )
 
 
@@ -201,7 +199,7 @@ def _tolerable_loss(store: Store) -> str:
 
 def _advise_stating_rpo(store: Store) -> Remedy:
     return (
-        f"Accept that loss, and state it on {store.label} ("
+        f"Accept the loss by setting an RPO on '{store.label}' ("
         + quoted_edit(f"rpo: {_tolerable_loss(store)}", store)
         + ")"
     )
@@ -251,12 +249,13 @@ def _lost_writes_finding(
     count_note = ""
     if lost_seconds is not None and isinstance(writes, Known) and writes.value:
         evidence.append(Evidence("writes lost", writes.value * lost_seconds))
-        count_note = f" ({show(writes.value * lost_seconds)} at peak)"
+        count_note = f" ({show(writes.value * lost_seconds, 'writes')} at peak)"
     amount = f"the last {show(lost_seconds or 0.0, 's')} of writes{count_note}"
     if lost_seconds is None:
-        amount = "all writes that are not replicated yet"
-    missing_rpo_note = "not stated" if store.spec.rpo is None else "stated only for other failures"
-    failure = f"{lost_scope} down" if lost_scope else "leader isolated, not fenced"
+        amount = "any writes that haven't been replicated yet"
+    extent = "recent" if lost_seconds is None else f"{show(lost_seconds, 's')} of"
+    missing_rpo_note = "not set" if store.spec.rpo is None else "set only for other kinds of failure"
+    failure = f"after losing one {lost_scope}" if lost_scope else "without fencing an isolated leader"
     is_manual_move = lost_scope == "region" and stated(store.spec, "failover.automatic") is False
     is_usual = rpo is None and (lag is None or is_manual_move)
     copy = store if (standby := standby_of(store)) is None else standby
@@ -266,30 +265,28 @@ def _lost_writes_finding(
         field="failover.fencing" if unfenced else mode_field,
         severity=INFO if is_usual else WARNING if rpo is None or unfenced else ERROR,
         message=(
-            f"A failover of {store.label} ({failure}) loses {amount}; "
-            f"its RPO (what it may lose) is {missing_rpo_note if rpo is None else show(rpo, 's')}"
+            f"When '{store.label}' fails over {failure}, it loses {amount}. "
+            f"Its RPO (acceptable data loss) is {missing_rpo_note if rpo is None else show(rpo, 's')}"
         ),
-        summary=f"failover of {store.label} loses "
-        f"{'recent' if lost_seconds is None else show(lost_seconds, 's') + ' of'} writes",
+        summary=fitting(
+            f"'{store.label}' loses {extent} writes on failover", f"'{store.label}' loses writes on failover"
+        ),
         exposure=lost_seconds / rpo if lost_seconds is not None and rpo else None,
         evidence=tuple(evidence),
-        formula="loss = lag, and while an isolated leader is not fenced, lag + failover time",
+        formula="loss = replication lag, plus failover time if an isolated leader isn't fenced",
         remedy=_lost_writes_remedy(store, rpo, is_unfenced=bool(unfenced)),
-        related=(Related(store, "what the failover covers", "failover"),),
-        caused_by=Related(Element(store.system, "rpo", ("datastores",), None), "state no RPO") if rpo is None else None,
+        related=(Related(store, "defines the failover", "failover"),),
+        caused_by=Related(Element(store.system, "rpo", ("datastores",), None), "set no RPO") if rpo is None else None,
     )
 
 
 def _lost_writes_remedy(store: Store, rpo: float | None, *, is_unfenced: bool) -> Remedy:
     if is_unfenced:
-        return (
-            "Shut out the old leader before the new one takes writes (" + quoted_edit("failover.fencing: true") + ")."
-        )
-    safe_writes = "Let each write wait for the replica that takes over (" + _synchronous_mode(store) + ")"
+        return "Fence the old leader before the new one accepts writes (" + quoted_edit("failover.fencing: true") + ")."
+    safe_writes = "Replicate writes synchronously to the standby (" + _synchronous_mode(store) + ")"
     if behaves(store, "replicates-asynchronously"):
         safe_writes = (
-            f"Move data that must not be lost out of {store.label}, "
-            "to a database whose writes can wait for a replica ("
+            f"Move critical data from '{store.label}' to a database with synchronous replication ("
             + quoted_edit("technology: postgresql")
             + ", "
             + quoted_edit("replication: {mode: sync}")
@@ -300,8 +297,10 @@ def _lost_writes_remedy(store: Store, rpo: float | None, *, is_unfenced: bool) -
     if rpo == 0:
         return either(safe_writes)
     max_lag = round_down(rpo, "s").text
-    promote = f"Promote only a replica that is within the RPO: set `failover.max_lag` of {store.label} to " + edit(
-        "failover.max_lag", max_lag, store
+    promote = (
+        f"Set `failover.max_lag` on '{store.label}' to "
+        + edit("failover.max_lag", max_lag, store)
+        + ", so only a replica within the RPO is promoted"
     )
     return either(safe_writes, promote)
 
@@ -318,5 +317,5 @@ def _synchronous_mode(store: Store) -> Remedy:
     if not lagging:
         return quoted_edit("replication: {mode: sync}")
     if len(lagging) > 1:  # the team chooses which of them
-        return "its `mode` under `replication.members`"
+        return "set its `mode` under `replication.members`"
     return quoted_edit("mode: sync", store, under=f"replication.members[{lagging[0]}]") + " on that member"

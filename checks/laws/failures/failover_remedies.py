@@ -15,7 +15,7 @@ from archlint.checks.laws.failures.single_points.place_remedies import MAX_NAMED
 from archlint.checks.laws.failures.single_points.remedies import AUTOMATIC_FAILOVER
 from archlint.checks.laws.failures.single_points.severities import exceeds_budget
 from archlint.fix import manual_step
-from archlint.phrases import listed
+from archlint.phrases import listed_names
 from archlint.plugin import (
     INFO,
     Component,
@@ -39,7 +39,7 @@ def remedy_for_region(point: SinglePoint, severity: Severity, analyses: Analyses
     stores = [component for component in lost if isinstance(component, Datastore)]
     run_twice = _run_in_second_region(lost)
     if exceeds_budget(point):
-        return either(run_twice, "Set an objective that one region can meet (`slo`)")
+        return either(run_twice, "Choose an SLO that a single region can meet (`slo`)")
     if severity is not INFO:
         return either(run_twice)
     if not stores:
@@ -47,9 +47,9 @@ def remedy_for_region(point: SinglePoint, severity: Severity, analyses: Analyses
     backed_up = [store for store in stores if stated(store.spec, "backup.location") in ("same-zone", "same-region")]
     moved = " (" + quoted_on_each("backup.location: other-region", backed_up) + ")" if backed_up else ""
     plan = (
-        "Rehearse a rebuild in another region, from backups that are kept there"
+        "Keep backups in another region and rehearse restoring there"
         + moved
-        + f", and state its time on {stores[0].label}, as in "
+        + f". Then set the recovery time on '{stores[0].label}', for example "
         + quoted_edit(f"rto: {{region: {_example_of_rto(stores[0], analyses)}}}", stores[0])
     )
     return either(plan, run_twice)
@@ -73,37 +73,38 @@ def _lost_with(point: SinglePoint, analyses: Analyses) -> list[Component]:
 
 def _run_in_second_region(components: list[Component]) -> Remedy:
     if isinstance(components[0], External):
-        return f"Use {components[0].label} in a second region too (`region`)"
-    names = listed([component.label for component in components], most=MAX_NAMED_IN_REMEDY)
-    advice = manual_step(f"Run {names} in a second region too (add its zones to `zones`)")
+        return f"Use '{components[0].label}' in a second region too (`region`)"
+    names = listed_names([component.label for component in components], most=MAX_NAMED_IN_REMEDY)
+    advice = manual_step(f"Run {names} in a second region too (`zones`)")
     if any(map(keeps_data, components)):
-        advice += ", and let the data fail over to it (`failover.scope: region`)"
+        advice += ", and set up cross-region failover for the data (`failover.scope: region`)"
     return advice
 
 
 def advise_a_test(component: Component) -> str:
     name = component.label
     if not can_stop_a_node(component):
-        action = f"block the calls to {name}"
+        action = f"Block calls to '{name}'"
     elif not keeps_data(component):
-        action = f"stop the active instance of {name}"
+        action = f"Stop the active '{name}' instance"
     elif provider_fails_over(component) or is_managed(component):
-        action = f"force a failover of {name} at the provider"
+        action = f"Force a failover of '{name}' through the provider"
     else:
-        action = f"stop the leader of {name}"
+        action = f"Stop the '{name}' leader"
     return (
-        f"Test the failover under load, in staging first: {action}, and see that requests succeed again. "
-        "Only then write the date of the test into `failover.proven` (YYYY-MM-DD)."
+        f"Test the failover under load, in staging first. {action} and check that requests recover. "
+        "Once the test passes, record its date in `failover.proven` (YYYY-MM-DD)."
     )
 
 
 def advise_automation(component: Component) -> Remedy:
-    change = f"Let a standby of {component.label} take over automatically (" + quoted_edit(AUTOMATIC_FAILOVER) + ")"
+    change = f"Enable automatic failover for '{component.label}' (" + quoted_edit(AUTOMATIC_FAILOVER) + ")"
     if keeps_data(component):
         change = (
-            f"Let a standby of {component.label} take over automatically, "
-            "after it has shut out the old leader (" + quoted_edit("failover: {automatic: true, fencing: true}") + ")"
+            f"Enable automatic failover for '{component.label}', with fencing of the old leader ("
+            + quoted_edit("failover: {automatic: true, fencing: true}")
+            + ")"
         )
     if stated(component.spec, "failover.time") is not None:  # that is the time of the manual failover
         change += implied_edit("failover.time", "")
-    return change + ". Test that under load, and state the new `failover.time` and the date (`failover.proven`)."
+    return change + ". Test it under load, then record the new `failover.time` and the test date (`failover.proven`)."

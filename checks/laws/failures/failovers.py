@@ -72,7 +72,7 @@ from archlint.plugin import (
 from archlint.records import replace
 from archlint.system.elements import External, works
 
-_ASSUMED_WINDOW = f"a window of {show(USUAL_WINDOW, 's')} for the objective"
+_ASSUMED_WINDOW = f"an SLO window of {show(USUAL_WINDOW, 's')}"
 
 
 def _has_a_region(component: Component) -> bool:
@@ -289,7 +289,10 @@ def _assumptions(component: Component, finding: Finding) -> tuple[str, ...]:
     has_standby_node = isinstance(size, Known) and size.value.leader
     if not goes_far or not has_standby_node or has_two_failovers(component):
         return finding.also_assumes
-    return *finding.also_assumes, f"one lost node needs this failover too (else state its time as `{WITHIN_REGION}`)"
+    return (
+        *finding.also_assumes,
+        f"losing a single node also requires this failover. If not, set the node failover time in `{WITHIN_REGION}`",
+    )
 
 
 def _slow_inner_failover_finding(component: Component, analyses: Analyses) -> Finding | None:
@@ -372,7 +375,7 @@ def _outlasting_failover_finding(component: Component, analyses: Analyses, *, ma
         return None
     finding = _slow_failover_finding(component, takeover, exposure, manual=manual, bridged=lapse.after)
     if time is None:
-        return replace(finding, assumes=f"people need {show(seconds, 's')} (else state `failover.time`)")
+        return replace(finding, assumes=f"a manual failover takes {show(seconds, 's')}. If not, set `failover.time`")
     if takeover.budget == lapse.point.worst.budget:
         return finding
     return replace(finding, assumes=_ASSUMED_WINDOW)
@@ -408,17 +411,17 @@ def _late_standby_finding(component: Component, analyses: Analyses) -> Finding |
     return Finding(
         at=component,
         field="failover.time",
-        message=f"Messages wait for {wait} until a standby of {name} takes over, and `{lag.field}` allows {allowed}",
-        summary=f"{name} recovers only by failover ({wait})",
+        message=f"Messages wait {wait} while '{name}' fails over, but `{lag.field}` allows only {allowed}",
+        summary=f"'{name}' takes {wait} to fail over",
         evidence=(Evidence("failover time", time.seconds, "s"), Evidence("allowed lag", lag.seconds, "s")),
         remedy=(
-            "Let a standby take over automatically (`failover`)"
+            "Enable automatic failover (`failover`)"
             + implied_edit("failover.automatic", "true")
-            + ", in "
+            + ", and make it complete in "
             + edit("failover.time", allowed)
             + " or less."
         ),
-        related=(Related(lag.at, "promises this time", lag.field),),
+        related=(Related(lag.at, "sets this time limit", lag.field),),
     )
 
 
@@ -460,12 +463,12 @@ def _no_failover_finding(component: Component) -> Finding:
     return Finding(
         at=component,
         field="failover",
-        message=f"{component.label} has no failover: it is down until its {lost} recovers, however many nodes it has",
-        summary=f"{component.label} has no failover",
+        message=f"'{component.label}' has no failover, so it stays down until its {lost} recovers, even with more nodes",
+        summary=f"'{component.label}' has no failover",
         remedy=(
-            "Run "
+            "Run at least "
             + edit("nodes", nodes)
-            + f" or more nodes of {component.label}, and let another take over ("
+            + f" nodes of '{component.label}' with automatic failover ("
             + quoted_edit(AUTOMATIC_FAILOVER)
             + ")."
         ),
@@ -474,18 +477,19 @@ def _no_failover_finding(component: Component) -> Finding:
 
 def _untested_failover_finding(component: Component, *, manual: bool) -> Finding:
     name, time = component.label, stated(component.spec, "failover.time")
-    time_note = "" if time is None or not manual else f"; it takes {show(float(time), 's')}"
+    time_note = "" if time is None or not manual else f", which takes {show(float(time), 's')}"
     failed_on = stated(component.spec, "failover.failed")
-    proof = "no test of that failover is stated" if failed_on is None else f"that failover failed on {failed_on}"
+    proof = "No failover test is recorded" if failed_on is None else f"The failover didn't work on {failed_on}"
     if is_rehearsed(component):
-        proof = "the drills that cover it state no date"
+        proof = "The drills that cover it have no date"
     elif is_loss_rehearsed(component):
-        proof = "the drill of its loss does not say that the failover worked"
+        proof = "Its outage drill doesn't record whether the failover worked"
+    state = "has failed" if failed_on else "is untested"
     return Finding(
         at=component,
         field="failover.automatic" if manual else "failover.proven",
-        message=f"{name} needs a {'manual ' * manual}failover to recover{time_note}, and {proof}",
-        summary=f"{name} recovers only by failover ({'manual, ' * manual}{'failed' if failed_on else 'untested'})",
+        message=f"'{name}' relies on {'manual ' * manual}failover to recover{time_note}. {proof}",
+        summary=f"{'manual ' * manual}failover of '{name}' {state}",
         evidence=() if time is None else (Evidence("failover time", float(time), "s"),),
         remedy=advise_automation(component) if manual else advise_a_test(component),
         unstated="" if manual or failed_on else "failover.proven",
@@ -493,8 +497,8 @@ def _untested_failover_finding(component: Component, *, manual: bool) -> Finding
 
 
 _FORMULA = (
-    "exposure = the largest of failures a year x failover time / error budget a year, failover time / error budget a "
-    "window, and, of a manual failover, failover time / RTO"
+    "exposure = the largest of: failures per year x failover time / yearly error budget; "
+    "failover time / error budget per window; failover time / RTO (manual failover only)"
 )
 
 
@@ -515,29 +519,29 @@ def _slow_failover_finding(
     name, time = component.label, show(takeover.time, "s")
     if bridged:
         failover_text = (
-            f"a {'manual ' * manual}failover of {time}, and requests fail after {show(bridged, 's')} without it"
+            f"takes {time} to fail over{' manually' * manual}, and requests start failing after {show(bridged, 's')}"
         )
     elif manual:
-        failover_text = f"a manual failover to recover; it was tested and takes {time}"
+        failover_text = f"relies on a manual failover, which has been tested and takes {time}"
     else:
-        failover_text = f"a failover of {time} to recover"
+        failover_text = f"takes {time} to fail over"
     allowed = _with_usual_window(takeover).allowed
     limits = [allowed, *([takeover.objective] if manual and takeover.objective is not None else [])]
     longest = at_most(min(limits), "s") if math.isfinite(min(limits)) else None
-    faster: Remedy = "Detect a lost leader sooner, with more frequent health checks"
+    faster: Remedy = "Run health checks more often to detect a failed leader sooner"
     if longest is not None:
-        faster += f", and bring `{field}` to " + edit(field, round_down(longest.value / 2, "s").text)
+        faster += f", and reduce `{field}` to " + edit(field, round_down(longest.value / 2, "s").text)
     return Finding(
         at=component,
         field="failover.automatic" if manual else field,
         severity=INFO if is_within_limits else WARNING,
-        message=f"{name} needs {failover_text}{_describe_tightest_limit(takeover, manual=manual)}",
-        summary=f"{name} recovers only by failover ({'manual' if manual else time})",
+        message=f"'{name}' {failover_text}{_describe_tightest_limit(takeover, manual=manual)}",
+        summary=f"'{name}' relies on manual failover" if manual else f"'{name}' takes {time} to fail over",
         exposure=exposure,
         evidence=tuple(_takeover_evidence(takeover, manual=manual)),
         formula=_FORMULA,
         clears=() if is_within_limits or longest is None else (Clear(field, longest.value, longest.text, WARNING),),
-        remedy=advise_automation(component) if manual else either(faster, "Lower the objective (`slo`)"),
+        remedy=advise_automation(component) if manual else either(faster, "Lower the SLO (`slo`)"),
     )
 
 
@@ -546,15 +550,15 @@ def _describe_tightest_limit(takeover: Takeover, *, manual: bool) -> str:
     budget, failure = takeover.budget, takeover.failure
     exposure = takeover.exposure(with_objective=manual)
     if manual and takeover.objective is not None and exposure == takeover.time / takeover.objective:
-        return f"; its RTO is {show(takeover.objective, 's')}"
+        return f". Its RTO is {show(takeover.objective, 's')}"
     if failure is None or budget is None:
         return ""
     objective = show(budget.availability, "fraction")
     if budget.in_window is not None and budget.spent_at_once(failure, takeover.share) == exposure:
         cost_of_one, allowed = show(failure.recovery * takeover.share, "s"), show(budget.in_window, "s")
-        return f"; one failover costs {cost_of_one} of the {allowed} error budget per window ({objective})"
+        return f". One failover costs {cost_of_one} of downtime, and the {objective} SLO allows {allowed} per window"
     yearly_downtime, allowed = show(failure.downtime * takeover.share, "s"), show(budget.in_year, "s")
-    return f"; expected downtime is {yearly_downtime} a year, the error budget is {allowed} ({objective})"
+    return f". Expected downtime is {yearly_downtime} per year, and the {objective} SLO allows {allowed}"
 
 
 def _takeover_evidence(takeover: Takeover, *, manual: bool) -> Iterator[Evidence]:

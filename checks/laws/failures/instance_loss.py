@@ -12,6 +12,7 @@ from archlint.analysis.load.instances import instances_field
 from archlint.analysis.load.lag import allowed_lag
 from archlint.checks.alternatives import quoted_on_each
 from archlint.checks.replica_counts import edit_instances
+from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,
@@ -100,29 +101,26 @@ def _shortage_finding(component: Component, supply: Supply, supplies: list[Suppl
     field = instances_field(component)
     needed = at_least(_busy_instances(supply) + 1)
     is_fixed = stated(component.spec, field) == supply.count
-    amounts = f"{show(capacity_left, supply.unit)} of {show(supply.demand, supply.unit)}"
-    capacity_text = (
-        f"serve {amounts}" if supply.unit == "/s" else f"have {amounts} that it needs of its {supply.resource}"
-    )
-    loss_text, capacity_text = f"1 of {show(supply.count, 'instances')}", f"{capacity_text} at peak"
-    if supply.resource == "consumers":
-        loss_text, capacity_text = "one instance", f"handle {amounts} from {supply.element.name}: the backlog grows"
+    loss_text = "one instance" if supply.resource == "consumers" else f"1 of {show(supply.count, 'instances')}"
     return Finding(
         at=component,
         field=field,
         severity=severity_of_shortage(component, supply, analyses),
-        summary=f"one instance down: {name} at {show(utilisation, 'fraction')}",
-        message=f"If {name} loses {loss_text}, the others {capacity_text}",
+        summary=fitting(
+            f"'{name}' is at {show(utilisation, 'fraction')} load if one instance fails",
+            f"'{name}' has no spare instance at peak",
+        ),
+        message=f"If '{name}' loses {loss_text}, {_describe_shortage(supply)}",
         exposure=utilisation,
         evidence=(
             Evidence("demand", supply.demand, supply.unit),
             Evidence("instances at peak", supply.count),
             Evidence("capacity left", capacity_left, supply.unit),
         ),
-        formula="capacity left = (instances at peak - 1) x capacity of one",
+        formula="capacity left = (instances at peak - 1) x capacity per instance",
         clears=(Clear(field, needed.value, needed.text, INFO),) if is_fixed and supply.resource == "rate" else (),
         remedy=_run_more(component, supply, supplies, is_fixed=is_fixed)
-        + ", so that the others serve the peak with some room left when one fails.",
+        + ", to leave headroom at peak when one fails.",
     )
 
 
@@ -141,6 +139,16 @@ def _count_with_spare(worst: Supply, supplies: list[Supply]) -> int:
     return int(count)
 
 
+def _describe_shortage(supply: Supply) -> str:
+    left, demand = show(supply.left * supply.each, supply.unit), show(supply.demand, supply.unit)
+    if supply.resource == "consumers":
+        return f"it can process only {left} of the {demand} from '{supply.element.name}', so the backlog grows"
+    if supply.unit == "/s":
+        return f"it can serve only {left} of its {demand} peak load"
+    nouns = {"pool": "pool connections", "bulkhead": "bulkhead permits", "slots": "workers", "memory": "of memory"}
+    return f"it has only {left} of the {demand} {nouns.get(supply.resource, supply.resource)} it needs at peak"
+
+
 def _run_more(component: Component, worst: Supply, supplies: list[Supply], *, is_fixed: bool) -> Remedy:
     """Return the instruction to run enough instances, without a period."""
     field = instances_field(component)
@@ -150,8 +158,8 @@ def _run_more(component: Component, worst: Supply, supplies: list[Supply], *, is
     of_instances = [supply for supply in supplies if supply.count == worst.count and supply.each and supply.taken < 1]
     count = _count_with_spare(worst, of_instances)
     if not is_fixed:
-        return manual_step(f"Run {count} {field} of {component.label} at peak")
-    advice = "Run " + edit_instances(component, field, count) + f" {field} of {component.label}"
+        return manual_step(f"Run {count} {field} of '{component.label}' at peak")
+    advice = "Run " + edit_instances(component, field, count) + f" {field} of '{component.label}'"
     short = (supply.element for supply in of_instances if supply.is_short_without_a_zone)
     consumes = [element for element in short if isinstance(element, Consume)]
     counted = [consume for consume in consumes if consume.spec.instances == worst.count]

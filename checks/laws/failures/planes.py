@@ -7,7 +7,8 @@ from archlint.analysis.availability.planes import Crossing, is_control, recovery
 from archlint.analysis.formulas.thresholds import round_up
 from archlint.analysis.replication.failover import coordinates
 from archlint.checks.alternatives import quoted_on_each
-from archlint.phrases import listed
+from archlint.checks.summaries import fitting
+from archlint.phrases import listed, listed_names
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -29,6 +30,7 @@ from archlint.plugin import (
     show,
 )
 from archlint.records import replace
+from archlint.system.naming import name_flows
 
 NAMED = 3
 """How many components a message names. The rest are counted."""
@@ -138,24 +140,23 @@ def _hard_dependency_finding(component: Component, crossings: list[Crossing]) ->
     first, *others = crossings
     sources = list(dict.fromkeys(crossing.edge.source.label for crossing in crossings))
     flows = list(dict.fromkeys(_flow_label(crossing.flow) for crossing in crossings if crossing.flow is not None))
-    noun = "flows" if flows[1:] else "flow"
-    stopped_flows_note = f"; losing it stops the {noun} {listed(flows, most=NAMED)}" if flows else ""
-    restriction_note = " in operations that call nothing else" if first.restricted else ""
+    stopped_flows_note = f", so an outage there takes down {name_flows(flows, NAMED)}" if flows else ""
+    restriction_note = ". This affects only operations that make no other calls" if first.restricted else ""
     finding = Finding(
         at=first.edge.item,
         field=first.field,
         key=component.name,
         severity=WARNING if first.promised and not first.restricted else INFO,
-        message=f"{listed(sources, most=NAMED)} cannot serve without "
-        f"{_label_with_role(component)}{restriction_note}{stopped_flows_note}",
-        summary=f"{sources[0]} needs {component.label} ({_describe_role(component)})",
+        message=f"{listed_names(sources, most=NAMED)} can't serve requests without "
+        f"{_label_with_role(component)}{stopped_flows_note}{restriction_note}",
+        summary=_summary_of(sources[0], component),
         # Clients of a coordination store usually keep a copy, which an order of starts cannot show.
         unstated=first.field if first.edge.kind == "depends_on" and _is_coordination_store(component) else "",
         evidence=(Evidence("components that need it", len(sources)), *_flow_evidence(flows)),
         remedy=_dependency_remedy(component, crossings),
         related=(
             _related_control_plane(component),
-            *(Related(crossing.edge.item, "needs it too", crossing.field) for crossing in others),
+            *(Related(crossing.edge.item, "also depends on it", crossing.field) for crossing in others),
         ),
     )
     if not _uses_cluster_coordinator(first):
@@ -163,9 +164,9 @@ def _hard_dependency_finding(component: Component, crossings: list[Crossing]) ->
     return replace(
         finding,
         severity=INFO,
-        message=f"Without {_label_with_role(component)}, {listed(sources, most=NAMED)} cannot elect a leader, "
-        f"and may refuse writes",
-        remedy=f"Run {component.label} in three `zones`, and test what {sources[0]} does without it.",
+        message=f"Without {_label_with_role(component)}, {listed_names(sources, most=NAMED)} can't elect a leader "
+        "and may reject writes",
+        remedy=f"Run '{component.label}' in three `zones`, and test how '{sources[0]}' behaves without it.",
     )
 
 
@@ -173,19 +174,16 @@ def _dependency_remedy(component: Component, crossings: list[Crossing]) -> Remed
     """Return how to stop needing the component for each request, by kind of use: lock, write or read."""
     # A cached answer replaces only a read: two callers with a cached lock both hold it.
     if any(crossing.edge.kind == "lock" for crossing in crossings):
-        return "Take the lock in the store that holds the data."
+        return "Take the lock in the datastore that holds the data."
     first_edge = crossings[0].edge
     if first_edge.kind == "publish" or (first_edge.call is not None and first_edge.call.writes):
         return either(
-            "Write to the store that holds the data (`to`)", f"Write to {component.short_label} later, from a queue"
+            "Write to the datastore that holds the data (`to`)",
+            f"Write to '{component.short_label}' asynchronously through a queue",
         )
     setting = "on_error: serve-stale" if crossings[0].field == "on_error" else "fallback: {use: cached}"
     users = [crossing.edge.item for crossing in crossings if crossing.field == crossings[0].field]
-    return (
-        f"Keep serving the cached answer of {component.label} until it is back ("
-        + quoted_on_each(setting, users)
-        + ")."
-    )
+    return f"Serve cached responses while '{component.label}' is down (" + quoted_on_each(setting, users) + ")."
 
 
 def _uses_cluster_coordinator(crossing: Crossing) -> bool:
@@ -204,27 +202,27 @@ def _expiring_answer_finding(component: Component, crossings: list[Crossing], re
         key=component.name,
         severity=WARNING if first.promised else INFO,
         message=(
-            f"{source} works for {show(age, 's')} without {_label_with_role(component)}, "
+            f"'{source}' can run on cached data for only {show(age, 's')} without {_label_with_role(component)}, "
             f"which takes {show(recovery, 's')} to recover"
         ),
-        summary=f"{source} needs {component.label} ({_describe_role(component)})",
+        summary=_summary_of(source, component),
         exposure=recovery / age if age else None,
         evidence=(
             Evidence("cached answer valid", age, "s"),
             Evidence("recovery", recovery, "s"),
             Evidence("basis", basis),
         ),
-        formula="exposure = recovery / time that the cached answer is valid",
+        formula="exposure = recovery time / cache lifetime",
         clears=(Clear(first.field, recovery, show(recovery, "s"), WARNING),) if first.promised and not others else (),
         remedy=(
-            f"Keep the cached answer of {component.label} valid for "
+            f"Keep cached responses from '{component.label}' valid for "
             + edit(first.field, round_up(2 * recovery, "s").text)
             + " or longer."
         ),
         related=(
             _related_control_plane(component),
             *(
-                Related(crossing.edge.item, "has a cached answer that is not valid long enough either", crossing.field)
+                Related(crossing.edge.item, "its cached response also expires too soon", crossing.field)
                 for crossing in others
             ),
         ),
@@ -232,13 +230,18 @@ def _expiring_answer_finding(component: Component, crossings: list[Crossing], re
 
 
 def _label_with_role(component: Component) -> str:
-    return f"{component.label} ({_describe_role(component)})"
+    return f"'{component.label}' ({_describe_role(component)})"
+
+
+def _summary_of(source: str, component: Component) -> str:
+    needed = _label_with_role(component)
+    return fitting(f"'{source}' depends on {needed}", f"requests need {needed}")
 
 
 def _describe_role(component: Component) -> str:
-    """Return "control plane", "coordination store" or "called for control"."""
+    """Return "control plane", "coordination store" or "control-plane call"."""
     if not is_control(component):
-        return "called for control"
+        return "control-plane call"
     return "coordination store" if _is_coordination_store(component) else "control plane"
 
 
@@ -249,7 +252,7 @@ def _is_coordination_store(component: Component) -> bool:
 
 def _related_control_plane(component: Component) -> Related:
     return Related(
-        component, "changes the system, and should not serve requests", "plane" if is_control(component) else ""
+        component, "manages the system and shouldn't be on the request path", "plane" if is_control(component) else ""
     )
 
 

@@ -12,14 +12,15 @@ from archlint.analysis.replication.redundancy import redundancy
 from archlint.checks.laws.failures.single_points.causes import with_own_hits
 from archlint.checks.laws.failures.single_points.messages import guess_in_words
 from archlint.checks.laws.failures.single_points.phrases import (
+    effect_of,
     evidence_of,
     stopped_flows,
     traits_of_reach,
-    what_it_stops,
     words_of_spending,
 )
 from archlint.checks.laws.failures.single_points.place_remedies import placement_field, spread_members
 from archlint.checks.laws.failures.single_points.severities import severity_of
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -57,7 +58,7 @@ def _may_need_a_quorum(component: Component) -> bool:
     mentions=DATA_SECTIONS,
     harm=3,
     when=1,
-    purpose="So that the quorum survives the loss of one place",
+    purpose="To keep quorum when one failure domain goes down",
     rises=(Rise(2, INFO, WARNING),),
 )
 def quorum_lost_with_a_domain(component: Component, analyses: Analyses) -> Iterator[Finding]:
@@ -138,7 +139,7 @@ def _quorum_finding(
     """Return the finding that the loss of a failure domain leaves too few members for a quorum."""
     domain = point.element
     assert isinstance(domain, Domain)
-    size, name, place = need(component, redundancy(component)), component.label, domain.label
+    size, name, place = need(component, redundancy(component)), component.label, domain.quoted_label
     host = component.host
     members = "members" if host is component else "in-sync replicas"
     shown = with_own_hits(point, analyses)
@@ -148,17 +149,17 @@ def _quorum_finding(
         severity=severity,
         key=f"{domain.kind} {domain.name}" + ("" if host is component else f" {name}"),
         message=(
-            f"Losing {place} leaves {name} fewer than the {show(size.needed)} of {show(size.copies)} {members} "
-            f"that it needs, and stops {what_it_stops(shown)}{words_of_spending(shown)}"
+            f"'{name}' needs {show(size.needed)} of its {show(size.copies)} {members} for quorum, "
+            f"and losing {place} leaves too few. That {effect_of(shown)}{words_of_spending(shown)}"
         ),
-        summary=f"{name} loses its quorum with {place}",
+        summary=fitting(f"'{name}' loses quorum if {place} fails", f"'{name}' loses quorum if one {domain.noun} fails"),
         exposure=point.exposure,
         evidence=(Evidence("members", size.copies), Evidence("needed", size.needed), *evidence_of(point)),
-        formula="members left < members needed; expected downtime = failures a year x recovery",
+        formula="members left < members needed; expected downtime = failures per year x recovery time",
         remedy=spread_members(host, domain),
         traits=traits_of_reach(point),
         related=(
-            *(Related(other, "loses its quorum too", "zones") for other in point.components if other is not component),
+            *(Related(other, "also loses quorum", "zones") for other in point.components if other is not component),
             *stopped_flows(shown),
         ),
         assumes=guess_in_words(point),

@@ -6,6 +6,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.recovery_cycles import ComponentNeed, RecoveryCycle
 from archlint.analysis.availability.takeovers import is_proven, is_rehearsed
 from archlint.analysis.technology import is_proxy
+from archlint.phrases import listed
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -31,16 +32,16 @@ NAMED = 5
 """How many steps of a cycle a message names."""
 
 _STEPS = {
-    "request": "{a} needs {b} to serve",
+    "request": "{a} needs {b} to serve requests",
     "host": "{a} runs on {b}",
-    "domain": "{a} is lost with {b}",
+    "domain": "{a} goes down with {b}",
     "startup": "{a} needs {b} to start",
-    "scaling": "{a} needs {b} to add instances",
+    "scaling": "{a} needs {b} to scale out",
     "recovery": "{a} needs {b} to recover",
-    "control": "{a} can be changed only through {b}",
+    "control": "{a} can be managed only through {b}",
     "controller": "{a} needs {b} to fail over",
     "takeover": "{a} can fail over only to {b}",
-    "placed": "{a} is lost with {b}",
+    "placed": "{a} goes down with {b}",
 }
 
 
@@ -144,16 +145,16 @@ def _recovery_cycle_finding(cycle: RecoveryCycle, analyses: Analyses) -> Finding
     steps = [_describe_step(need, cycle, index) for index, need in enumerate(cycle.needs)]
     ordered = [steps[-1], *steps[:-1]]
     if len(ordered) > NAMED:
-        ordered = [*ordered[: NAMED - 1], f"{len(ordered) - NAMED + 1} more steps lead back"]
-    others_note = f"; also affected: {show(len(cycle.others), 'more components')}" if cycle.others else ""
+        ordered = [*ordered[: NAMED - 1], f"{len(ordered) - NAMED + 1} more dependencies complete the cycle"]
+    others_note = f". This also affects {show(len(cycle.others), 'more components')}" if cycle.others else ""
     group = {*cycle.members, *cycle.others}
     return Finding(
         at=closing.why.item,
         field=closing.why.field,
         key=closing.alternatives[0].name,
         severity=_cycle_severity(cycle, analyses),
-        message=f"{_describe_outcome(cycle)}: {', '.join(ordered)}{others_note}",
-        summary=f"{cycle.members[-1].label} needs itself to recover",
+        message=f"{_describe_outcome(cycle)}, because {listed(ordered)}{others_note}",
+        summary=f"'{cycle.members[-1].label}' depends on itself to recover",
         evidence=(Evidence("cycle", path), Evidence("members", len(labels) + len(cycle.others))),
         remedy=_cycle_remedy(cycle),
         related=tuple(
@@ -175,13 +176,13 @@ def _explained_request_cycles(group: set[Component], analyses: Analyses) -> tupl
 
 
 def _describe_step(need: ComponentNeed, cycle: RecoveryCycle, index: int) -> str:
-    """Return one step of the cycle in words, such as "a needs b to start"."""
+    """Return one step of the cycle in words, such as "'a' needs 'b' to start"."""
     dependant, dependency = cycle.members[index].label, cycle.members[(index + 1) % len(cycle.members)].label
     if need.why.kind == "placed":
-        return f"{dependant} is lost with {cycle.place} too"
-    dependency = "itself" if len(cycle.members) == 1 else dependency
-    return _STEPS[need.why.kind].format(a=dependant, b=dependency) + (
-        " for some of its requests" if need.why.partly else ""
+        return f"'{dependant}' also goes down with {cycle.place}"
+    dependency = "itself" if len(cycle.members) == 1 else f"'{dependency}'"
+    return _STEPS[need.why.kind].format(a=f"'{dependant}'", b=dependency) + (
+        " (some requests only)" if need.why.partly else ""
     )
 
 
@@ -220,34 +221,34 @@ def _describe_outcome(cycle: RecoveryCycle) -> str:
     """Return the start of the message: which failure the components cannot recover from."""
     kind, failed, needed = cycle.closing.why.kind, cycle.members[-1].label, cycle.members[0].label
     if cycle.certainty == "partly":
-        return "After a full stop these components can block each other"
+        return "Startup can deadlock after a full shutdown"
     if cycle.place:
-        return f"If {cycle.place} fails, nothing can recover {failed}"
+        return f"If {cycle.place} fails, '{failed}' can't be recovered"
     if kind in _MISSING_REPAIRS:
-        meanwhile = f" while {needed} restarts" if cycle.certainty == "together" else ""
-        return f"If {failed} fails{meanwhile}, {_MISSING_REPAIRS[kind]}"
+        meanwhile = f" while '{needed}' restarts" if cycle.certainty == "together" else ""
+        return f"If '{failed}' fails{meanwhile}, {_MISSING_REPAIRS[kind]}"
     if cycle.certainty == "together":
-        return "If these components fail together, none of them recovers without help"
+        return "If these components fail together, they need manual recovery"
     if len(cycle.members) == 1:
-        return f"After a full stop {failed} never starts again"
-    return "After a full stop these components cannot start again"
+        return f"'{failed}' can't restart after a full shutdown"
+    return "These components can't restart after a full shutdown"
 
 
 _MISSING_REPAIRS = {
     "scaling": "no new instance can replace it",
-    "control": "nothing is left to change it with",
-    "controller": "it has no failover",
-    "takeover": "it has no failover",
+    "control": "you lose the access needed to fix it",
+    "controller": "it can't fail over",
+    "takeover": "it can't fail over",
 }
 
 
 def _cycle_remedy(cycle: RecoveryCycle) -> Remedy:
     a, b, kind = cycle.members[-1].label, cycle.members[0].label, cycle.closing.why.kind
     if cycle.place:
-        return either(f"Run {b} outside {cycle.place} (`zones`)", f"Recover {a} from outside {cycle.place}")
+        return either(f"Run '{b}' outside {cycle.place} (`zones`)", f"Recover '{a}' from outside {cycle.place}")
     if len(cycle.members) == 1 and kind == "startup":
         return (
-            f"Let {a} start from a local copy of its last state, without a running instance ("
+            f"Start '{a}' from a local copy of its last state when no other instance is running ("
             + quoted_edit("fallback: cached")
             + ")."
         )
@@ -261,25 +262,24 @@ def _advise_independence(cycle: RecoveryCycle) -> Remedy:
     cached = quoted_edit("fallback: cached")
     match cycle.closing.why.kind:
         case "startup":
-            return (
-                f"Let {name} start without {needed}: keep a local copy of what it needs from {needed} (" + cached + ")."
-            )
+            return f"Cache the startup data from '{needed}' locally, so '{name}' can start without it (" + cached + ")."
         case "scaling":
             return (
-                f"Let {name} add instances without {needed}: put what it needs into the machine image, "
-                f"and remove {needed} from `autoscaling.needs`."
+                f"Build everything '{name}' needs from '{needed}' into its machine image, "
+                f"and remove '{needed}' from `autoscaling.needs`."
             )
         case "recovery":
-            return f"Keep an offline copy of what the recovery of {name} needs from {needed} (" + cached + ")."
+            return f"Keep an offline copy of everything you need from '{needed}' to recover '{name}' (" + cached + ")."
         case "control":
             access = quoted_edit("access: {break_glass: true, depends_on: []}", under="operations", from_top=True)
             return (
-                f"Keep emergency access to {name} that needs none of these components, such as a console, "
-                "and state that as " + access + " under `operations`."
+                f"Set up emergency access to '{name}' that doesn't depend on these components, such as a console ("
+                + access
+                + " under `operations`)."
             )
         case "host":
-            return f"Run {name} on something that does not need it (`runs_on`)."
+            return f"Run '{name}' on infrastructure that doesn't depend on it (`runs_on`)."
         case "domain":
-            return f"Take {name} out of what is lost with {needed}, or let {needed} work without it."
+            return f"Move '{name}' out of the failure domain of '{needed}', or make '{needed}' work without it."
         case _:  # the controller or the target of a failover
-            return f"Let {needed} work without {name}, with its own store and network."
+            return f"Make '{needed}' independent of '{name}', with its own datastore and network."

@@ -7,8 +7,10 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.requests.units import request_makes
-from archlint.checks.laws.failures.single_points.phrases import listed
+from archlint.checks.laws.failures.single_points.phrases import NAMED
 from archlint.checks.laws.failures.ways_around import work_without
+from archlint.checks.summaries import fitting
+from archlint.phrases import listed, listed_names
 from archlint.plugin import INFO, WARNING, Call, Component, Evidence, Finding, Flow, Related, either, stated
 from archlint.system.elements import Dependency
 
@@ -32,23 +34,27 @@ def second_region(component: Component, analyses: Analyses) -> Iterator[Finding]
     if not edges_on_path:
         return
     caller = max(edges_on_path, key=lambda edge: edge.fails_requests).source
-    names = listed([flow.name for flow, _ in flows])
-    home_regions = listed(list(dict.fromkeys(home.name for _, home in flows)))
+    names = [flow.name for flow in stopped_flows]
+    homes = list(dict.fromkeys(home.name for _, home in flows))
+    home_regions = listed_names(homes, most=NAMED)
     calls = [edge.item for edge in edges_on_path if isinstance(edge.item, Call) and edge.source is caller]
-    run_at_home = f"Run {component.label} in {home_regions} too (`zones`)"
+    run_at_home = f"Run '{component.label}' in {home_regions} too (`zones`)"
     yield Finding(
         at=component,
         field="zones",
         severity=INFO if all(_has_low_stakes(flow, analyses) for flow in stopped_flows) else WARNING,
         message=(
-            f"{names} {'runs' if len(flows) == 1 else 'run'} in {home_regions}, "
-            f"but {caller.label} needs {component.label} in "
-            f"{region.name}: losing either region stops {'it' if len(flows) == 1 else 'them'}"
+            f"{listed_names(names, most=NAMED)} {'runs' if len(flows) == 1 else 'run'} in {home_regions}, "
+            f"but '{caller.label}' depends on '{component.label}' in '{region.name}'. "
+            f"Losing either region takes down {'the flow' if len(flows) == 1 else 'these flows'}"
         ),
-        summary=f"losing {region.name} stops {names} in {home_regions}",
+        summary=fitting(
+            f"'{caller.label}' needs '{component.label}' in another region",
+            f"cross-region dependency on '{component.label}'",
+        ),
         evidence=(
-            Evidence("flows", names),
-            Evidence("their region", home_regions),
+            Evidence("flows", listed(names, most=NAMED)),
+            Evidence("their region", listed(homes, most=NAMED)),
             Evidence("second region", region.name),
         ),
         remedy=either(run_at_home, work_without(component, stopped_flows[0].name) if calls else ""),

@@ -120,23 +120,21 @@ def _slow_write_finding(store: Datastore, late_writes: list[StrongWrite]) -> Fin
     )
     time, limit = show(worst.time, "s"), show(worst.limit, "s")
     timed_out = worst.limited_by == "timeout"
-    allowed = (
-        f"its timeout of {limit}" if timed_out else f"the {worst.quantile} of {limit} that {worst.limited_by} promises"
-    )
+    allowed = f"the {limit} timeout" if timed_out else f"the {limit} {worst.quantile} target for '{worst.limited_by}'"
     subject, spends = (
-        ("A write", "spends") if worst.in_a_row == 1 else (f"{show(worst.in_a_row)} writes in a row", "spend")
+        ("A write", "spends") if worst.in_a_row == 1 else (f"{show(worst.in_a_row)} sequential writes", "spend")
     )
-    takes = f"a write to {store.label} takes" if worst.in_a_row == 1 else f"writes to {store.label} take"
+    takes = f"a write to '{store.label}' takes" if worst.in_a_row == 1 else f"writes to '{store.label}' take"
     timeout = at_least(worst.time, "s")
     return Finding(
         at=store,
         field="replication.members" if stated(store.spec, "replication.members") is not None else "zones",
         message=(
-            f"{subject} from {worst.call.caller.label} to {store.label} {spends} {time} on the network, "
-            f"more than {allowed} ({worst.origin} to the leader in {worst.leader}: {show(worst.to_leader, 's')}, "
-            f"leader to a quorum: {show(worst.to_quorum, 's')})"
+            f"{subject} from '{worst.call.caller.label}' to '{store.label}' {spends} {time} on the network, "
+            f"which exceeds {allowed}. The round trip from '{worst.origin}' to the leader in '{worst.leader}' takes "
+            f"{show(worst.to_leader, 's')}, and reaching a quorum takes {show(worst.to_quorum, 's')}"
         ),
-        summary=f"{takes} {time}, {limit} allowed",
+        summary=f"{takes} {time} (limit {limit})",
         exposure=worst.time / worst.limit if worst.limit else None,
         evidence=(
             Evidence("caller to leader", worst.to_leader, "s"),
@@ -144,7 +142,7 @@ def _slow_write_finding(store: Datastore, late_writes: list[StrongWrite]) -> Fin
             Evidence("time on the network", worst.time, "s"),
             Evidence("timeout" if timed_out else f"{worst.quantile} of {worst.limited_by}", worst.limit, "s"),
         ),
-        formula="round trip to the leader + round trip from there to the last voter that the write waits for",
+        formula="round trip to the leader + round trip from the leader to the slowest required voter",
         clears=(Clear("timeout", timeout.value, timeout.text, WARNING, at=worst.call),)
         if len(late_writes) == 1 and timed_out
         else (),

@@ -9,7 +9,8 @@ from archlint.analysis.requests.paths import only_provider
 from archlint.analysis.requests.tiers import blocks_start
 from archlint.analysis.requests.units import restriction_of
 from archlint.checks.alternatives import quoted_on_each
-from archlint.phrases import first_few, listed
+from archlint.checks.summaries import fitting
+from archlint.phrases import first_few, listed_names
 from archlint.plugin import (
     WARNING,
     Broker,
@@ -89,7 +90,7 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
     tier = stated(component.spec, "tier")
     critical_edges = (edge for edge in _edges_that_need(component) if _is_needed_by_critical(edge, analyses))
     required_edges = [edge for edge in critical_edges if _serves_promised_requests(edge, tier, analyses)]
-    verb = "serve" if required_edges else "start"
+    verb = "serve requests" if required_edges else "start"
     if not required_edges and tier == "best-effort":
         required_edges = [
             edge for edge in component.incoming if blocks_start(edge) and analyses.tiers.critical(edge.source)
@@ -102,31 +103,37 @@ def critical_depends_on_lower_tier(component: Component, analyses: Analyses) -> 
     if tier == "critical":
         return
     sources = list(dict.fromkeys(analyses.tiers.critical(edge.source) or edge.source for edge in required_edges))
-    names = first_few([source.label for source in sources], NAMED)
+    names = first_few([f"'{source.label}'" for source in sources], NAMED)
     first, *others = required_edges
-    through_note = f", which {first.source.label} needs" if first.source not in sources else ""
+    through_note = f", an indirect dependency through '{first.source.label}'" if first.source not in sources else ""
     optional = _edit_that_makes_optional(first)
     same_kind = [edge for edge in required_edges if _edit_that_makes_optional(edge) == optional]
-    users = listed(list(dict.fromkeys(edge.source.label for edge in same_kind)), most=NAMED)
-    advice: Remedy = f"Let {users} {verb} without {component.label}"
+    users = listed_names(list(dict.fromkeys(edge.source.label for edge in same_kind)), most=NAMED)
+    advice: Remedy = f"Change {users} to {verb} without '{component.label}'"
     if optional is not None:
         advice += " (" + quoted_on_each(optional, [edge.item for edge in same_kind]) + ")"
     yield Finding(
         at=first.item,
         field=_FIELD_THAT_MAKES_OPTIONAL.get(first.kind, ""),
         key=component.name,
-        message=f"{names} (tier critical) cannot {verb} without {component.label} (tier {tier}){through_note}",
-        summary=f"critical {sources[0].label} needs {component.label} ({tier})",
+        message=f"{names} (critical) can't {verb} without the lower-tier '{component.label}' ({tier}){through_note}",
+        summary=fitting(
+            f"critical '{sources[0].label}' needs lower-tier '{component.label}'",
+            f"critical path needs lower-tier '{component.label}'",
+        ),
         evidence=(Evidence("tier", tier), Evidence("critical components that need it", len(sources))),
         remedy=either(
             "" if looks_like_dns(component) else advice,
-            f"Give {component.label} the redundancy and on-call of a critical component, then raise its `tier`",
+            f"Add critical-tier redundancy and on-call coverage to '{component.label}', then raise its `tier`",
         ),
         related=(
             Related(component, f"its tier is {tier}", "tier"),
-            *(Related(edge.item, "needs it too", _FIELD_THAT_MAKES_OPTIONAL.get(edge.kind, "")) for edge in others),
+            *(
+                Related(edge.item, "also depends on it", _FIELD_THAT_MAKES_OPTIONAL.get(edge.kind, ""))
+                for edge in others
+            ),
         ),
-        caused_by=Related(component.system, "gives tiers to its components", "tier") if tier == "important" else None,
+        caused_by=Related(component.system, "assigns tiers to its components", "tier") if tier == "important" else None,
     )
 
 

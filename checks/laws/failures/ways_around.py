@@ -9,9 +9,11 @@ from archlint.analysis.formulas.thresholds import exceeds
 from archlint.analysis.name_servers import looks_like_dns
 from archlint.analysis.requests.units import restriction_of
 from archlint.analysis.technology import keeps_objects, runs
-from archlint.checks.alternatives import listed_changes, quoted_on_each
+from archlint.checks.alternatives import quoted_on_each
 from archlint.fix import joined, manual_step
+from archlint.phrases import listed_names
 from archlint.plugin import Call, Component, External, Flow, Remedy, edit, stated
+from archlint.system.naming import name_targets
 
 _CACHED = "fallback: {use: cached}"
 _DEGRADE = "fallback: degrade"
@@ -32,23 +34,23 @@ def work_without(dependency: Component, flow: str) -> Remedy:
     writes = [call for call in calls if call.writes]
     if isinstance(dependency, External) and any(harm_of_call(write) is Harm.HARMFUL for write in writes):
         return manual_step(
-            f"If {flow} must work while {name} is down, add a second provider under `externals`, "
-            f"and replace `to` on the call by `any_of: [{name}, SECOND]` with `retries: {{on: [connect]}}`"
+            f"If '{flow}' must work while '{name}' is down, add a second provider under `externals`. "
+            f"On the call, replace `to` with `any_of: [{name}, SECOND]` and set `retries: {{on: [connect]}}`"
         )
     if writes and not keeps_objects(dependency):
-        return manual_step(f"If {flow} can answer before {name} has the write, {_queue_the_write(writes[0])}")
+        return manual_step(f"If '{flow}' doesn't need to wait for '{name}', {_queue_the_write(writes[0])}")
     if looks_like_dns(dependency):
         return _second_dns_provider(dependency, "on the call" if calls else "under `depends_on`")
     if not calls:
         return _continue_without(dependency, flow)
     if all(call.reads for call in calls):
         return (
-            f"If an old answer of {name} is safe for {flow}, use the last one while {name} is down ("
+            f"If '{flow}' can tolerate stale data, serve cached responses while '{name}' is down ("
             + quoted_on_each(_CACHED, calls)
             + " on the call)"
         )
     return (
-        f"If {flow} can answer without {name}, leave that part out while it is down ("
+        f"If '{flow}' can work without '{name}', return a degraded response during an outage ("
         + quoted_on_each(_DEGRADE, calls)
         + " on the call)"
     )
@@ -56,14 +58,14 @@ def work_without(dependency: Component, flow: str) -> Remedy:
 
 def _second_dns_provider(dependency: Component, place: str) -> Remedy:
     return manual_step(
-        f"Let a second provider serve the same names as {dependency.short_label}, and add it under `externals` "
+        f"Add a second DNS provider with the same records as '{dependency.short_label}', and list it under `externals` "
         f"(`fallback: {{use: alternate, to: SECOND}}` {place})"
     )
 
 
 def _continue_without(dependency: Component, flow: str) -> Remedy:
     """Return the advice for a dependency that is needed without a call."""
-    advice = f"If {flow} can answer without {dependency.short_label}, let it continue while that is down"
+    advice = f"If '{flow}' can work without '{dependency.short_label}', make the dependency optional"
     needs = [edge.item for edge in dependency.incoming if edge.kind == "depends_on"]
     if not needs:  # it is behind a cache, or something runs on it
         return advice
@@ -73,12 +75,12 @@ def _continue_without(dependency: Component, flow: str) -> Remedy:
 
 def _switch_automatically(calls: Sequence[Call], name: str) -> Remedy:
     """Return the advice for calls whose fallback someone must switch on."""
-    advice = f"Requests fail until the manual switch. Let {calls[0].caller.label} switch automatically"
+    advice = f"Automate the fallback in '{calls[0].caller.label}', because requests fail until someone switches over"
     second = calls[0].fallback
     # A write that has timed out may be done, so the second provider must not get it too.
     if second is not None and any(call.may_write for call in calls):
-        any_of = f"`any_of: [{name}, {second.short_label}]` with `retries: {{on: [connect]}}`"
-        return manual_step(f"{advice}: replace `to` and `fallback` by {any_of}")
+        any_of = f"`any_of: [{name}, {second.short_label}]`, and set `retries: {{on: [connect]}}`"
+        return manual_step(f"{advice}. Replace `to` and `fallback` with {any_of}")
     return advice + " (" + quoted_on_each("fallback.automatic: true", calls) + " on the call)"
 
 
@@ -96,7 +98,7 @@ def work_without_enough(
     candidates = [other for other in others if _takes_a_fallback(other, flow)]
     for count in range(1, len(candidates) + 1):
         if is_enough([first, *candidates[:count]]):
-            return advice + ". That alone is not enough: also set " + _fallbacks(candidates[:count], flow)
+            return advice + ". That alone isn't enough, so also set " + _fallbacks(candidates[:count], flow)
     return advice
 
 
@@ -107,7 +109,7 @@ def _takes_a_fallback(dependency: Component, flow: str) -> bool:
 
 
 def _fallbacks(dependencies: Sequence[Component], flow: str) -> Remedy:
-    """Return a phrase such as "`fallback: degrade` on each call to tax and fraud", with its edits."""
+    """Return a phrase such as "`fallback: degrade` on each call to 'tax' and 'fraud'", with its edits."""
     by_statement: dict[str, list[Component]] = {}
     for dependency in dependencies:
         only_reads = all(call.reads for call in _calls_for(dependency, flow))
@@ -115,7 +117,7 @@ def _fallbacks(dependencies: Sequence[Component], flow: str) -> Remedy:
     phrases = []
     for statement, targets in by_statement.items():
         calls = [call for target in targets for call in _calls_for(target, flow)]
-        names = listed_changes([target.short_label for target in targets])
+        names = listed_names([target.short_label for target in targets])
         phrases.append(quoted_on_each(statement, calls) + " on each call to " + names)
     return joined(", and ", phrases)
 
@@ -132,12 +134,12 @@ def _is_made_for(call: Call, flow: str) -> bool:
 def _queue_the_write(call: Call) -> str:
     """Return the instruction to keep a write in a new queue, on a broker of the system that keeps it on disk."""
     queue = f"{call.called.replace('/', '-')}-writes"
-    sender = f"a consumer that sends the queued writes to {call.called} when it is back"
+    sender = f"a consumer that replays the writes when {name_targets(call)} recovers"
     for broker in call.system.brokers.values():
         if broker.spec.topics and not _is_volatile(broker) and broker is not call.target:
             fallback = f"fallback: {{use: queue, to: {broker.name}/{queue}}}"
-            return f"queue the write (`{fallback}` on the call). Add that topic, and {sender}"
-    return f"queue the write (`fallback: {{use: queue, to: {queue}}}` on the call). Add that broker, and {sender}"
+            return f"queue the write (`{fallback}` on the call). Add that topic and {sender}"
+    return f"queue the write (`fallback: {{use: queue, to: {queue}}}` on the call). Add that broker and {sender}"
 
 
 def _is_volatile(broker: Component) -> bool:
@@ -145,11 +147,11 @@ def _is_volatile(broker: Component) -> bool:
 
 
 def measure_instead_of_sla(service: str) -> Remedy:
-    """Return the advice to state what a managed service delivers, with no final period."""
+    """Return the advice to state what a managed service delivers, with no final period. `service` is quoted."""
     # Nobody buys a second S3. Its SLA only says what is refunded.
     return manual_step(
-        f"Look up in your monitoring how available {service} really is (usually above its SLA), "
-        f"and state your figure on {service}, as in `measured: {{availability: 99.99%}}`"
+        f"Check your monitoring for the actual availability of {service}, which is usually above its SLA. "
+        f"Then declare it, for example `measured: {{availability: 99.99%}}`"
     )
 
 
@@ -158,4 +160,4 @@ def lower_objective(flow: Flow, availability: float) -> Remedy:
     reachable = (percent for percent in _USUAL_OBJECTIVES if not exceeds(100 - 100 * availability, 100 - percent))
     percent = next(reachable, None)
     target = "" if percent is None else " to " + edit("slo.availability", f"{percent}%", flow)
-    return f"Lower the objective of {flow.name}" + target + " (`slo`)"
+    return f"Lower the '{flow.name}' SLO" + target + " (`slo`)"

@@ -10,6 +10,7 @@ from archlint.analysis.evidence import of_control
 from archlint.analysis.formulas.thresholds import NEAR, at_least, at_most, exceeds
 from archlint.analysis.load.instances import measured_rate, placement, possible_zones, scale
 from archlint.checks.replica_counts import edit_instances
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -45,7 +46,7 @@ def _is_in_several_zones(service: Service) -> bool:
     when=1,
     causes=("component.capacity",),
     traits=(Trait.GROWS_WITH_LOAD, Trait.MARGIN),
-    purpose="So that the peak fits without one zone",
+    purpose="To handle peak load with one zone down",
 )
 def no_capacity_after_zone_loss(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """After losing a zone, the other replicas cannot serve the peak.
@@ -134,7 +135,7 @@ def _sheds_enough(loss: ZoneLoss, analyses: Analyses) -> bool:
 def _zone_loss_finding(loss: ZoneLoss, analyses: Analyses, *, known: bool) -> Finding:
     name, time = loss.service.label, loss.growth_time if loss.can_grow else None
     capacity, offered = show(loss.capacity, "/s"), show(loss.offered, "/s")
-    others_serve = "one serves" if loss.left == 1 else f"{loss.left} serve"
+    remaining = "one" if loss.left == 1 else str(loss.left)
     matters = analyses.promises.concern(loss.service) or analyses.promises.matters(loss.service)
     severity = WARNING if matters else INFO
     return Finding(
@@ -142,11 +143,13 @@ def _zone_loss_finding(loss: ZoneLoss, analyses: Analyses, *, known: bool) -> Fi
         field=loss.field,
         severity=severity,
         message=(
-            f"If its fullest zone fails, {name} loses {loss.lost} of {show(loss.count, 'replicas')}; "
-            f"the other {others_serve} {capacity} of {'' if known else 'at least '}{offered} "
-            f"at peak{_autoscaling_note(loss)}"
+            f"'{name}' loses {loss.lost} of {show(loss.count, 'replicas')} if its largest zone fails. "
+            f"The remaining {remaining} can serve only {capacity}{_autoscaling_note(loss)}, "
+            f"but peak load is {'' if known else 'at least '}{offered}"
         ),
-        summary=f"one zone down: {name} serves {capacity} of {offered}",
+        summary=fitting(
+            f"'{name}' serves {capacity} of {offered} if a zone fails", f"losing a zone overloads '{name}'"
+        ),
         exposure=loss.offered / loss.capacity,
         evidence=(
             Evidence("peak load", loss.offered, "/s"),
@@ -156,7 +159,7 @@ def _zone_loss_finding(loss: ZoneLoss, analyses: Analyses, *, known: bool) -> Fi
             Evidence("capacity left", loss.capacity, "/s"),
             *((Evidence("time to add replicas", time, "s"),) if time is not None else ()),
         ),
-        formula="capacity left = (replicas at peak - replicas in the fullest zone) x rate of one replica",
+        formula="capacity left = (replicas at peak - replicas in the largest zone) x rate per replica",
         clears=tuple(replace(clear, severity=severity) for clear in _zone_loss_clears(loss)) if known else (),
         remedy=_zone_loss_remedy(loss),
         lost=(name,),
@@ -167,14 +170,14 @@ def _zone_loss_remedy(loss: ZoneLoss) -> Remedy:
     name = loss.service.label
     count = replace(loss, offered=loss.offered / NEAR).needed
     if count is None:
-        return f"Spread {name} evenly over more `zones`, so that the peak fits without one of them."
+        return f"Spread '{name}' evenly across more `zones`, so it can handle peak load with one zone down."
     maximum = stated(loss.service.spec, "replicas.max")
-    advice = "Run " + edit_instances(loss.service, "replicas", count, "replicas") + f" of {name}"
+    advice = "Run " + edit_instances(loss.service, "replicas", count, "replicas") + f" of '{name}'"
     if maximum is not None:
         # Autoscaling adds replicas too late for a lost zone.
         bounds = quoted_edit(f"replicas: {{min: {count}, max: {max(count, maximum)}}}")
-        advice = f"Run {count} replicas of {name} (" + bounds + ")"
-    return advice + ", so that the other zones serve the peak with some room left."
+        advice = f"Run {count} replicas of '{name}' (" + bounds + ")"
+    return advice + " to leave headroom at peak when a zone fails."
 
 
 def _autoscaling_note(loss: ZoneLoss) -> str:
@@ -182,7 +185,7 @@ def _autoscaling_note(loss: ZoneLoss) -> str:
     if not loss.can_grow:
         return ""
     time = loss.growth_time
-    return " until autoscaling adds replicas" + (f", {show(time, 's')} later" if time is not None else "")
+    return " until autoscaling adds replicas" + (f" {show(time, 's')} later" if time is not None else "")
 
 
 def _zone_loss_clears(loss: ZoneLoss) -> Iterator[Clear]:

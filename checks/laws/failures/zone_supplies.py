@@ -11,6 +11,7 @@ from archlint.analysis.load.consumers import assumed_of_pace, sharing
 from archlint.analysis.load.instances import possible_zones
 from archlint.checks.laws.load.connections import Ports
 from archlint.checks.replica_counts import count_that_leaves, edit_instances, run_consumers
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     WARNING,
     Call,
@@ -28,6 +29,7 @@ from archlint.plugin import (
     show,
 )
 from archlint.records import replace
+from archlint.system.naming import name_targets
 
 
 def _may_span_zones(component: Component) -> bool:
@@ -111,14 +113,18 @@ def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) 
     from archlint.checks.laws.failures.instance_loss import severity_of_shortage
 
     utilisation, capacity_left = supply.used(without_a_zone=True), supply.left * supply.each
-    writes_note = f", and writes use {show(supply.taken, 'fraction')} of each node" if supply.taken else ""
+    writes_note = f". Writes also use {show(supply.taken, 'fraction')} of each node" if supply.taken else ""
+    resource = "workers" if supply.resource == "slots" else supply.resource
     return Finding(
         at=supply.element,
         field=supply.field,
         severity=severity_of_shortage(component, supply, analyses),
-        summary=f"one zone down: {component.label} {supply.resource} at {show(utilisation, 'fraction')}",
+        summary=fitting(
+            f"'{component.label}' {resource} at {show(utilisation, 'fraction')} if a zone fails",
+            f"losing a zone overloads '{component.label}'",
+        ),
         message=(
-            f"If its fullest zone fails, {component.label} {_describe_demand(supply)}; the other zones have "
+            f"'{component.label}' {_describe_demand(supply)}. If its largest zone fails, the remaining capacity is "
             f"{show(capacity_left, supply.unit)} ({show(supply.left)} x {show(supply.each, supply.unit)}){writes_note}"
         ),
         exposure=utilisation,
@@ -128,7 +134,7 @@ def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) 
             Evidence("instances left", supply.left),
             Evidence("capacity left", capacity_left, supply.unit),
         ),
-        formula="capacity left = (instances at peak - instances in the fullest zone) x capacity of one",
+        formula="capacity left = (instances at peak - instances in the largest zone) x capacity per instance",
         remedy=_shortage_remedy(component, replace(supply, demand=supply.demand / NEAR)),
         key=supply.resource,
         assumes=assumed_of_pace(supply.element),
@@ -137,15 +143,15 @@ def _shortage_finding(component: Component, supply: Supply, analyses: Analyses) 
 
 def _describe_demand(supply: Supply) -> str:
     demand, element = show(supply.demand, supply.unit), supply.element
-    target = f" to {element.called}" if isinstance(element, Call) else ""
+    target = f" to {name_targets(element)}" if isinstance(element, Call) else ""
     return {
         "pool": f"needs {demand} connections{target} at peak",
-        "bulkhead": f"needs {demand} places for calls{target} at peak",
+        "bulkhead": f"needs {demand} bulkhead permits for calls{target} at peak",
         "ports": f"needs ports for {demand} new connections{target} at peak",
-        "slots": f"needs {demand} slots at peak",
-        "memory": f"needs {demand} for the requests in flight at peak",
-        "consumers": f"must handle {demand} from {element.name}",
-        "capacity": f"gets {demand}{' reads' if supply.field == 'capacity.reads' else ''} at peak",
+        "slots": f"needs {demand} workers at peak",
+        "memory": f"needs {demand} of memory for in-flight requests at peak",
+        "consumers": f"must process {demand} from '{element.name}'",
+        "capacity": f"receives {demand}{' of reads' if supply.field == 'capacity.reads' else ''} at peak",
     }[supply.resource]
 
 
@@ -155,16 +161,16 @@ def _shortage_remedy(component: Component, supply: Supply) -> Remedy:
     if supply.resource == "ports":
         return either("Reuse connections (" + quoted_edit("connections.reuse: true") + ")", more_instances)
     if supply.resource == "consumers":
-        return more_instances + ", so that the other zones keep up with some room left."
+        return more_instances + ", so the surviving zones have headroom."
     value = supply.enough(without_a_zone=True)
-    enough = edit(supply.field, value) if value else "what the peak needs"
+    enough = edit(supply.field, value) if value else "cover peak load"
     if supply.resource == "capacity":
         return (
-            f"Give {component.label} larger or more nodes, measure it again, and raise `{supply.field}` to "
+            f"Scale '{component.label}' up or out, measure its capacity again, and raise `{supply.field}` to "
             + enough
             + "."
         )
-    return f"Raise `{supply.field}` to " + enough + ", so that the other zones have some room left."
+    return f"Raise `{supply.field}` to " + enough + ", which leaves headroom when a zone fails."
 
 
 def _advise_more_instances(component: Component, supply: Supply) -> Remedy:
@@ -172,9 +178,9 @@ def _advise_more_instances(component: Component, supply: Supply) -> Remedy:
     consume = supply.element if isinstance(supply.element, Consume) else None
     count = count_that_leaves(component, busy_instances)
     if count is None or (consume is not None and len(sharing(consume)) > 1):
-        return f"Run so many instances that {at_least(busy_instances).text} are left without one zone"
+        return f"Run enough instances that {at_least(busy_instances).text} remain with one zone down"
     return (
         run_consumers(consume, count)
         if consume
-        else "Run " + edit_instances(component, "replicas", count, "replicas") + f" of {component.label}"
+        else "Run " + edit_instances(component, "replicas", count, "replicas") + f" of '{component.label}'"
     )

@@ -18,7 +18,10 @@ from archlint.analysis.timing.proxies import passes_on
 from archlint.analysis.timing.slow_targets import time_waited
 from archlint.checks.alternatives import ID_FROM_SENDER
 from archlint.checks.assumed_defaults import default_trait_if
+from archlint.checks.summaries import fitting
 from archlint.checks.timeouts import timeout_advice
+from archlint.fix import capitalised
+from archlint.phrases import listed
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -43,6 +46,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.naming import name_targets
 
 _AMBIGUOUS_FAILURES: tuple[Failure, ...] = ("timeout", "5xx", "reset")
 """Failures after which the work may have been done."""
@@ -210,33 +214,35 @@ def _repeated_write_finding(
         severity, requests = ERROR if write.spec.idempotency else WARNING, "a request"
     else:
         severity, requests = WARNING if is_late else INFO, "a PUT or DELETE"
-    late_note = (
-        f"; {service.label} takes longer than the {show(balancer.timeout, 's')} that it waits" if is_late else ""
-    )
-    setting: Remedy = f"in the `settings` of {network.label}"
+    late_note = f". '{service.label}' takes longer than the {show(balancer.timeout, 's')} timeout" if is_late else ""
+    setting: Remedy = f"in the `settings` of '{network.label}'"
     if isinstance(network, Network):
         setting = quoted_edit("retries.on: [connect]")
         if balancer.repeats_writes and behaves(network, "retries-lost-connections"):
             setting += ", " + quoted_edit("retries.writes: false")
     if _repeats_writes_after_any_error(balancer) and not any(map(balancer.retries_on, _AMBIGUOUS_FAILURES)):
-        late_note += f"; {RETRIES_LOST_CONNECTIONS.shortfall(balancer=network.label).reason}"
+        late_note += f". {capitalised(RETRIES_LOST_CONNECTIONS.shortfall(balancer=network.label).reason)}"
     return Finding(
         at=network,
         field=_field_or_settings(network, "retries.on"),
         severity=severity,
-        summary=f"{network.label} may repeat a write {'of' if isinstance(service, Service) else 'to'} {service.label}",
+        summary=fitting(
+            f"'{network.label}' retries may duplicate '{service.label}' writes",
+            f"'{network.label}' retries may duplicate writes",
+        ),
         message=(
-            f"{network.label} sends {requests} to {service.label} up to {tries} times after a "
-            f"{' or '.join(failures)}, and nothing detects the duplicate of the write to {write.called}{late_note}"
+            f"'{network.label}' retries {requests} to '{service.label}' after a {listed(failures, 'or')} "
+            f"(up to {tries} attempts). Nothing deduplicates the write to {name_targets(write)}, "
+            f"so it may be applied more than once{late_note}"
         ),
         evidence=(Evidence("tries", tries), Evidence("tries of a POST", tries if balancer.repeats_writes else 1)),
         remedy=either(
-            "Retry only refused connections (" + setting + ")",
-            "Detect the duplicate ("
+            "Retry only when the connection can't be established (" + setting + ")",
+            "Use an idempotency key ("
             + quoted_edit("idempotency: {key: request_id}", write)
-            + f" on the call to {write.called}). {ID_FROM_SENDER}",
+            + f" on the call to {name_targets(write)}). {ID_FROM_SENDER}",
         ),
-        related=(Related(write, "the write", "idempotency"),),
+        related=(Related(write, "may be duplicated", "idempotency"),),
         assumes=assumed_of(network, "retries.on"),
         traits=default_trait_if(bool(assumed_of(network, "retries.on"))),
         key=service.name,
@@ -350,10 +356,10 @@ def _is_made_on(call: Call, route: Flow | Call) -> bool | None:
 
 
 def _ejection_remedy(balancer: Balancer, call: Call, analyses: Analyses) -> Remedy:
-    no_ejection = f"Turn off `outlier_ejection` of {balancer.network.label}, and rely on health checks"
+    no_ejection = f"Disable `outlier_ejection` on '{balancer.network.label}' and rely on health checks"
     if shorter := timeout_advice(analyses).fit(call, balancer.timeout):
         longer = f"raise the timeout of '{balancer.network.label}' instead"
-        return either(shorter.explained(f", so that {call.caller.label} answers first", longer), no_ejection)
+        return either(shorter.explained(f", so '{call.caller.label}' responds in time", longer), no_ejection)
     return either(no_ejection)
 
 
@@ -369,22 +375,25 @@ def _ejection_finding(
         at=call,
         field=call.timeout_field,
         severity=ERROR if ejected_share >= MOSTLY else WARNING,
-        summary=f"slow {call.called} makes {network.label} eject all of {service.label}",
+        summary=fitting(
+            f"slow {name_targets(call)} gets all '{service.label}' instances ejected",
+            f"all '{service.label}' instances can be ejected",
+        ),
         message=(
-            f"{service.label} waits {wait_text} for {call.called}, "
-            f"but {network.label} gives up after {limit} and ejects "
-            f"the instance: if {call.called} is slow, all instances are out for up to "
-            f"{show(round(ejected_share, 2), 'fraction')} of the time, and requests that do not need it fail too"
+            f"'{service.label}' waits {wait_text} for {name_targets(call)}, "
+            f"but '{network.label}' times out after {limit} and ejects the instance. "
+            f"If {name_targets(call)} is slow, all instances are ejected for up to "
+            f"{show(round(ejected_share, 2), 'fraction')} of the time, so unrelated requests fail too"
         ),
         exposure=wait / balancer.timeout if wait < math.inf else None,
         evidence=(
             Evidence("timeout of the balancer", balancer.timeout, "s"),
             Evidence("all out", ejected_share, "fraction"),
         ),
-        formula="all out = Erlang B(instances, ejections a second x ejection time) x overlap of the ejections",
+        formula="time with all ejected = Erlang B(instances, ejections per second x ejection time) x ejection overlap",
         remedy=_ejection_remedy(balancer, call, analyses),
         related=(Related(network, "ejects instances", _field_or_settings(network, "outlier_ejection")),),
-        assumes=assumed or ("" if is_stated else f"the default timeout of {network.label}"),
+        assumes=assumed or ("" if is_stated else f"the default timeout for '{network.label}'"),
         traits=default_trait_if(bool(assumed) or not is_stated),
         key=network.name,
     )

@@ -104,30 +104,33 @@ def sessions_exceed_pooler(pooler: Component, analyses: Analyses) -> Iterator[Fi
         raise Unknown("pool_mode" if isinstance(pooler, Network) else "settings.pool_mode")
     sessions = usual if usual > available else deploying
     defaults = ["mode"] * (not is_stated) + ["pool size"] * (opened_by(pooler) is None)
-    assumed = [f"the default {' and '.join(defaults)} of the pooler"] * bool(defaults)
-    assumed += [f"a single node of {pooler.label}"] * isinstance(greatest(pooler), Unknown)
+    assumed = [f"the pooler's default {' and '.join(defaults)}"] * bool(defaults)
+    assumed += [f"a single '{pooler.label}' node"] * isinstance(greatest(pooler), Unknown)
     by_transaction = edit("pool_mode" if isinstance(pooler, Network) else "settings.pool_mode", "transaction")
     yield Finding(
         at=pooler,
         field="pool_mode" if isinstance(pooler, Network) else "settings",
         severity=ERROR if usual > available else WARNING,
-        summary=f"{show(sessions)} sessions share {show(available)} connections of {pooler.label}",
+        summary=f"'{pooler.label}' has {show(available)} connections for {show(sessions)} sessions",
         message=(
-            f"{'' if usual > available else 'During a deploy, '}{pooler.label} in session mode gives each open client "
-            f"connection one to the store; the pools of its clients keep {show(sessions)} "
-            f"open and it has {show(available)}, so "
-            f"queries on the other {show(sessions - available)} hang"
+            f"'{pooler.label}' runs in session mode, so each client connection holds a database connection. "
+            f"Clients keep {show(sessions)} open{'' if usual > available else ' during a deploy'}, "
+            f"but the pooler has only {show(available)}, so queries on the other {show(sessions - available)} hang"
         ),
         exposure=sessions / max(1, available),
         evidence=(Evidence("connections of clients", sessions), Evidence("connections to the store", available)),
-        formula="connections of clients = sum of pool size x processes x replicas",
+        formula="client connections = sum of pool size x processes x replicas",
         clears=(Clear("pool_mode", 0, "transaction", WARNING),) if isinstance(pooler, Network) else (),
         remedy=either(
-            "Set `pool_mode` to " + by_transaction + ", if the clients use no session state, such as advisory locks",
+            "Set `pool_mode` to " + by_transaction + " if clients don't rely on session state, such as advisory locks",
             lower_pools(smaller_pools(pools, available, analyses.load))
-            or manual_step(f"Let the pools of all clients together hold {show(available)} or less"),
+            or manual_step(f"Limit the client pools to {show(available, 'connections')} in total"),
         ),
-        related=tuple(Related(pool.call, f"keeps {show(pool.usual)} open", "pool.size") for pool in pools if pool.size),
+        related=tuple(
+            Related(pool.call, f"keeps {show(pool.usual, 'connections')} open", "pool.size")
+            for pool in pools
+            if pool.size
+        ),
         assumes=", and ".join(assumed),
         traits=default_trait_if(bool(defaults)),
     )

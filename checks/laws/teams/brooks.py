@@ -7,6 +7,7 @@ from functools import lru_cache
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.formulas.mesh import pairs
+from archlint.phrases import listed_names
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -85,10 +86,10 @@ def team_larger_than_two_pizzas(system: System, analyses: Analyses, options: Tea
                 at=team,
                 field="size",
                 message=(
-                    f"Team {team.name} has {format_people(size)}; "
-                    f"{show(pairs(size), 'pairs')} must keep each other informed"
+                    f"Team '{team.name}' has {format_people(size)}, "
+                    f"which means {show(pairs(size), 'communication paths')} to maintain"
                 ),
-                summary=f"team {team.name} has {format_people(size)}",
+                summary=f"team '{team.name}' has {format_people(size)}",
                 exposure=size / options.most,
                 evidence=(
                     Evidence("people", size),
@@ -97,7 +98,7 @@ def team_larger_than_two_pizzas(system: System, analyses: Analyses, options: Tea
                 ),
                 formula="pairs = people x (people - 1) / 2",
                 clears=(Clear("size", options.most, str(options.most), INFO),),
-                remedy=f"Split {team.name} along an interface that already exists.",
+                remedy=f"Split '{team.name}' along an existing service or API boundary.",
             )
     if has_unknown_size:
         raise Unknown("teams.*.size")
@@ -146,11 +147,11 @@ def component_owned_by_several_teams(component: Component, analyses: Analyses) -
     yield Finding(
         at=component,
         field="owner",
-        message=f"{show(len(teams), 'teams')} own {component.label}: {', '.join(teams)}",
-        summary=f"{show(len(teams), 'teams')} own {component.label}",
+        message=f"'{component.label}' is owned by {show(len(teams), 'teams')}: {listed_names(teams)}",
+        summary=f"{show(len(teams), 'teams')} own '{component.label}'",
         evidence=(Evidence("owners", ", ".join(teams)), Evidence("teams", len(teams))),
         clears=tuple(Clear("owner", team, team, WARNING) for team in teams[:1]),
-        remedy=either("Set `owner` to one team, and give the others an API", f"Split {component.label}"),
+        remedy=either("Set `owner` to one team, and give the others an API", f"Split '{component.label}'"),
     )
 
 

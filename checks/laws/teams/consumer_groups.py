@@ -58,15 +58,16 @@ def consumer_group_of_several_teams(consume: Consume, analyses: Analyses) -> Ite
         return
     name, group = consume.consumer.label, consume.spec.group
     others = listed([_with_team(rival.consumer, analyses) for rival in rivals], most=_MAX_NAMED)
-    place = f"the group {group} of {given(consume.topic).label}" if group else f"the queue {given(consume.topic).label}"
+    topic = given(consume.topic).label
+    place = f"the consumer group '{group}' on '{topic}'" if group else f"the queue '{topic}'"
     yield Finding(
         at=consume,
         field="group" if group else "",
         key=", ".join(rival.consumer.label for rival in rivals),
-        message=f"{name} shares {place} with {others}: each gets only a part of the messages",
-        summary=fitting(f"{name} shares its messages with another team", "two teams share their messages"),
-        remedy="Give each team its own `group`." if group else "Give each team its own queue, and send to both.",
-        related=tuple(Related(rival, "takes messages too") for rival in rivals[:_MAX_NAMED]),
+        message=f"'{name}' shares {place} with {others}, so each receives only some of the messages",
+        summary=fitting(f"'{name}' competes with another team for messages", "two teams compete for the same messages"),
+        remedy="Use a separate `group` per team." if group else "Create one queue per team, and publish to each.",
+        related=tuple(Related(rival, "also consumes these messages") for rival in rivals[:_MAX_NAMED]),
     )
 
 
@@ -77,4 +78,4 @@ def _are_of_different_teams(first: Component, second: Component, analyses: Analy
 
 def _with_team(component: Component, analyses: Analyses) -> str:
     team = analyses.ownership.team(component)
-    return component.label if team is None else f"{component.label} (owner: {team})"
+    return f"'{component.label}'" if team is None else f"'{component.label}' (owned by '{team}')"

@@ -5,6 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.availability.cycles import cycle_through
 from archlint.analysis.ownership import acts_for_a_team, calls_of_teams, is_for_all_teams
+from archlint.phrases import listed_names
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -102,9 +103,10 @@ def component_without_owner(component: Component, analyses: Analyses) -> Iterato
     yield Finding(
         at=component,
         field="owner",
-        message=f"No team owns {component.label}" + (f": {team} has no people" if is_dissolved else ""),
-        summary=f"no team owns {component.label}",
-        remedy=f"Set `owner` to the team that would be called if {component.label} fails.",
+        message=f"No team owns '{component.label}'"
+        + (f", because team '{team}' has no members" if is_dissolved else ""),
+        summary=f"no team owns '{component.label}'",
+        remedy=f"Set `owner` to the team that gets paged when '{component.label}' fails.",
         unstated="owner" if is_unstated else "",
         question=is_unstated,
         cause="owner",
@@ -175,17 +177,17 @@ def store_written_by_several_teams(store: Datastore, analyses: Analyses) -> Iter
         at=foreign_writes[0],
         field="to",
         key=store.name,
-        message=f"{show(len(teams), 'teams')} write to {store.label}: {', '.join(teams)}",
-        summary=f"{show(len(teams), 'teams')} write to {store.label}",
+        message=f"'{store.label}' receives writes from {show(len(teams), 'teams')}: {listed_names(teams)}",
+        summary=f"{show(len(teams), 'teams')} write to '{store.label}'",
         evidence=(
             Evidence("teams that write", ", ".join(teams)),
             Evidence("owner of the store", owning_team),
             Evidence("calls that write", len(team_by_write)),
         ),
-        remedy=f"Let only {owning_team} write to {store.label}. Give the other teams an API or a topic.",
+        remedy=f"Make '{owning_team}' the only team that writes to '{store.label}'. Offer the others an API or topic.",
         related=(
-            Related(store, f"is owned by {owning_team}", "owner"),
-            *(Related(call, f"{team_by_write[call]} writes too", "to") for call in foreign_writes[1:NAMED]),
+            Related(store, f"is owned by '{owning_team}'", "owner"),
+            *(Related(call, f"team '{team_by_write[call]}' also writes", "to") for call in foreign_writes[1:NAMED]),
         ),
     )
 
@@ -242,14 +244,16 @@ def synchronous_cycle_across_teams(system: System, analyses: Analyses) -> Iterat
         yield Finding(
             at=place,
             key="teams",
-            message=f"{path} is a call cycle; {show(len(teams), 'teams')} ({', '.join(teams)}) wait for each other",
-            summary=f"{cycle.members[0].label} is in a call cycle of {show(len(teams), 'teams')}",
+            message=f"The call cycle {path} couples {show(len(teams), 'teams')}: {listed_names(teams)}",
+            summary=f"'{cycle.members[0].label}' is in a call cycle across {show(len(teams), 'teams')}",
             evidence=(Evidence("cycle", path), Evidence("teams", ", ".join(teams))),
             remedy=either(
-                "Replace this call by a message (`publishes`)",
-                "Move what both need into a component that one team owns",
+                "Replace this call with an asynchronous message (`publishes`)",
+                "Extract the shared functionality into a component owned by one team",
             ),
-            related=tuple(Related(edge.item, "waits too") for edge in cycle.edges[:NAMED] if edge.item is not place),
+            related=tuple(
+                Related(edge.item, "is part of the cycle") for edge in cycle.edges[:NAMED] if edge.item is not place
+            ),
         )
     if has_unknown_owner:
         raise Unknown("owner")
@@ -326,12 +330,12 @@ def too_many_services_for_the_team(system: System, analyses: Analyses, options: 
             yield Finding(
                 at=element,
                 field="size",
-                message=f"Team {name} owns {show(count, 'services')} but has {format_people(size)}",
-                summary=f"{name} has {show(count, 'services')}, {format_people(size)}",
+                message=f"Team '{name}' owns {show(count, 'services')} but has {format_people(size)}",
+                summary=f"'{name}' owns {show(count, 'services')} with {format_people(size)}",
                 exposure=count / (size * options.most) if size * options.most else None,
                 evidence=(Evidence("services", count), Evidence("people", size)),
                 formula="services / people",
-                remedy=either("Merge services that always change together", "Give some to another team (`owner`)"),
+                remedy=either("Merge services that always change together", "Move some to another team (`owner`)"),
             )
     if has_unknown_size:
         raise Unknown("teams.*.size")
@@ -389,15 +393,14 @@ def synchronous_calls_cross_teams(system: System, analyses: Analyses) -> Iterato
             at=calls[0],
             key=f"{caller_team} {target_team}",
             message=(
-                f"{show(len(calls), 'calls')} of {caller_team} {'waits' if len(calls) == 1 else 'wait'} "
-                f"for {target_team} and "
-                f"{'has' if len(calls) == 1 else 'have'} no fallback"
+                f"Team '{caller_team}' depends on team '{target_team}' "
+                f"through {show(len(calls), 'synchronous calls')} with no fallback"
             ),
-            summary=f"{caller_team} needs {target_team} in {show(len(calls), 'calls')}",
+            summary=f"'{caller_team}' depends on '{target_team}' ({show(len(calls), 'calls')})",
             evidence=(Evidence("from", caller_team), Evidence("to", target_team), Evidence("calls", len(calls))),
             remedy=(
-                "Give the call a `fallback`, if the answer can be old or late. "
-                f"Otherwise agree on an objective with {target_team}."
+                "Add a `fallback` to the call if a stale or delayed response is acceptable. "
+                f"Otherwise agree on an SLO with '{target_team}'."
             ),
-            related=tuple(Related(call, f"waits for {target_team} too") for call in calls[1:NAMED]),
+            related=tuple(Related(call, f"also depends on '{target_team}'") for call in calls[1:NAMED]),
         )

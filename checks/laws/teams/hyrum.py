@@ -11,6 +11,7 @@ from archlint.analysis.ownership import (
     users_of,
 )
 from archlint.analysis.technology import behind_pooler, does
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     INFO,
     NONE,
@@ -35,6 +36,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.naming import name_targets
 
 
 def has_interface(service: Service) -> bool:
@@ -125,20 +127,20 @@ def api_without_version_or_deprecation(service: Service, analyses: Analyses) -> 
 
 def _unversioned_api_finding(service: Service, consumers: int, missing: list[str], *, unstated: bool) -> Finding:
     """Return the finding that an API has no version or no deprecation window, as `missing` lists."""
-    words = {"version": "version", "deprecation_window": "notice before changes"}
+    words = {"version": "version", "deprecation_window": "deprecation window"}
     field = f"api.{missing[0]}"
     return Finding(
         at=service,
         field=field,
         severity=WARNING if "version" in missing else INFO,
         message=(
-            f"The API of {service.label} has {show(consumers, 'consumers')} and {'states ' * unstated}no "
-            f"{' and no '.join(words[name] for name in missing)}"
+            f"The '{service.label}' API has {show(consumers, 'consumers')} but {'declares ' * unstated}no "
+            f"{' or '.join(words[name] for name in missing)}"
         ),
-        summary=f"{service.label} can break {show(consumers, 'API consumers')}",
+        summary=f"'{service.label}' can break {show(consumers, 'API consumers')}",
         evidence=(Evidence("consumers", consumers),),
         remedy=(
-            "Give the API a version, and keep each old one for a fixed time ("
+            "Version the API, and support each old version for a fixed period ("
             + quoted_edit("api: {version: v1, deprecation_window: 90d}")
             + ")."
         ),
@@ -210,16 +212,18 @@ def undocumented_interface(call: Call, analyses: Analyses) -> Iterator[Finding]:
           ledger: {owner: team-pay}
     """
     if call.spec.documented is False:
-        called = call.label.partition(" -> ")[2]
+        called = name_targets(call)
         yield Finding(
             at=call,
             field="documented",
-            message=f"{call.caller.label} uses an undocumented interface of {called}",
-            summary=f"{call.caller.label} depends on internals of {called}",
+            message=f"'{call.caller.label}' uses an undocumented interface of {called}",
+            summary=fitting(
+                f"'{call.caller.label}' depends on {called} internals", f"dependency on {called} internals"
+            ),
             evidence=(Evidence("documented", "false"),),
             clears=(Clear("documented", "true", "true", WARNING),),
             remedy=(
-                f"Ask the owner of {called} for a documented interface, and use that ("
+                f"Ask the owner of {called} for a documented interface, and switch to it ("
                 + quoted_edit("documented: true")
                 + ")."
             ),
@@ -246,13 +250,15 @@ def undocumented_interface(call: Call, analyses: Analyses) -> Iterator[Finding]:
     yield Finding(
         at=call,
         field="documented",
-        message=f"{call.caller.label} ({reader_team}) reads {store.label} directly, "
-        f"and {store.label} belongs to {store_team}",
-        summary=f"{call.caller.label} depends on internals of {store.label}",
+        message=f"'{call.caller.label}' (team '{reader_team}') reads directly from '{store.label}', "
+        f"which belongs to team '{store_team}'",
+        summary=fitting(
+            f"'{call.caller.label}' depends on '{store.label}' internals", f"dependency on '{store.label}' internals"
+        ),
         evidence=(Evidence("reader", str(reader_team)), Evidence("owner of the store", str(store_team))),
         clears=(Clear("documented", "true", "true", WARNING),),
         remedy=either(
-            f"Read through an API or a topic of {store_team}",
+            f"Read through an API or topic provided by '{store_team}'",
             "Agree on documented tables and set " + quoted_edit("documented: true"),
         ),
     )
@@ -311,14 +317,14 @@ def consumers_without_contract_tests(service: Service, analyses: Analyses) -> It
         at=service,
         field="api.contract_tests",
         message=(
-            f"The API of {service.label} has {show(consumers, 'consumers')} and {'states ' * (tested is None)}no "
+            f"The '{service.label}' API has {show(consumers, 'consumers')} but {'declares ' * (tested is None)}no "
             "contract tests"
         ),
-        summary=f"{service.label} {'states' if tested is None else 'has'} no tests for {show(consumers, 'consumers')}",
+        summary=f"'{service.label}' {'declares' if tested is None else 'has'} no contract tests",
         evidence=(Evidence("consumers", consumers),),
         clears=() if tested is None else (Clear("api.contract_tests", "true", "true", WARNING),),
         remedy=(
-            "Run the contract tests of all consumers before each release. Then set "
+            "Run every consumer's contract tests before each release. Then set "
             + quoted_edit("api.contract_tests: true")
             + "."
         ),
@@ -388,18 +394,21 @@ def topic_schema_without_compatibility(topic: Topic, analyses: Analyses) -> Iter
         at=topic,
         field=field,
         message=(
-            f"A new schema of {topic.label} can stop its {show(readers, 'consumers')}: "
-            f"{'no compatibility is stated' if is_unstated else 'nothing enforces compatibility'}"
+            f"A schema change on '{topic.label}' can break {show(readers, 'consumers')}, because "
+            f"{'no compatibility mode is set' if is_unstated else 'nothing enforces compatibility'}"
         ),
-        summary=f"a new {topic.label} schema can stop {show(readers, 'consumers')}",
+        summary=fitting(
+            f"a new '{topic.label}' schema can break {show(readers, 'consumers')}",
+            f"a schema change can break {show(readers, 'consumers')}",
+        ),
         evidence=(Evidence("consumers", readers),),
         clears=(Clear("schema.compatibility", "backward", "backward", WARNING),)
         if field == "schema.compatibility" and compatibility is not None
         else (),
         remedy=(
-            "Let a schema registry reject incompatible schemas before they are published. State that as "
+            "Use a schema registry to reject incompatible schemas before they are published ("
             + quoted_edit("schema: {compatibility: backward}")
-            + "."
+            + ")."
         ),
         unstated=field if is_unstated else "",
         question=is_unstated,

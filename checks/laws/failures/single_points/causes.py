@@ -493,7 +493,7 @@ def _place_for_fallback(provider: Component, analyses: Analyses) -> Element | No
 
 
 def users_of_unused_gateway(gateway: Component) -> list[str]:
-    """Return the labels of the workloads behind a drafted NAT gateway in one zone, if no known call passes it.
+    """Return the quoted names of the workloads behind a drafted NAT gateway in one zone, if no known call uses it.
 
     Where the files have no such workload, return a label for its subnets.
     """
@@ -511,4 +511,4 @@ def users_of_unused_gateway(gateway: Component) -> list[str]:
         return []
     if not uses and zone_count:
         return [f"subnets in {zone_count} zones"]
-    return [user.label for user, _ in uses]
+    return [f"'{user.label}'" for user, _ in uses]

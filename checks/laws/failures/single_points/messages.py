@@ -38,14 +38,14 @@ from archlint.checks.laws.failures.single_points.causes import (
 )
 from archlint.checks.laws.failures.single_points.phrases import (
     FORMULA,
+    NAMED,
+    effect_of,
     evidence_of,
-    listed,
+    name_hits,
     names_of_hits,
     names_of_lost,
     stopped_flows,
-    summary_of,
     traits_of_reach,
-    what_it_stops,
     words_of_spending,
 )
 from archlint.checks.laws.failures.single_points.place_remedies import GATEWAY_IN_EACH_ZONE, remedy_for_zone
@@ -64,7 +64,8 @@ from archlint.checks.laws.failures.single_points.severities import (
 )
 from archlint.checks.laws.failures.ways_around import work_without
 from archlint.checks.summaries import fitting
-from archlint.fix import manual_step
+from archlint.fix import capitalised, manual_step
+from archlint.phrases import listed, listed_names
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -89,7 +90,24 @@ from archlint.plugin import (
 from archlint.records import replace
 from archlint.time_units import YEAR
 
-_WITHOUT_OBJECTIVE = "an outage is acceptable; this is information only because no `slo` says otherwise"
+_WITHOUT_OBJECTIVE = "an outage is acceptable, because no `slo` applies. Set one if availability matters"
+
+_SHORT_WEAKNESSES = {
+    Weakness.ONE_INSTANCE: "has only 1 {instance}",
+    Weakness.UNREPLICATED_DATA: "doesn't replicate its data",
+    Weakness.NO_FAILOVER: "has no automatic failover",
+    Weakness.NO_PROMOTION: "may have no replica to promote",
+    Weakness.NO_MAJORITY: "can't elect a new leader",
+    Weakness.NO_SPARE_MEMBER: "needs every member to be up",
+    Weakness.CLASSIC_QUEUE: "isn't replicated",
+    Weakness.UNREPLICATED_TOPIC: "isn't replicated",
+    Weakness.NO_SPARE_COPY: "needs every replica to be up",
+}
+
+_PLACEMENTS = {
+    **dict.fromkeys(("zone", "region", "rack", "account", "cluster"), ("run", "in")),
+    "host": ("run", "on"),
+}
 
 
 def finding_of(loss: Loss, grade: Grade[Loss]) -> Finding:
@@ -107,7 +125,7 @@ def _with_shortfall(finding: Finding, loss: StopsFlows) -> Finding:
     """Return the finding, with the reason why a stated protection does not take it away."""
     if loss.shortfall is None:
         return finding
-    return replace(finding, message=f"{finding.message}; {loss.shortfall.reason}")
+    return replace(finding, message=f"{finding.message}. {capitalised(loss.shortfall.reason)}")
 
 
 def _with_objective_assumption(finding: Finding, grade: Grade[Loss]) -> Finding:
@@ -145,14 +163,13 @@ def _stopped_flows_finding(loss: StopsFlows, severity: Severity) -> Finding:
     point = loss.point
     component = point.place
     remedy = remedy_for_instance(component)
-    verb = "stops" if share_of_one_node(component) == 1 else "hits"
     reach_traits = traits_of_reach(point) if share_of_one_node(component) == 1 else ()
     return Finding(
         at=component,
         field=remedy.field,
         severity=severity,
-        message=f"{_weakness_in_words(component)} stops {_outage_in_words(loss)}",
-        summary=summary_of(f"one failure in {component.label} {verb}", point),
+        message=f"{_weakness_in_words(component, loss.bridged)} {_outage_in_words(point)}",
+        summary=_summary_of_weakness(component),
         exposure=point.exposure,
         evidence=evidence_of(point),
         formula=FORMULA,
@@ -169,48 +186,59 @@ def _stopped_flows_finding(loss: StopsFlows, severity: Severity) -> Finding:
 def _assumed_queue_type(component: Component) -> str:
     """Return the assumption that a queue is classic, if its loss rests on that default; else ""."""
     if isinstance(component, Topic) and is_classic_by_default(component) and not has_one_instance(component):
-        return "the default queue type of RabbitMQ, classic (else state `x-queue-type` in `settings`)"
+        return "RabbitMQ's default queue type (classic). If you use another, set `x-queue-type` in `settings`"
     return ""
 
 
-def _weakness_in_words(component: Component) -> str:
-    """Return the start of the message, such as "db has 1 node; losing it". The word "stops" comes next."""
-    name = component.label
+def _weakness_and_trigger(component: Component) -> tuple[str, str]:
+    """Return the weakness and the event that exposes it, such as "'db' has only 1 node" and "each failure"."""
+    name = f"'{component.label}'"
     match weakness_of(component):
         case Weakness.ONE_INSTANCE:
-            return f"{name} has 1 {count_field(component).removesuffix('s')}; losing it"
+            return f"{name} has only 1 {count_field(component).removesuffix('s')}", "each failure"
         case Weakness.UNREPLICATED_DATA:
             nodes = need(component, least_instances(component))
-            return f"{name} keeps one copy of its data, spread over {nodes} nodes; losing any node"
+            return f"{name} spreads its data over {nodes} nodes without replication", "losing any node"
         case Weakness.NO_FAILOVER if isinstance(component, Network):
-            return f"Nothing moves traffic between the nodes of {name}; losing the node in use"
+            return f"{name} has no failover between its nodes", "losing the active node"
         case Weakness.NO_FAILOVER:
-            return f"{name} has a leader and no failover; losing the leader"
+            return f"{name} has no automatic failover", "losing the leader"
         case Weakness.NO_PROMOTION:
-            return f"{name} has a leader and may find no successor; losing the leader"
+            return f"{name} may have no replica that it can promote", "losing the leader"
         case Weakness.NO_MAJORITY:
-            return f"{name} cannot elect a new leader; losing the leader"
+            return f"{name} can't elect a new leader", "losing the leader"
         case Weakness.NO_SPARE_MEMBER:
             size = need(component, redundancy(component))
-            return f"{name} needs {size.needed} of its {size.copies} members; losing one"
+            return f"{name} needs {size.needed} of its {size.copies} members to be up", "losing one"
         case Weakness.CLASSIC_QUEUE:
-            return f"{name} is a classic queue, which has one copy; losing its node"
+            return f"{name} is a classic queue, so it isn't replicated", "losing its node"
         case Weakness.UNREPLICATED_TOPIC:
-            return f"{name} has one copy; losing its node"
+            return f"{name} isn't replicated", "losing its node"
         case Weakness.NO_SPARE_COPY:
-            return f"{name} rejects writes when one copy is missing; losing one"
+            return f"{name} rejects writes unless all its replicas are up", "losing one"
 
 
-def _outage_in_words(loss: StopsFlows) -> str:
-    """Return which requests stop, from when, and what that costs."""
-    point = loss.point
-    stopped = what_it_stops(point)
+def _weakness_in_words(component: Component, bridged: float = 0.0) -> str:
+    """Return the start of the message, such as "'db' has only 1 node. Each failure". A verb comes next."""
+    weakness, trigger = _weakness_and_trigger(component)
+    if bridged:
+        return f"{weakness}. After a delay of {show(bridged, 's')}, {trigger}"
+    return f"{weakness}. {trigger.capitalize()}"
+
+
+def _summary_of_weakness(component: Component) -> str:
+    instance = count_field(component).removesuffix("s")
+    weakness = _SHORT_WEAKNESSES[weakness_of(component)].format(instance=instance)
+    return fitting(f"'{component.label}' {weakness}", f"'{component.short_label}' {weakness}")
+
+
+def _outage_in_words(point: SinglePoint) -> str:
+    """Return which requests fail, and what that costs."""
     share = share_of_one_node(point.place)
     if share < 1:
-        stopped = f"the requests for its shards (up to {show(round(share, 4), 'fraction')}) of {names_of_hits(point)}"
-    if loss.bridged:
-        stopped += f" after {show(loss.bridged, 's')}"
-    return stopped + words_of_spending(point)
+        affected = f"up to {show(round(share, 4), 'fraction')} of requests to {name_hits(point)}"
+        return f"takes down that node's shards ({affected}){words_of_spending(point)}"
+    return effect_of(point) + words_of_spending(point)
 
 
 def _with_missed_lag(finding: Finding, loss: StopsFlows) -> Finding:
@@ -224,14 +252,14 @@ def _with_missed_lag(finding: Finding, loss: StopsFlows) -> Finding:
         finding = replace(finding, assumes="", traits=traits)
     return replace(
         finding,
-        message=f"{finding.message}; {_wait_in_words(failure, lag)}",
-        related=(*finding.related, Related(lag.at, "promises this time", lag.field)),
+        message=f"{finding.message}. {_wait_in_words(failure, lag)}",
+        related=(*finding.related, Related(lag.at, "sets this time limit", lag.field)),
     )
 
 
 def _wait_in_words(failure: Failure, lag: AllowedLag) -> str:
-    wait = show(failure.recovery, "s") + ("" if failure.has_stated_recovery else " (a default)")
-    return TOO_LATE.shortfall(wait=wait, field=lag.field, allowed=show(lag.seconds, "s")).reason
+    wait = show(failure.recovery, "s") + ("" if failure.has_stated_recovery else " (assumed)")
+    return str(capitalised(TOO_LATE.shortfall(wait=wait, field=lag.field, allowed=show(lag.seconds, "s")).reason))
 
 
 def _delayed_work_finding(loss: DelaysWork, severity: Severity) -> Finding:
@@ -242,11 +270,11 @@ def _delayed_work_finding(loss: DelaysWork, severity: Severity) -> Finding:
         at=component,
         field=remedy.field,
         severity=severity,
-        message=f"{_weakness_in_words(component)} stops work in the background: {_wait_in_words(loss.failure, lag)}",
-        summary=fitting(f"one failure in {component.label} delays messages", "one failure delays messages"),
+        message=f"{_weakness_in_words(component)} pauses background processing. {_wait_in_words(loss.failure, lag)}",
+        summary=_summary_of_weakness(component),
         clears=_second_instance_clears(component, remedy.field, severity),
         remedy=remedy.fix,
-        related=(Related(lag.at, "promises this time", lag.field),),
+        related=(Related(lag.at, "sets this time limit", lag.field),),
         caused_by=_related_single_host(component),
     )
 
@@ -258,8 +286,8 @@ def _lost_messages_finding(loss: LosesMessages, severity: Severity) -> Finding:
         at=topic,
         field=remedy.field,
         severity=severity,
-        message=f"{_weakness_in_words(topic)} stops its consumers, and a lost disk loses the messages that wait",
-        summary=fitting(f"one failure in {topic.label} can lose messages", "one failure can lose messages"),
+        message=f"{_weakness_in_words(topic)} stops its consumers, and a disk failure loses the queued messages",
+        summary=_summary_of_weakness(topic),
         remedy=remedy.fix,
         related=() if loss.cause is None else (Related(loss.cause, "needs these messages"),),
         assumes=_assumed_queue_type(topic),
@@ -271,22 +299,22 @@ def _paused_work_finding(loss: PausesWork, severity: Severity) -> Finding:
     service = loss.service
     remedy = remedy_for_instance(service)
     recovery = show(loss.failure.recovery, "s")
-    message = f"{_weakness_in_words(service)} pauses the work that {loss.cause.name} starts, for about {recovery}"
+    message = f"{_weakness_in_words(service)} pauses background jobs from '{loss.cause.name}' for about {recovery}"
     if loss.end is not None:
         (end,) = loss.end.deadlines
-        fate = "expire" if end.limit == "age" else "are given up"
-        time = f"after {show(end.after, 's')}" if end.after else "at once"
-        message += f"; messages of {loss.end.topic} {fate} {time}"
+        fate = "expire" if end.limit == "age" else "run out of delivery attempts"
+        time = f"after {show(end.after, 's')}" if end.after else "immediately"
+        message += f". Messages in '{loss.end.topic}' {fate} {time}"
     return Finding(
         at=service,
         field=remedy.field,
         severity=severity,
         message=message,
-        summary=fitting(f"one failure in {service.label} pauses work", "one failure pauses work"),
+        summary=_summary_of_weakness(service),
         clears=_second_instance_clears(service, remedy.field, severity),
         remedy=remedy.fix,
-        related=(Related(loss.cause, "starts this work"),),
-        also_assumes=() if loss.failure.has_stated_recovery else (f"a usual recovery time of {recovery}",),
+        related=(Related(loss.cause, "starts these jobs"),),
+        also_assumes=() if loss.failure.has_stated_recovery else (f"a typical recovery time of {recovery}",),
         caused_by=_related_single_host(service),
     )
 
@@ -299,10 +327,10 @@ def _delayed_by_zone_finding(loss: DelaysWork, zone: Domain, severity: Severity)
         at=component,
         field=remedy.field,
         severity=severity,
-        message=f"Losing {zone.label} takes down {component.label}: {_wait_in_words(loss.failure, lag)}",
-        summary=fitting(f"losing {zone.label} delays messages", "losing one zone delays messages"),
+        message=f"Losing {zone.quoted_label} takes down '{component.label}'. {_wait_in_words(loss.failure, lag)}",
+        summary=fitting(f"losing {zone.quoted_label} delays messages", "losing one zone delays messages"),
         remedy=remedy.fix,
-        related=(Related(lag.at, "promises this time", lag.field),),
+        related=(Related(lag.at, "sets this time limit", lag.field),),
         key=f"{zone.kind} {zone.name}",
         shares=(f"work in {zone.label}",),
         lost=(zone.label,),
@@ -316,8 +344,14 @@ def _despite_copies_finding(loss: DespiteCopies, severity: Severity) -> Finding:
         at=loss.at,
         field=loss.field,
         severity=severity,
-        message=f"{component.label} has {instances}, but one failure is an outage: {loss.shortfall.reason}",
-        summary=fitting(f"one failure hits the users of {component.label}", "one failure is an outage"),
+        message=(
+            f"'{component.label}' has {instances}, but a single failure still causes an outage "
+            f"because {loss.shortfall.reason}"
+        ),
+        summary=fitting(
+            f"one failure disrupts '{component.label}' despite replicas",
+            "one failure causes an outage despite replicas",
+        ),
         remedy=remedy_for_copies(loss),
         key=component.name,
     )
@@ -327,10 +361,10 @@ def guess_in_words(point: SinglePoint) -> str:
     """Return the assumption that the finding depends on, such as a default failure rate, or ""."""
     guess = guess_behind(point)
     if guess is Guess.CACHE_IS_NEEDED:
-        return "requests fail without the cache, which states no `on_error`"
+        return "requests fail while the cache is down, because `on_error` is not set"
     if guess is None or point.failure is None:
         return ""
-    rate = f"{show(point.failure.per_year)} failures a year"
+    rate = f"{show(point.failure.per_year)} failures per year"
     if guess is Guess.RATE:
         return f"a default failure rate ({rate})"
     return f"a default failure rate and recovery time ({rate}, {show(point.failure.recovery, 's')} each)"
@@ -343,7 +377,7 @@ def _default_recovery_assumption(point: SinglePoint, bridged_seconds: float = 0.
         return ()
     if guess_behind(point) is Guess.RATE_AND_RECOVERY or (failure.summed and exceeds_budget(point)):
         return ()
-    return (f"a usual recovery time of {show(failure.recovery + bridged_seconds, 's')}",)
+    return (f"a typical recovery time of {show(failure.recovery + bridged_seconds, 's')}",)
 
 
 def _all_shards_assumption(point: SinglePoint) -> tuple[str, ...]:
@@ -364,11 +398,11 @@ def _second_instance_clears(component: Component, field: str, severity: Severity
 
 def _related_single_host(component: Component) -> Related | None:
     host = single_host_of(component)
-    return None if host is None else Related(host, "runs it", remedy_for_instance(host).field)
+    return None if host is None else Related(host, "is its host", remedy_for_instance(host).field)
 
 
 def _join_labels(components: Sequence[Component]) -> str:
-    return listed([component.label for component in components])
+    return listed_names([component.label for component in components], most=NAMED)
 
 
 def _blocked_starts_finding(loss: BlocksStarts, severity: Severity) -> Finding:
@@ -380,10 +414,10 @@ def _blocked_starts_finding(loss: BlocksStarts, severity: Severity) -> Finding:
         field=remedy.field,
         severity=severity,
         message=(
-            f"{_weakness_in_words(store)} stops every start of {names}: no restart, deploy or new instance succeeds"
+            f"{_weakness_in_words(store)} prevents {names} from starting, so restarts, deploys and scale-outs fail"
         ),
-        summary=f"one failure in {store.label} blocks starts",
-        remedy=with_alternative(remedy.fix, f"Let {names} start without it"),
+        summary=_summary_of_weakness(store),
+        remedy=with_alternative(remedy.fix, f"Change {names} to start without '{store.label}'"),
         caused_by=_related_single_host(store),
     )
 
@@ -391,13 +425,15 @@ def _blocked_starts_finding(loss: BlocksStarts, severity: Severity) -> Finding:
 def _unreached_service_finding(service: Service, severity: Severity) -> Finding:
     """Return the finding about a drafted service with one replica that no known flow reaches."""
     remedy = remedy_for_instance(service)
-    acceptance_note = "" if service.spec.singleton else " If it must run alone, or nothing needs it, accept this."
+    acceptance_note = "" if service.spec.singleton else " Suppress this finding if it's a singleton or unused."
     return Finding(
         at=service,
         field=remedy.field,
         severity=severity,
-        message=f"{_weakness_in_words(service)} stops its work, and the files do not show which flows need that",
-        summary=f"one failure stops {service.label}",
+        message=(
+            f"{_weakness_in_words(service)} takes it offline. The deployment files don't show which flows depend on it"
+        ),
+        summary=_summary_of_weakness(service),
         remedy=remedy.fix + acceptance_note,
         caused_by=_related_single_host(service),
     )
@@ -407,20 +443,18 @@ def _sole_provider_finding(loss: SoleProvider, severity: Severity) -> Finding:
     name = loss.provider.label
     if loss.point is None:
         names = _join_labels(loss.services)
-        effect = f"while it is down, no restart, deploy or new instance of {names} succeeds"
-        summary = f"an outage of {name} blocks starts"
-        remedy: Remedy = (
-            f"Let {names} start without {name}: keep a mirror of what the start needs (`fallback: cached`)."
-        )
+        effect = f"prevents {names} from starting, so restarts, deploys and scale-outs fail"
+        summary = f"an outage of '{name}' blocks startup"
+        remedy: Remedy = f"Keep a mirror of '{name}', so {names} can start without it (`fallback: cached`)."
     else:
-        effect = f"losing it stops {what_it_stops(loss.point)}{_cost_of_provider(loss)}"
-        summary = summary_of(f"an outage of {name} stops", loss.point)
+        effect = f"{effect_of(loss.point)}{_cost_of_provider(loss)}"
+        summary = f"no fallback if '{name}' goes down"
         remedy = either(_replace_provider(loss.provider, loss.point), accept_risk("LAW120"))
     finding = Finding(
         at=loss.user or loss.provider,
         field="fallback" if loss.user else "",
         severity=severity,
-        message=f"Nothing replaces {name}; {effect}",
+        message=f"There is no fallback for '{name}', so an outage there {effect}",
         summary=summary,
         remedy=remedy,
         related=stopped_flows(loss.point) if loss.point else (),
@@ -433,7 +467,7 @@ def _sole_provider_finding(loss: SoleProvider, severity: Severity) -> Finding:
     # The vendors of a system are one finding, and whatever else is said of one comes first.
     externals = Element(loss.provider.system, "externals", ("externals",), None)
     harm = 0 if _fits_error_budget(loss) else 1
-    return replace(finding, caused_by=Related(externals, "are needed"), harm=harm, when=0)
+    return replace(finding, caused_by=Related(externals, "are hard dependencies"), harm=harm, when=0)
 
 
 def _fits_error_budget(loss: SoleProvider) -> bool:
@@ -448,7 +482,7 @@ def _replace_provider(provider: Component, point: SinglePoint) -> Remedy:
     if isinstance(provider, External):
         return work_without(provider, names_of_hits(replace(point, hits=(point.worst,))))
     return manual_step(
-        f"If you must survive its outages, set {provider.label} up at a second provider too, and switch by DNS "
+        f"If you must survive its outages, set up '{provider.label}' at a second provider with DNS failover "
         "(`domains: {provider: [FIRST, SECOND]}`, `failover: {automatic: true}`)"
     )
 
@@ -457,13 +491,16 @@ def _cost_of_provider(loss: SoleProvider) -> str:
     """Return the end of the message: the downtime that the provider's availability allows, or "" if it is unknown."""
     limit = loss.limit
     if availability_bound(loss.provider) is not None and not (limit and limit.exposure):
-        return ", though it did not fail while it was measured"
+        return ". It had no outages during the measurement period"
     if limit is None:
         return ""
     downtime = show((1 - limit.ceiling) * YEAR, "s")
     allowed = show(limit.budget.in_year, "s")
-    counted = "" if limit.is_always_needed else ", counting only the share of requests that need it"
-    return f"; by its stated availability that is {downtime} a year{counted}, and {limit.flow.name} allows {allowed}"
+    counted = "" if limit.is_always_needed else " (weighted by the share of requests that need it)"
+    return (
+        f". Its declared availability implies {downtime} of downtime per year{counted}, "
+        f"and the '{limit.flow.name}' SLO allows {allowed}"
+    )
 
 
 def domain_finding(
@@ -474,17 +511,21 @@ def domain_finding(
     assert isinstance(domain, Domain)
     others = (lost for lost in point.components if lost is not point.place)
     shown = with_own_hits(point, analyses)
+    is_confined = _is_confined(shown, domain, analyses)
     return Finding(
         at=point.place,
         field=field,
         severity=severity,
-        message=_lost_domain_in_words(shown),
-        summary=summary_of(f"losing {point.label} stops", shown),
+        message=_lost_domain_in_words(shown, domain, is_confined=is_confined),
+        summary=_summary_of_domain(shown, domain, is_confined=is_confined),
         exposure=point.exposure,
         evidence=evidence_of(point),
         formula=FORMULA,
         remedy=remedy,
-        related=(*(Related(lost, f"is lost with {point.label}", field) for lost in others), *stopped_flows(shown)),
+        related=(
+            *(Related(lost, f"goes down with {point.quoted_label}", field) for lost in others),
+            *stopped_flows(shown),
+        ),
         key=f"{domain.kind} {domain.name}",
         shares=() if is_wide(domain) else (f"places of {point.place.label}",),
         assumes=guess_in_words(point),
@@ -494,17 +535,49 @@ def domain_finding(
     )
 
 
-def _lost_domain_in_words(point: SinglePoint) -> str:
+def _is_confined(point: SinglePoint, domain: Domain, analyses: Analyses) -> bool:
+    """Return whether the domain holds all instances of every lost component."""
+    losses = analyses.single_failures.losses
+    shares = (losses.shares(lost).get(domain) for lost in (*point.components, *point.bystanders))
+    return all(share is not None and share.whole for share in shares)
+
+
+def _lost_domain_in_words(point: SinglePoint, domain: Domain, *, is_confined: bool) -> str:
     names = names_of_lost(point, *point.bystanders)
-    stops = f"stops {what_it_stops(point)}{words_of_spending(point)}"
-    match point.cause:
-        case "replicas":
-            return f"Losing {point.label} takes down {names} and {stops}"
-        case "alternatives":
-            return f"{names} are fallbacks for each other but share {point.label}; losing it {stops}"
-        case "rescuer":
-            names = names_of_lost(_without_rescuers(point))
-            return f"Losing {point.label} takes down {names} and the failover that should save it, and {stops}"
+    place = point.quoted_label
+    if point.cause == "alternatives":
+        cause = f"{names} are fallbacks for each other but share {place}"
+    elif point.cause == "rescuer":
+        cause = f"{names_of_lost(_without_rescuers(point))} and the failover mechanism share {place}"
+    elif is_confined:
+        verb, preposition = _placement_words(domain, len(point.components) + len(point.bystanders))
+        cause = f"{names} {verb} entirely {preposition} {place}"
+    else:
+        cause = f"{names} can't survive an outage of {place}"
+    return f"{cause}. Losing that {domain.noun} {effect_of(point)}{words_of_spending(point)}"
+
+
+def _summary_of_domain(point: SinglePoint, domain: Domain, *, is_confined: bool) -> str:
+    name = f"'{point.place.label}'"
+    noun = domain.noun
+    if point.cause == "alternatives":
+        return fitting(f"fallbacks {names_of_lost(point)} share one {noun}", f"fallbacks share one {noun}")
+    if point.cause == "rescuer":
+        return fitting(f"{name} and its failover share one {noun}", f"failover depends on the same {noun}")
+    if not is_confined:
+        return fitting(f"{name} can't survive losing {point.quoted_label}", f"{name} can't survive {noun} loss")
+    count = len(point.components) + len(point.bystanders)
+    verb, preposition = _placement_words(domain, count)
+    subjects = [names_of_lost(point, *point.bystanders)]
+    if count > 1:
+        subjects += [f"{name} and {count - 1:,} more", f"{count:,} components"]
+    return fitting(*(f"{subject} {verb} {preposition} only one {noun}" for subject in subjects))
+
+
+def _placement_words(domain: Domain, count: int) -> tuple[str, str]:
+    """Return the verb and preposition that place `count` components in the domain, such as "runs" and "in"."""
+    verb, preposition = _PLACEMENTS.get(domain.kind, ("depend", "on"))
+    return f"{verb}s" if count == 1 else verb, preposition
 
 
 def _without_rescuers(point: SinglePoint) -> SinglePoint:
@@ -520,9 +593,11 @@ def finding_of_unused_gateway(gateway: Component, users: Sequence[str]) -> Findi
         field="zones",
         severity=INFO,
         message=(
-            f"{gateway.label} is the only NAT gateway of {listed(users)}; losing its zone stops calls to the "
-            "internet from all zones, and the files do not show which flows need such calls"
+            f"'{gateway.label}' is the only NAT gateway for {listed(users, most=NAMED)}. Losing its zone cuts off "
+            "outbound internet access in all zones. The deployment files don't show which flows need that access"
         ),
         summary="one NAT gateway serves several zones",
-        remedy=with_alternative(GATEWAY_IN_EACH_ZONE, "State the `calls` to externals, to see which flows stop"),
+        remedy=with_alternative(
+            GATEWAY_IN_EACH_ZONE, "Declare the `calls` to external services to see which flows are affected"
+        ),
     )

@@ -9,25 +9,19 @@ from archlint.analysis.availability.cuts import Hit, SinglePoint
 from archlint.analysis.availability.domains import Domain
 from archlint.analysis.memo import once
 from archlint.analysis.requests.slo_scope import SloScope
-from archlint.checks.summaries import fitting
 from archlint.plugin import Component, Datastore, Evidence, Flow, Related, System, Trait, show
-from archlint.records import replace
+from archlint.system.naming import name_flows
 
 NAMED = 4
 """How many flows and components a message names. The rest are counted."""
 
 FORMULA = (
-    "expected downtime = failures a year x recovery; exposure = expected downtime / error budget a year, "
-    "or recovery / error budget a window if that is larger"
+    "expected downtime = failures per year x recovery time; exposure = the larger of "
+    "expected downtime / yearly error budget and recovery time / error budget per window"
 )
 
 SMALL_BUDGET_SHARE = 0.1
 """The share of an error budget below which a comparison with the budget reads like a reason to do nothing."""
-
-
-def listed(names: Sequence[str], most: int = NAMED) -> str:
-    """Return "a, b and c", or the first few names and how many more there are."""
-    return phrases.listed(names, most=most)
 
 
 def names_of_lost(point: SinglePoint, *further: Component) -> str:
@@ -36,12 +30,12 @@ def names_of_lost(point: SinglePoint, *further: Component) -> str:
     if len(lost) > NAMED:
         # Datastores take the longest to recover, so they are named and the others counted.
         lost.sort(key=lambda component: (component is not point.place, not isinstance(component, Datastore)))
-    return listed([component.label for component in lost])
+    return phrases.listed_names([component.label for component in lost], most=NAMED)
 
 
 def names_of_hits(point: SinglePoint) -> str:
     """Return the names of the stopped flows, or of their entries where a flow says no more than its entry."""
-    return listed([_name_of_hit(hit, point) for hit in point.hits])
+    return phrases.listed([_name_of_hit(hit, point) for hit in point.hits], most=NAMED)
 
 
 def _name_of_hit(hit: Hit, point: SinglePoint) -> str:
@@ -56,52 +50,32 @@ def _is_whole_entry(hit: Hit) -> bool:
     return hit.flow is None or hit.flow.name in (hit.entry.name, f"use-{hit.entry.name}")
 
 
-def summary_of(start: str, point: SinglePoint) -> str:
-    """Return a summary that ends with what is stopped: by name, or counted where the names do not fit."""
-    names = names_of_hits(point)
-    counted = show(len(point.hits), "flows")
-    if point.draft or any(map(_is_whole_entry, point.hits)):  # the manifest does not state these as flows
-        counted = show(len({hit.entry for hit in point.hits}), "entries")
-    endings = [_as_flows(names, point), names, counted]
-    if _stops_only_itself(point):
-        endings.insert(0, "all its requests")
-    return fitting(*(f"{start} {ending}" for ending in endings))
+def _quoted_hits(hits: Sequence[Hit], point: SinglePoint) -> str:
+    return phrases.listed_names([_name_of_hit(hit, point) for hit in hits], most=NAMED)
 
 
-def what_it_stops(point: SinglePoint) -> str:
-    """Return the names of the stopped flows, or without flows a phrase such as "all requests to api"."""
-    names = names_of_hits(point)
-    if not all(map(_is_whole_entry, point.hits)):
-        return _as_flows(names, point)
-    lost = set(point.components)
-    hits_at_other_entries = tuple(hit for hit in point.hits if hit.entry not in lost)
-    if len(point.components) > 1 or point.bystanders:
-        return f"requests to {names}" if hits_at_other_entries else f"all requests to {names}"
-    if not hits_at_other_entries:
-        return "all requests to it"
-    if len(hits_at_other_entries) < len(point.hits):
-        return (
-            f"all requests to it, and those to {names_of_hits(replace(point, hits=hits_at_other_entries))} that need it"
-        )
-    return f"requests to {names} that need it"
-
-
-def _stops_only_itself(point: SinglePoint) -> bool:
-    """Return whether one component is lost, and all that stops are its own requests or a flow of its name."""
-    if len(point.components) != 1 or len(point.hits) != 1:
-        return False
-    lost = point.components[0]
-    hit = point.hits[0]
-    if hit.flow is None or _is_whole_entry(hit):
-        return hit.entry is lost
-    return hit.flow.system is lost.system and hit.flow.name == lost.name
-
-
-def _as_flows(names: str, point: SinglePoint) -> str:
-    """Return the names with the word "flow", because a name such as `use` reads like a part of the sentence."""
+def name_hits(point: SinglePoint) -> str:
+    """Return "the 'buy' flow", or only the quoted names if one of them is an entry."""
     if any(map(_is_whole_entry, point.hits)):
-        return names
-    return f"the flows {names}" if point.hits[1:] else f"the flow {names}"
+        return _quoted_hits(point.hits, point)
+    return name_flows([_name_of_hit(hit, point) for hit in point.hits], NAMED)
+
+
+def effect_of(point: SinglePoint) -> str:
+    """Return what the loss does, such as "takes down the 'buy' flow" or "takes 'api' offline"."""
+    names = name_hits(point)
+    if not all(map(_is_whole_entry, point.hits)):
+        return f"takes down {names}"
+    lost = set(point.components)
+    hits_at_other_entries = [hit for hit in point.hits if hit.entry not in lost]
+    if not hits_at_other_entries:
+        return f"takes {names} offline"
+    if len(point.components) > 1 or point.bystanders:
+        return f"breaks requests to {names}"
+    if len(hits_at_other_entries) < len(point.hits):
+        others = _quoted_hits(hits_at_other_entries, point)
+        return f"takes {names_of_lost(point)} offline and breaks requests to {others} that depend on it"
+    return f"breaks requests to {names} that depend on {names_of_lost(point)}"
 
 
 def traits_of_reach(point: SinglePoint) -> tuple[Trait, ...]:
@@ -117,7 +91,7 @@ def _flows_with_objective(system: System) -> frozenset[Flow]:
 
 
 def words_of_spending(point: SinglePoint) -> str:
-    """Return the clause that says what one failure, or a year of failures, costs of the error budget, or ""."""
+    """Return the end of a message: what one failure, or a year of failures, costs of the error budget, or ""."""
     failure = point.failure
     share = point.worst.share
     budget = point.worst.budget
@@ -127,13 +101,17 @@ def words_of_spending(point: SinglePoint) -> str:
     spent = budget.spent_in_year(failure, share)
     if budget.in_window is not None and budget.spent_at_once(failure, share) > spent:
         cost = show(failure.recovery * share, "s")
-        return f"; one failure costs {cost} of the {show(budget.in_window, 's')} error budget per window ({objective})"
+        allowed = show(budget.in_window, "s")
+        return f". One outage costs {cost} of downtime, and the {objective} SLO allows {allowed} per window"
     if spent < SMALL_BUDGET_SHARE:
-        return f", for about {show(failure.recovery, 's')} each time"
-    downtime = show(failure.downtime * share, "s")
+        recovery = show(failure.recovery, "s")
+        if all(map(_is_whole_entry, point.hits)):
+            return f". The outage lasts about {recovery}"
+        return f" for about {recovery}"
+    expected = f". Expected downtime is {show(failure.downtime * share, 's')} per year"
     if spent < 1:
-        return f"; expected downtime is {downtime} a year, {spent:.0%} of the error budget ({objective})"
-    return f"; expected downtime is {downtime} a year, the error budget is {show(budget.in_year, 's')} ({objective})"
+        return f"{expected}, or {spent:.0%} of the error budget (SLO {objective})"
+    return f"{expected}, but the {objective} SLO allows only {show(budget.in_year, 's')}"
 
 
 def evidence_of(point: SinglePoint) -> tuple[Evidence, ...]:
@@ -159,4 +137,4 @@ def evidence_of(point: SinglePoint) -> tuple[Evidence, ...]:
 
 def stopped_flows(point: SinglePoint) -> tuple[Related, ...]:
     """Return the first few flows that the loss stops, as related places of a finding."""
-    return tuple(Related(hit.flow, "is stopped") for hit in point.hits[:NAMED] if hit.flow is not None)
+    return tuple(Related(hit.flow, "goes down") for hit in point.hits[:NAMED] if hit.flow is not None)

@@ -13,7 +13,6 @@ from archlint.analysis.replication.redundancy import redundancy
 from archlint.analysis.requests.standbys import failover_controllers
 from archlint.checks.alternatives import accept_risk, quoted_on_each, with_alternative, with_edits_of
 from archlint.checks.laws.failures.single_points.causes import has_one_instance
-from archlint.checks.laws.failures.single_points.phrases import listed
 from archlint.checks.laws.failures.single_points.remedies import (
     AUTOMATIC_FAILOVER,
     Advice,
@@ -28,6 +27,7 @@ from archlint.checks.laws.failures.single_points.remedies import (
 )
 from archlint.checks.laws.failures.single_points.zone_lists import names_in_brackets, zones_to_state
 from archlint.fix import as_fix, joined, manual_step
+from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -45,7 +45,7 @@ from archlint.plugin import (
     stated,
 )
 
-GATEWAY_IN_EACH_ZONE = "Run one NAT gateway in each zone, and route the subnets of each zone to their own."
+GATEWAY_IN_EACH_ZONE = "Run one NAT gateway per zone, and route each subnet through the gateway in its zone."
 
 MAX_NAMED_IN_REMEDY = 20
 """How many components one remedy names. The rest are counted."""
@@ -58,7 +58,7 @@ def remedy_for_zone(point: SinglePoint) -> Advice:
     """
     first = point.place
     if point.cause == "alternatives" and has_one_instance(first):
-        return Advice("zones", f"Move {first.label} to another zone (`zones`).")
+        return Advice("zones", f"Move '{first.label}' to another zone (`zones`).")
     lost = (first,) if point.cause == "alternatives" else point.components
     by_text: dict[str, list[tuple[Component, Remedy]]] = {}
     for component in lost:
@@ -78,7 +78,7 @@ def _for_all(template: str, changes: Sequence[tuple[Component, Remedy]]) -> Fix:
 
 
 def _names_in_remedy(components: Sequence[Component]) -> str:
-    return listed([component.short_label for component in components], MAX_NAMED_IN_REMEDY)
+    return listed_names([component.short_label for component in components], most=MAX_NAMED_IN_REMEDY)
 
 
 def _has_leader(component: Component) -> bool:
@@ -96,7 +96,7 @@ def fifth_member_note(cluster: Component) -> Remedy:
     size = redundancy(cluster)
     if isinstance(size, Known) and (size.value.copies, size.value.needed) == (4, 3):
         fifth = implied_edit("nodes", "5", cluster) if stated(cluster.spec, "nodes") == 4 else ""
-        return f" Add a fifth member to {cluster.label}: one of three places would hold two of four." + fifth
+        return f" Add a fifth member to '{cluster.label}', because four can't be split evenly three ways." + fifth
     return ""
 
 
@@ -104,10 +104,10 @@ def spread_members(cluster: Component, domain: Domain) -> Remedy:
     """Return the advice that keeps a quorum of the members when one domain of this kind is lost."""
     field = placement_field(cluster, domain)
     three_zones = in_zones(cluster, 3) if domain.kind == "zone" and field == "zones" else ""
-    fields = three_zones or manual_step(f". State the places in `{field}`")
+    fields = three_zones or manual_step(f" (`{field}`)")
     return (
-        f"Spread the members of {cluster.label} evenly over 3 or more {domain.kind}s, "
-        f"so that no {domain.kind} holds half of them" + fields + "." + fifth_member_note(cluster)
+        f"Spread the '{cluster.label}' members evenly across at least 3 {domain.noun}s, "
+        f"so no {domain.noun} holds half of them" + fields + "." + fifth_member_note(cluster)
     )
 
 
@@ -131,16 +131,16 @@ def _changes_for_zone(component: Component) -> list[Remedy]:
     is_spread = len(zones(component)) > 1
     if _needs_majority(component) or (is_spread and not _has_leader(component)):
         placement = in_zones(component, 3)
-        spread = "Spread {names} evenly over 3 zones" + placement + ", so that none holds half of the members."
+        spread = "Spread {names} evenly across 3 zones" + placement + ", so no zone holds half of the members."
         return [spread + fifth_member_note(component)]
     placement = in_zones(component, 2)
-    changes: list[Remedy] = [] if is_spread else ["Spread {names} over 2 or more zones" + placement + "."]
+    changes: list[Remedy] = [] if is_spread else ["Spread {names} across at least 2 zones" + placement + "."]
     scope = stated(component.spec, "failover.scope")
     covers_zone = scope in ("zone", "region", "provider") or (scope is None and provider_fails_over(component))
     if _has_leader(component) and (is_spread or not covers_zone):
-        failover = "Let {names} fail over to another zone (" + quoted_edit("failover.scope: zone", component) + ")"
+        failover = "Enable cross-zone failover for {names} (" + quoted_edit("failover.scope: zone", component) + ")"
         is_tested = provider_fails_over(component) or stated(component.spec, "failover.proven") is not None
-        changes.append(failover + ("." if is_tested else ", and test that (`failover.proven`)."))
+        changes.append(failover + ("." if is_tested else ", and test it (`failover.proven`)."))
     return changes
 
 
@@ -164,7 +164,7 @@ def _field_for_zone(component: Component) -> str:
 
 def _advice_for_lost_failover(component: Component, domain: Domain) -> Advice:
     """Return the advice for a domain that holds both a component and what its failover needs."""
-    move = f"Move the failover of {component.label} out of {domain.label}."
+    move = f"Move the failover mechanism for '{component.label}' out of {domain.quoted_label}."
     controllers = failover_controllers(component)
     if not controllers:
         return Advice("failover.to", move)
@@ -181,14 +181,14 @@ def remedy_for_domain(point: SinglePoint, severity: Severity) -> Advice:
     if point.cause == "rescuer":
         return _advice_for_lost_failover(component, domain)
     if isinstance(component, External):
-        return Advice(domain.kind, f"Use a fallback for {name} that does not depend on {domain.label}.")
+        return Advice(domain.kind, f"Use a fallback for '{name}' that doesn't depend on {domain.quoted_label}.")
     field = f"domains.{domain.kind}"
     if domain.kind == HOST and (len(point.components) > 1 or point.bystanders):
         return Advice(field, _leave_the_host(point, domain.name, severity))
     if stated(component.spec, field) is None:
         field = "zones"
     if domain.kind == "provider" and severity is INFO:
-        elsewhere = f"Run {_names_in_remedy(point.components)} at a second provider too, and add its zones to `zones`"
+        elsewhere = f"Run {_names_in_remedy(point.components)} at a second provider too (`zones`)"
         return Advice(field, "Few systems need a second provider. " + either(accept_risk("LAW124"), elsewhere))
     both_places = f"domains: {{{domain.kind}: {names_in_brackets([domain.name, 'OTHER'])}}}"
     statement = " (`zones`)" if field == "zones" else in_brackets((both_places,), *point.components)
@@ -197,7 +197,7 @@ def remedy_for_domain(point: SinglePoint, severity: Severity) -> Advice:
     return Advice(
         field,
         _run_in_second_place(
-            point, f"outside {domain.label}" + (statement if is_whole else manual_step(str(statement)))
+            point, f"outside {domain.quoted_label}" + (statement if is_whole else manual_step(str(statement)))
         ),
     )
 
@@ -244,7 +244,7 @@ def _replicate_over_three_hosts(stores: Sequence[Component], host: str) -> Itera
     leaderless = [store for store in stores if not needs_failover(store)]
     for group, group_fields in ((with_leader, (*fields, AUTOMATIC_FAILOVER)), (leaderless, fields)):
         if group:
-            copies = f"Keep copies of {_names_in_remedy(group)} on 3 hosts, so that a majority survives"
+            copies = f"Replicate {_names_in_remedy(group)} across 3 hosts, so a majority survives a host failure"
             yield copies + in_brackets(group_fields, *group) + "."
     for step in filter(None, map(advise_cluster, stores)):
         yield step + "."
@@ -255,9 +255,9 @@ def _run_in_second_place(point: SinglePoint, place: Remedy) -> Remedy:
     replicable, other_steps = _split_by_replication(point.components)
     if not replicable:
         return _with_steps("", other_steps)
-    instances = "a second instance" if any(map(has_one_instance, replicable)) else "half of the instances"
+    instances = "a second instance" if any(map(has_one_instance, replicable)) else "half the instances"
     text = f"Run {instances} of {_names_in_remedy(replicable)} " + place + "."
     if stores := [component for component in replicable if keeps_data(component)]:
-        failover = ", with a failover" if any(map(needs_failover, stores)) else ""
-        text += f" Replicate the data of {_names_in_remedy(stores)} there{failover}."
+        failover = ", and set up failover" if any(map(needs_failover, stores)) else ""
+        text += f" Replicate the data in {_names_in_remedy(stores)} there{failover}."
     return _with_steps(text, other_steps)

@@ -101,67 +101,66 @@ def _forms_a_cluster(store: Component) -> bool:
 _SETUPS = (
     _Setup(
         _may_be_scheduler,
-        "If {name} starts periodic tasks, let it take a lock first: each replica would start them all. "
-        "Then run {count} or more {instances} {apart}",
+        "If {name} schedules periodic tasks, add a lock first, or every replica will run them. "
+        "Then run at least {count} {instances} {apart}",
     ),
     _Setup(
         lambda component: bool(stated(component.spec, "stateful")),
-        "Move the state of {name} to a replicated store. Then run {count} or more {instances} {apart}",
+        "Move the state in {name} to a replicated datastore. Then run at least {count} {instances} {apart}",
     ),
     _Setup(
         _is_own_entrance,
-        "Run {count} or more {instances} of {name} {apart}, "
-        "behind one address that moves to a live one (a floating IP)",
+        "Run at least {count} {instances} of {name} {apart} behind a floating IP",
     ),
-    _Setup(lambda component: not keeps_data(component), "Run {count} or more {instances} of {name} {apart}"),
+    _Setup(lambda component: not keeps_data(component), "Run at least {count} {instances} of {name} {apart}"),
     _Setup(
         lambda store: behaves(store, "keeps-partitions"),
-        "Run {count} or more nodes of {name} {apart}, as one cluster that keeps 3 copies of each topic",
+        "Run at least {count} nodes of {name} {apart} as one cluster, and keep 3 replicas of each topic",
         count=3,
         topic_fields=("replication_factor: 3", "min_insync_replicas: 2"),
     ),
     _Setup(
         lambda store: runs(store, "rabbitmq"),
-        "Run {count} or more nodes of {name} {apart}, "
-        "as one cluster with quorum queues: a classic queue stays on one node",
+        "Run at least {count} nodes of {name} {apart} as one cluster, "
+        "and use quorum queues because classic queues aren't replicated",
         ("settings: {x-queue-type: quorum}",),
         count=3,
     ),
     _Setup(
         _is_plain_redis,
-        "Run {count} or more nodes of {name} {apart}: a primary, and replicas of which Sentinel promotes one",
+        "Run at least {count} nodes of {name} {apart}, with Sentinel to promote a replica if the primary fails",
         ("mode: sentinel", AUTOMATIC_FAILOVER),
         count=3,
     ),
     _Setup(
         lambda store: behaves(store, "promotes-a-replica"),
-        "Run {count} or more nodes of {name}: add a replica in another zone, to which the provider fails over",
+        "Run at least {count} nodes of {name}, so the provider can fail over to a replica in another zone",
     ),
     _Setup(
         lambda store: behaves(store, "replaces-its-leader"),
-        "Run {count} or more nodes of {name}: add a standby in another zone, to which the provider fails over",
+        "Run at least {count} nodes of {name}, so the provider can fail over to a standby in another zone",
         ("replication: {mode: sync}",),
     ),
     _Setup(
         lambda store: isinstance(store, Broker) and not behaves(store, "has-one-leader"),
-        "Run {count} or more nodes of {name} {apart}, as one cluster that keeps 3 copies of each queue or stream",
+        "Run at least {count} nodes of {name} {apart} as one cluster, and keep 3 replicas of each queue or stream",
         count=3,
         topic_fields=("replication_factor: 3",),
     ),
     _Setup(
         _forms_a_cluster,
-        "Run {count} or more nodes of {name} {apart}, as one cluster in which each has a copy of the data",
+        "Run at least {count} nodes of {name} {apart} as one cluster, and replicate the data to each node",
         ("replication: {mode: quorum, factor: 3}",),
         count=3,
     ),
     _Setup(
         lambda store: behaves(store, "replicates-asynchronously"),
-        "Run {count} or more nodes of {name} {apart}: a primary, and a standby that replicates it and takes over",
+        "Run at least {count} nodes of {name} {apart}, as a primary and a standby replica with automatic failover",
         (AUTOMATIC_FAILOVER,),
     ),
     _Setup(
         keeps_data,
-        "Run {count} or more nodes of {name} {apart}: a primary, and a standby that replicates it and takes over",
+        "Run at least {count} nodes of {name} {apart}, as a primary and a standby replica with automatic failover",
         ("replication: {mode: semi-sync}", AUTOMATIC_FAILOVER),
     ),
 )
@@ -193,43 +192,45 @@ def remedy_for_instance(component: Component) -> Advice:
         case Weakness.UNREPLICATED_DATA:
             return Advice(replication_of(component).copies_field, _advise_replication(component))
         case Weakness.NO_FAILOVER if isinstance(component, Network):
-            text = f"Move traffic away from a lost node of {name}, by a floating address or by DNS with health checks."
+            text = f"Add failover between the '{name}' nodes, using a floating IP or DNS with health checks"
             return Advice("failover", _with_fields(text, (AUTOMATIC_FAILOVER,), component))
         case Weakness.NO_FAILOVER:
-            text = f"Let a standby of {name} take over when the leader is lost."
+            text = f"Enable automatic failover to a standby for '{name}'"
             return Advice("failover", _with_fields(text, (AUTOMATIC_FAILOVER,), component))
         case Weakness.NO_PROMOTION:
-            text = f"Let each write wait for one copy of {name}, which can then always take over."
+            text = f"Make writes to '{name}' wait for one replica, so there is always one to promote"
             return Advice("replication.mode", _with_fields(text, ("replication.mode: semi-sync",), component))
         case Weakness.NO_MAJORITY:
             return _advice_for_majority(component)
         case Weakness.NO_SPARE_MEMBER:
             return Advice(count_field(component), _advise_more_members(component))
         case Weakness.CLASSIC_QUEUE:
-            quorum = f"Make {name} a quorum queue: " + set_settings(component, {"x-queue-type": "quorum"}) + "."
+            quorum = f"Make '{name}' a quorum queue: " + set_settings(component, {"x-queue-type": "quorum"}) + "."
             return Advice("settings", quorum + _more_nodes_for_copies(component))
         case Weakness.UNREPLICATED_TOPIC:
-            copies = f"Keep 3 copies of {name} (" + quoted_edit("replication_factor: 3", component) + ")"
+            copies = f"Keep 3 replicas of '{name}' (" + quoted_edit("replication_factor: 3", component) + ")"
             if behaves(component, "keeps-partitions"):
                 in_sync = quoted_edit("min_insync_replicas: 2", component)
-                copies += ", and let each write wait for 2 of them (" + in_sync + ")"
+                copies += ", and require 2 to acknowledge each write (" + in_sync + ")"
             return Advice("replication_factor", copies + "." + _more_nodes_for_copies(component))
         case Weakness.NO_SPARE_COPY if behaves(component, "commits-by-majority"):
-            copies = f"Keep 3 copies of {name} (" + quoted_edit("replication_factor: 3", component) + ")"
-            return Advice("replication_factor", copies + ", so that one may fail." + _more_nodes_for_copies(component))
+            copies = f"Keep 3 replicas of '{name}' (" + quoted_edit("replication_factor: 3", component) + ")"
+            return Advice(
+                "replication_factor", copies + " to tolerate one failure." + _more_nodes_for_copies(component)
+            )
         case Weakness.NO_SPARE_COPY:
             in_sync = "`min_insync_replicas` to " + edit("min_insync_replicas", 2, component)
             copies = "`replication_factor` to " + edit("replication_factor", 3, component)
-            spare = f"Let {name} keep a spare copy: set " + in_sync + ", and " + copies + "."
+            spare = "Set " + in_sync + " and " + copies + f", so '{name}' still accepts writes with one replica down."
             return Advice("min_insync_replicas", spare + _more_nodes_for_copies(component))
 
 
 def _advice_for_majority(store: Component) -> Advice:
     name = store.label
     if mode_of(store) == "cluster":
-        text = f"Run 3 or more shards of {name}, each with a replica, so that a majority is left when one fails."
+        text = f"Run at least 3 shards of '{name}', each with a replica, so a majority survives one failure"
         return Advice("shards", _with_fields(text, ("shards: 3", "nodes: 6"), store))
-    text = f"Run a third Sentinel of {name} on another host, so that a majority is left when one fails."
+    text = f"Run a third Sentinel for '{name}' on another host, so a majority survives one failure"
     return Advice("nodes", _with_fields(text, ("replication.voters: 3",), store))
 
 
@@ -237,15 +238,15 @@ def remedy_for_copies(loss: DespiteCopies) -> Remedy:
     """Return the advice that lets the other instances replace a lost one."""
     name = loss.component.label
     if loss.shortfall.gap is COMMON_CAUSE:
-        return f"Remove what the instances of {name} share, such as a host or a volume. Then lower `common_cause`."
+        return f"Isolate the '{name}' instances, for example on separate hosts and volumes. Then lower `common_cause`."
     if loss.shortfall.gap is ALONE_IN_CELL:
         replicas = quoted_edit(f"replicas: {2 * stated(loss.component.spec, 'cells.count')}", loss.component)
-        return f"Run 2 instances in each cell of {name} (" + replicas + ")."
+        return f"Run 2 instances in each cell of '{name}' (" + replicas + ")."
     if loss.shortfall.gap is STAYS_IN_ROTATION:
         probe = quoted_edit("health_check: balancer", loss.at)
-        return f"Let {loss.at.label} probe the instances of {name} (" + probe + ")."
+        return f"Enable health checks from '{loss.at.label}' to the '{name}' instances (" + probe + ")."
     copies = edit(loss.field, min(3, need(loss.component, least_instances(loss.component))), loss.at)
-    return f"Set `{loss.field}` to " + copies + ". The internal topic exists, so also reassign its partitions."
+    return f"Set `{loss.field}` to " + copies + ". Then reassign the partitions of the existing internal topic."
 
 
 def _advise_more_instances(component: Component, field: str) -> Remedy:
@@ -254,16 +255,20 @@ def _advise_more_instances(component: Component, field: str) -> Remedy:
     setup = _setup_of(component)
     # More instances in its only zone would be the next finding.
     apart = "in different zones" if len(zones(component)) == 1 else "on different hosts"
-    names = {"name": component.label, "instances": count_field(component), "apart": apart}
+    names = {"name": f"'{component.label}'", "instances": count_field(component), "apart": apart}
     before, after = (part.format(**names) for part in setup.instruction.split("{count}"))
     instruction = before + edit(field, setup.count, component) + after
-    if setup.topic_fields:
-        topics = list(component.topics.values()) if isinstance(component, Broker) else []
-        on_topics = (quoted_on_each(statement, topics) for statement in setup.topic_fields)
-        instruction += " (on each topic: " + joined(", ", on_topics) + ")"
     counts = (f"{field}: {setup.count}", *_counts_to_raise(component, field, setup.count))
     fields = (*counts, *_places_to_state(component, setup.count), *setup.fields)
-    return _with_fields(instruction + ".", fields, component)
+    if not setup.topic_fields:
+        return _with_fields(instruction, fields, component)
+    topics = list(component.topics.values()) if isinstance(component, Broker) else []
+    on_topics = (quoted_on_each(statement, topics) for statement in setup.topic_fields)
+    instruction += " (" + joined(", ", on_topics) + ")."
+    if component.system.drafted:
+        return instruction
+    on_broker = [quoted_edit(statement, component) for statement in fields]
+    return instruction + " On the broker, set " + listed_changes(on_broker) + "."
 
 
 def _counts_to_raise(component: Component, field: str, count: int) -> Iterator[str]:
@@ -295,7 +300,7 @@ def _advice_without_count(component: Component) -> Remedy:
     name = component.label
     if must_run_alone(component):
         return either(
-            f"Only one {name} may work at a time: let it take a lock first, then add a replica that waits for the lock",
+            f"Add leader election to '{name}', because only one instance may be active. Then add a standby replica",
             accept_risk("LAW120"),
         )
     return advise_without_replication(component) or _advise_plan_with_standby(component)
@@ -307,8 +312,8 @@ def advise_without_replication(component: Component) -> Remedy:
         return _advise_without_cache(component)
     if keeps_data(component) and behaves(component, "is-embedded"):
         return (
-            f"Move {component.label} to a database server with a standby that takes over (`technology`): "
-            "this one replicates nothing."
+            f"Move '{component.label}' to a database server with a standby and failover (`technology`), "
+            "because an embedded database can't replicate."
         )
     return ""
 
@@ -333,11 +338,7 @@ def _advise_plan_with_standby(store: Component) -> Remedy:
         changes.append(quoted_edit("nodes: 2", store))
     if len(zones(store)) == 1:
         changes += [quoted_edit(field, store) for field in zones_to_state(store, 2)]
-    return (
-        f"Move {store.label} to a plan with a standby, to which the provider fails over ("
-        + joined(", ", changes)
-        + ")."
-    )
+    return f"Upgrade '{store.label}' to a plan with a standby and managed failover (" + joined(", ", changes) + ")."
 
 
 def _advise_without_cache(cache: Component) -> Fix:
@@ -347,15 +348,13 @@ def _advise_without_cache(cache: Component) -> Fix:
         miss = quoted_on_each("required: false", cache.incoming_calls) + " on the calls"
     elif stated(cache.spec, "strategy") == "write-back":
         miss += ", with " + quoted_edit("strategy: write-through", cache)
-    return f"Memcached keeps no copies: let callers treat a failure of {cache.label} as a miss (" + miss + ")."
+    return f"Treat errors from '{cache.label}' as cache misses (" + miss + "), because Memcached can't replicate."
 
 
 def _with_fields(instruction: Remedy, fields: Sequence[str], component: Component) -> Remedy:
-    """Return the instruction, followed by the fields of the manifest that state it, unless the system is drafted."""
+    """Return the instruction as a sentence, with its manifest fields in brackets unless the system is drafted."""
     # Deployment files have other keys, which the engine adds.
-    if not fields or component.system.drafted:
-        return instruction
-    return instruction + " State that as " + listed_changes([quoted_edit(field, component) for field in fields]) + "."
+    return instruction + in_brackets(fields, component) + "."
 
 
 def in_brackets(fields: Sequence[str], *components: Component) -> Remedy:
@@ -374,7 +373,7 @@ def _more_nodes_for_copies(topic: Component) -> Remedy:
     """Return the note that three copies need three nodes of the topic's broker, or "" unless it has fewer."""
     nodes = least_instances(topic)
     if isinstance(nodes, Known) and nodes.value < 3:
-        return " That needs " + edit("nodes", 3, topic.host) + f" `nodes` of {topic.host.label}."
+        return " This requires " + edit("nodes", 3, topic.host) + f" `nodes` in '{topic.host.label}'."
     return ""
 
 
@@ -388,37 +387,37 @@ def _advise_replication(store: Component) -> Remedy:
     copies = 3 if behaves(store, "writes-on-every-node") else fewest_to_lose_one(store)
     failover: Remedy = ""
     if copies == 2 and not provider_fails_over(store) and stated(store.spec, "failover") in (None, NONE):
-        failover = ", and let a copy take over (" + quoted_edit(AUTOMATIC_FAILOVER, store) + ")"
+        failover = ", and enable automatic failover (" + quoted_edit(AUTOMATIC_FAILOVER, store) + ")"
     if replication.copies_field == "nodes" and (shards := replication.shards):
         nodes = copies * shards
         remedy = (
-            "Run "
+            "Run at least "
             + edit("nodes", nodes, store)
-            + f" or more nodes of {name}, so that each of its {shards} shards is replicated"
+            + f" nodes of '{name}' to replicate each of its {shards} shards"
             + failover
             + "."
         )
-        return remedy + " `nodes` counts those of all shards together."
+        return remedy + " That is the total across all shards (`nodes`)."
     if replication.copies_field == "replication.mode":
         mode = "async" if behaves(store, "replicates-asynchronously") else "semi-sync"
         return (
-            f"Replicate the data of {name} to other nodes ("
+            f"Replicate the data in '{name}' to other nodes ("
             + quoted_edit(f"replication.mode: {mode}", store)
             + ")"
             + failover
             + "."
         )
     return (
-        f"Replicate the data of {name} (" + quoted_edit(f"replication.factor: {copies}", store) + ")" + failover + "."
+        f"Replicate the data in '{name}' (" + quoted_edit(f"replication.factor: {copies}", store) + ")" + failover + "."
     )
 
 
 def _advise_spare_copy(store: Component, awaited: AwaitedCopies) -> Remedy:
     """Return the advice to keep one copy more than a setting lets each write wait for."""
     copies = awaited.count + 1
-    text = f"Keep one more copy of {store.label} than each write waits for."
+    text = f"Run one more replica of '{store.label}' than each write waits for"
     if awaited.among is not None:
-        text += f" Let `{awaited.setting}` name all standbys."
+        text += f", and list all standbys in `{awaited.setting}`"
     replication = replication_of(store)
     is_counted = replication.copies_field == "nodes" or stated(store.spec, "replication") is None
     needs_node = is_counted and (replication.most_copies or 0) < copies
@@ -428,7 +427,7 @@ def _advise_spare_copy(store: Component, awaited: AwaitedCopies) -> Remedy:
 def _advise_majority_quorums(store: Component, members: int) -> Remedy:
     """Return the advice for a store whose writes wait for all copies. Reads then ask more, so that the two overlap."""
     quorums = f"replication: {{write_quorum: {majority(members)}, read_quorum: {majority(members)}}}"
-    return f"Let writes and reads of {store.label} wait only for a majority (" + quoted_edit(quorums, store) + ")."
+    return f"Use majority quorums for reads and writes on '{store.label}' (" + quoted_edit(quorums, store) + ")."
 
 
 def _advise_more_members(store: Component) -> Remedy:
@@ -442,7 +441,7 @@ def _advise_more_members(store: Component) -> Remedy:
         text = (
             "Run "
             + edit(count_field(store), next_odd, store)
-            + f" {count_field(store)} of {store.label}, so that a majority is left when one fails."
+            + f" {count_field(store)} of '{store.label}', so a majority survives one failure"
         )
         # In two zones, one would hold the majority (LAW152).
         placement = zones_to_state(store, 3)
@@ -450,8 +449,8 @@ def _advise_more_members(store: Component) -> Remedy:
     # Only some nodes vote or hold a record, so more nodes change nothing.
     for field in ("voters", "replication.voters", "replication.factor"):
         if stated(store.spec, field) == members:
-            return f"Set `{field}` to " + edit(field, next_odd, store) + ", so that a majority is left when one fails."
-    return f"Give each quorum {next_odd} voting members."
+            return f"Set `{field}` to " + edit(field, next_odd, store) + ", so a majority survives one failure."
+    return f"Run {next_odd} voting members in each quorum."
 
 
 def advise_cluster(store: Component) -> Remedy:
@@ -461,4 +460,4 @@ def advise_cluster(store: Component) -> Remedy:
     changes = [quoted_edit(field, store) for field in fields]
     if isinstance(store, Broker) and store.topics:
         changes += (quoted_on_each(field, store.topics.values()) + " on each topic" for field in setup.topic_fields)
-    return f"For {store.label}, also state " + listed_changes(changes) if setup.count == 3 and changes else ""
+    return f"For '{store.label}', also set " + listed_changes(changes) if setup.count == 3 and changes else ""

@@ -49,7 +49,9 @@ def in_new_zones(component: Component, count: int) -> Remedy:
             all_zones = names_in_brackets([*known, *new])
             listing = "{" + ", ".join(f"{zone}: {{}}" for zone in new) + "}" if isinstance(known, dict) else all_zones
             in_topology = implied_edit(f'topology.regions["{name}"].zones', listing, from_top=True)
-            return " (" + quoted_edit(f"zones: {all_zones}", component) + ", also under `topology`)" + in_topology
+            return (
+                " (" + quoted_edit(f"zones: {all_zones}", component) + ", and list them under `topology`)" + in_topology
+            )
     return ""
 
 
