@@ -10,8 +10,8 @@ from archlint.knowledge.catalogue import Catalogue
 from archlint.knowledge.technology import ChartFacts, ChartLayout
 from archlint.production.parts import Part
 
-_NO_FAILOVER = "The replicas of its chart never take over: use an operator, or a managed service."
-_NEW_VOLUMES = " Its pods then get new, empty volumes: save the data first."
+_NO_FAILOVER = "This chart doesn't support failover, so use an operator or a managed service."
+_NEW_VOLUMES = " The pods will get new, empty volumes, so back up the data first."
 
 
 def redundancy_instruction(mark: Part, slug: str, pods: int, setter: str) -> str:
@@ -39,7 +39,7 @@ def redundancy_instruction(mark: Part, slug: str, pods: int, setter: str) -> str
     prefix = mark["prefix"].text() or ""
     steps = describe_steps([FixStep(prefix + route, value) for route, value in changes.items()])
     warning = _NEW_VOLUMES if target.new_volumes and target != current else ""
-    return f"Set {steps} in the values of the chart.{warning}"
+    return f"Set {steps} in the chart values.{warning}"
 
 
 def _chart_of(mark: Part, slug: str) -> ChartFacts | None:

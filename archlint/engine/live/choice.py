@@ -18,7 +18,7 @@ def configured_choice(configuration: Configuration) -> Choice:
     env, folders = configuration.stated("env"), configuration.entries("applications")
     for name, stated in folders.items():
         if not stated.file.label and not os.path.isdir(stated.located(stated.value)):
-            raise stated.error(f"`{stated.value}`, which builds {name}, is no folder")
+            raise stated.error(f"the source path `{stated.value}` for '{name}' is not a folder")
     located = tuple((name, stated.located(stated.value)) for name, stated in folders.items())
     roles = tuple(
         StatedRole(pattern, stated.value, configured_rules(os.path.realpath(stated.file.folder), [pattern]))

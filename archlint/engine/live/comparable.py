@@ -62,7 +62,9 @@ def import_comparable(
     before, after = older and older.inventory, imported.inventory
     if before and after and before.has_deployment and before.is_production != after.is_production:
         environment = PRODUCTION if before.is_production else before.environments[0]
-        notes.append(f"{environment} is compared, as at {revision.name}; without --new-since another one is read")
+        notes.append(
+            f"comparing environment '{environment}' to match {revision.name}; runs without --new-since use another one"
+        )
         imported = read(sources, replace(choice, environment=environment))
         imported = replace(imported, inventory=imported.inventory and replace(imported.inventory, is_chosen=False))
     imported.reads.is_repeatable &= not notes
@@ -95,7 +97,7 @@ def _path_at_revision(path: str, revision: Revision) -> str | None:
     Return None if git does not have it, such as a plan that a pipeline has written: all in it is new.
     """
     if path == STANDARD_INPUT:
-        raise UsageError("git has no older version of standard input; name files, or leave --new-since out")
+        raise UsageError("standard input has no git history to compare with; pass file paths, or omit --new-since")
     if revision.holds(path):
         return path
     # A folder that has moved: most deleted files have the same place in it as the new ones have in this one.

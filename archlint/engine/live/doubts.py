@@ -103,7 +103,7 @@ def lower_if_guessed(finding: ReportedFinding, guess: Guess | None, *, is_stated
 
 def _mark_as_doubted(finding: ReportedFinding, reason: str) -> ReportedFinding:
     """Return the finding as info, with a remark on why it may not hold for production."""
-    remarks = (*finding.remarks, f"This may not hold for production: {reason}")
+    remarks = (*finding.remarks, f"This may not apply to production: {reason}")
     return replace(finding, severity=min(finding.severity, INFO), remarks=remarks, is_doubted=True)
 
 
@@ -112,7 +112,7 @@ def doubt_notes(findings: Iterable[ReportedFinding]) -> Iterator[Note]:
     if files := sorted({finding.file for finding in findings if finding.is_doubted}):
         file_names = first_few(files, 1)
         message = (
-            f"{file_names} may not be what production gets: information only; "
-            f"`roles` in the configuration overrules that"
+            f"{file_names} may not be deployed to production, so findings there are info only. "
+            "Set `roles` in the configuration to override this"
         )
         yield Note(message, kind="doubted-files" if files[1:] else "doubted-file", subjects=(files[0],))

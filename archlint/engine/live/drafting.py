@@ -34,7 +34,7 @@ def draft_for(manifest: Document, request: Request) -> Joined:
         last[manifest.name] = _read_for_manifest(files, request)
     if manifest.name not in last:
         raise JoinError(
-            [Problem(UNKNOWN_REFERENCE, "save the manifest to have the files of `from` read", (FROM,), "key")]
+            [Problem(UNKNOWN_REFERENCE, "save the manifest to load the files listed in `from`", (FROM,), "key")]
         )
     if _is_further_production(manifest, request):
         from archlint.engine.live.other_production import join_without_load
@@ -167,8 +167,8 @@ def _no_component_message(sources: Sequence[Asked], imported: Imported) -> str:
     """Return the error message that the given paths describe no component, with the likely reason."""
     paths = ", ".join(path for source in sources for path in source.paths)
     remarks = imported.errors or imported.remarks
-    reason = f": {remarks[0].message}" if remarks else "; `archlint import --help` lists what can be read"
+    reason = f": {remarks[0].message}" if remarks else "; `archlint import --help` lists the supported formats"
     set_aside = [entry for entry in imported.inventory.entries if entry.role != "deploys"] if imported.inventory else []
     if set_aside and not imported.errors:
-        reason = f": {set_aside[0].path} is set aside ({set_aside[0].role}); name it, or state its role under `roles`"
-    return f"nothing below {paths} describes a component{reason} (--allow-empty accepts that)"
+        reason = f": {set_aside[0].path} was skipped ({set_aside[0].role}). Pass it explicitly, or set it in `roles`"
+    return f"no components found in {paths}{reason} (use --allow-empty if this is expected)"

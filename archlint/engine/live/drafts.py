@@ -45,7 +45,7 @@ class Drafts:
             return report
         from archlint.files.inventory import merge_searches
 
-        missing = dict.fromkeys(self.unread, "the files of `from` were not read")
+        missing = dict.fromkeys(self.unread, "the files listed in `from` were not read")
         empty = {name: draft.gap for name, draft in self.of.items() if draft.gap}
         is_only_system = len(self.of) + len(self.unread) == 1 and len(report.scope.codes_of) <= 1
         gaps = _describe_gaps(missing | empty, is_only_system)

@@ -101,16 +101,16 @@ def _path_problems(from_field: dict[str, Any], folder: str, tree: Tree) -> Itera
     for key in from_field:
         if from_field[key] == []:
             yield Problem(
-                UNKNOWN_REFERENCE, f"`{key}` of `from` names no path", (FROM, key), hint="Name one, or remove it."
+                UNKNOWN_REFERENCE, f"`from.{key}` has no paths", (FROM, key), hint="Add a path, or remove the key."
             )
         for manifest_path, path in _paths_under_key(from_field, key):
             located = _join_with_folder(folder, path)
             reason = why_outside(located, root, tree) or (None if tree.has(located) else "does not exist")
             if reason is None and key in _KEYS_OF_FILES and tree.is_folder(located):
-                reason = "is a folder; name a file"
+                reason = "is a folder; expected a file"
             if reason is not None:
-                hint = "Write a path inside the repository, from the folder of the manifest."
-                yield Problem(UNKNOWN_REFERENCE, f"`{path}` of `from` {reason}", manifest_path, hint=hint)
+                hint = "Use a path inside the repository, relative to the manifest's folder."
+                yield Problem(UNKNOWN_REFERENCE, f"`{path}` in `from` {reason}", manifest_path, hint=hint)
 
 
 def empty_folder_problems(sources: Sequence[Asked], imported: Imported, tree: Tree) -> Iterator[Problem]:
@@ -127,10 +127,10 @@ def empty_folder_problems(sources: Sequence[Asked], imported: Imported, tree: Tr
         files = [tree.real(name) for name in chain(seen_files, *names)]
         for path in source.paths:
             if tree.is_folder(path) and not any(contains(tree.real(path), file) for file in files):
-                message = f"`{path}` of `from` has nothing for the source `{source.source}`"
+                message = f"`{path}` in `from` contains no files for the `{source.source}` source"
                 yield Problem(
                     UNKNOWN_REFERENCE,
                     message,
                     (FROM, source.source),
-                    hint="Correct the path or the source, or remove it.",
+                    hint="Correct the path or the source, or remove the entry.",
                 )

@@ -97,10 +97,10 @@ class Joined:
     def gap(self) -> str:
         """Return why the files give no verdict on the system, or "" if they give one."""
         if self.refusal:
-            return "nothing describes a component"
+            return "no components were found"
         is_unread = self.imported.inventory is not None and self.imported.inventory.is_unread
         deploys = any(source in DEPLOYED for source in self.imported.source_of.values())
-        return "nothing that deploys was read" if is_unread or (self.is_written and not deploys) else ""
+        return "no deployment files were read" if is_unread or (self.is_written and not deploys) else ""
 
     @property
     def errors(self) -> tuple[Note, ...]:

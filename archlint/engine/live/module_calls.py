@@ -66,14 +66,17 @@ def moved_to_call(finding: ReportedFinding, origin: Origin, way: Sequence[Origin
     names = " and ".join(f"`{name}`" for name in variables)
     place_in_module = f"{origin.file.name}:{origin.place.line}"
     if finding.alternatives:
-        sentence = f"Change {names} in this call: the module has it at {place_in_module}."
+        sentence = f"Change {names} in this module call (used at {place_in_module})."
         finding = finding.with_alternatives(with_sentence(finding.alternatives, 0, sentence))
     return replace(
         finding,
         file=call.file.name,
         place=call.place,
         excerpt=excerpt_with_value(call),
-        related=(RelatedPlace(origin.file.name, origin.place, f"the module takes it from {names}"), *finding.related),
+        related=(
+            RelatedPlace(origin.file.name, origin.place, f"the module reads this value from {names}"),
+            *finding.related,
+        ),
         ignorable_at=((origin.file.name, origin.place.line), *finding.ignorable_at),
         causes=tuple(_causes_at_call(finding.causes, origin, call, variables)),
     )

@@ -37,17 +37,17 @@ _OPERATOR_COUNT_KEYS = frozenset(
 )
 """The keys that autoscalers and the resources of operators have in place of `spec.replicas`."""
 _ONLY_WITHOUT_AUTOSCALER = (
-    "Put `spec.replicas` under an `if` in the template, so that it is left out with an autoscaler. "
-    "Or remove the line, and its key from all values."
+    "Wrap `spec.replicas` in an `if` in the template, so it is omitted when autoscaling is enabled. "
+    "Or remove the line, and remove its key from all values files."
 )
 _OPERATORS = {
     "postgresql": "CloudNativePG",
-    "redis": "Opstree's, with `sentinel`",
+    "redis": "Opstree's with `sentinel`",
     "kafka": "Strimzi",
     "elasticsearch": "ECK",
 }
 """Example operators whose resources archlint reads, so that it can confirm the fix."""
-_ONE_HOST = "No key of Compose does that: move to a cluster, or accept the risk."
+_ONE_HOST = "Compose can't run replicas on multiple hosts, so move to a cluster or accept the risk."
 _SET_KEYS = "Set {keys} to {value}."
 _REPLICA_FIELDS = ("replicas", "replicas.min", "replicas.max")
 _FIGURE_UNDER_KEY = re.compile(r"""([A-Za-z_][\w./-]*)[ \t]*[:=][ \t]*["']?(\d+)""")
@@ -312,10 +312,10 @@ def _members_instruction(subject: Subject, count: str) -> str:
     if literal == str(subject.value):
         return f"Set `{key}` to {count}."
     if literal.isdecimal():  # it counts something else, such as the readers
-        return f"Raise `{key}`, so that the cluster has {count} instances."
+        return f"Raise `{key}` until the cluster has {count} instances."
     if literal in ("true", "false"):
         return f"Set `{key}` to `{'false' if literal == 'true' else 'true'}`."
-    return f"Add to the entries of `{key}`, so that the cluster has {count} instances."
+    return f"Add entries to `{key}` until the cluster has {count} instances."
 
 
 def _fit_to_files(instruction: Instruction, subject: Subject, field_setter: str = "") -> Instruction:
@@ -469,7 +469,7 @@ def _add_nodes_instruction(subject: Subject, setter: str, count: str) -> str:
         key_text = f"`{key}`" if key else "the number of instances in this resource"
         return f"Set {key_text} to {count}."
     operator = f"an operator such as {_OPERATORS[subject.slug]}" if subject.slug in _OPERATORS else "an operator"
-    return f"They must replicate their data, which more `replicas` do not: use {operator}, or a managed service."
+    return f"Raising `replicas` alone doesn't replicate the data, so use a managed service or {operator}."
 
 
 def _setter(subject: Subject, *, is_native: bool) -> str:
