@@ -28,6 +28,7 @@ from archlint.analysis.requests.links import caches_in_front_of, passes_writes_o
 from archlint.analysis.requests.links import is_cached as is_cached
 from archlint.analysis.technology import behaves, does, mode_of, runs, served_at
 from archlint.analysis.values import Known
+from archlint.phrases import listed_names
 from archlint.system.elements import NONE, Cache, Component, Datastore, Element, Topic, patterns_of, stated
 
 SPLIT = frozenset(
@@ -164,7 +165,7 @@ def shortfall_of_name(topic: Component) -> Shortfall | None:
     used = dict.fromkeys(publish.spec.key or topic.spec.key or NONE for publish in topic.publishers)
     if not described or not used or NONE in used or any(may_be_same_key(described, key) for key in used):
         return None
-    return OTHER_KEY.shortfall(described=described, used=" or ".join(used))
+    return OTHER_KEY.shortfall(described=described, used=listed_names(used, "or"))
 
 
 def shortfall_of_cache(store: Component, load: Load, *, of_reads: bool) -> Shortfall | None:

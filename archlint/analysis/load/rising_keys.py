@@ -68,7 +68,7 @@ def _is_spread_by(others: list[KeyPart], key: Key) -> bool:
 
 def _despite_hottest(key: Key, hottest: Believed) -> HotKey | None:
     """Return all writes for a key of one rising field that states a lower share, or None if it states all."""
-    newest = believe(GrowingKey(hottest.figure, key.name or "the key"))
+    newest = believe(GrowingKey(hottest.figure, key.name or key.field))
     if newest.shortfall is None:
         return None
     whole = f"'{key.name}' is the whole key" if key.name else "the key has one field"
