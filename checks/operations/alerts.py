@@ -16,6 +16,7 @@ from archlint.analysis.operations.rollout_targets import stopped_flows
 from archlint.analysis.operations.signals import shows
 from archlint.analysis.replication.failover import has_two_failovers
 from archlint.checks.summaries import fitting
+from archlint.phrases import counted
 from archlint.plugin import (
     INFO,
     NONE,
@@ -116,19 +117,18 @@ def golden_signals_missing(system: System, analyses: Analyses) -> Iterator[Findi
         at=Element(system, "monitoring", ("operations", "monitoring"), monitoring),
         field="signals",
         message=(
-            f"{fullest.label} uses {show(highest_use[fullest], 'fraction')} of its capacity at peak, "
-            f"and no signal shows how "
-            "full it is: users notice first when it is full"
+            f"'{fullest.label}' uses {show(highest_use[fullest], 'fraction')} of its capacity at peak, but saturation "
+            "isn't monitored, so users will notice an overload before you do"
         ),
-        summary=f"nothing watches how full {fullest.label} is",
+        summary=f"no saturation monitoring for '{fullest.label}'",
         exposure=highest_use[fullest],
         evidence=(Evidence("use at peak", highest_use[fullest], "fraction"),),
-        formula="use = peak / capacity",
+        formula="utilisation = peak / capacity",
         remedy=(
-            "Alert when slots, connections, CPU, memory or disk are 80% full, and add `saturation` to `signals`."
+            "Alert at 80% utilisation of workers, connections, CPU, memory or disk, and add `saturation` to `signals`."
             + implied_edit("signals", f"[{', '.join([*signals, 'saturation'])}]")
         ),
-        related=(Related(fullest, "is nearly full at peak", "capacity"),),
+        related=(Related(fullest, "is nearly saturated at peak", "capacity"),),
     )
 
 
@@ -235,20 +235,20 @@ def alerts_without_runbooks(system: System, analyses: Analyses) -> Iterator[Find
     if not recoveries:
         return
     first, rest = recoveries[0], len(recoveries) - 1
-    more_text = f" and {show(rest)} other manual {'recovery' if rest == 1 else 'recoveries'}" if rest else ""
+    more_text = f". The same applies to {counted(rest, 'other manual procedure')}" if rest else ""
     yield Finding(
         at=Element(system, "alerts", ("operations", "alerts"), alerts),
         field="runbooks",
-        message=f"Only people can do {first.name}{first.limit}{more_text}, and no alert says how",
-        summary=f"no alert says how to do {first.name}",
+        message=f"The {first.name} must be done manually{first.limit}, but alerts don't link to a runbook{more_text}",
+        summary=fitting(f"no runbook for the {first.name}", "alerts don't link to runbooks"),
         evidence=(Evidence("manual recoveries", len(recoveries)),),
         remedy=(
-            "Link each alert to its steps ("
+            "Link each alert to a runbook ("
             + quoted_edit("runbooks: true")
-            + "). `archlint runbook -o runbook` drafts them."
+            + "). `archlint runbook -o runbook` generates drafts."
         ),
         related=tuple(
-            Related(recovery.at, "is recovered manually", recovery.field) for recovery in recoveries[:MAX_RELATED]
+            Related(recovery.at, "needs manual recovery", recovery.field) for recovery in recoveries[:MAX_RELATED]
         ),
     )
 
@@ -273,17 +273,17 @@ def _manual_recoveries(system: System, analyses: Analyses) -> Iterator[_ManualRe
             rto: Any = stated(component.spec, "rto")
             time = rto if isinstance(rto, float | int) else getattr(rto, "zone", None)
             limit = "" if time is None else f" within its RTO of {show(time, 's')}"
-            yield _ManualRecovery(component, "failover.automatic", f"the failover of {component.label}", limit)
+            yield _ManualRecovery(component, "failover.automatic", f"failover of '{component.label}'", limit)
         elif (
             isinstance(component, Datastore)
             and component.spec.failover == NONE
             and analyses.promises.concern(component)
         ):
-            yield _ManualRecovery(component, "failover", f"the recovery of {component.label}")
+            yield _ManualRecovery(component, "failover", f"recovery of '{component.label}'")
     flows = analyses.promises.important_in(system)
     for name, spec in classes_of(system).items():
         if spec.rollback == "manual" and not is_of_database(name, spec) and stopped_flows(spec, system, flows):
-            yield _ManualRecovery(Element(system, name, ("changes", name), spec), "rollback", f"the rollback of {name}")
+            yield _ManualRecovery(Element(system, name, ("changes", name), spec), "rollback", f"rollback of '{name}'")
 
 
 @check("OPS120", "alarm-never-comes", severity=WARNING, mentions=("alarms",), harm=4, when=3)
@@ -335,14 +335,14 @@ def alarm_never_comes(system: System, analyses: Analyses) -> Iterator[Finding]:
     from archlint.analysis.operations.alarms import flawed_alarms
 
     for alarm, flaw in flawed_alarms(system):
-        failure = "reaches nobody" if flaw.field == "action" else "cannot fire"
+        failure = "notifies nobody" if flaw.field == "action" else "can't fire"
         yield Finding(
             at=alarm,
             field=flaw.field,
             severity=INFO if flaw.field == "action" and alarm.spec.action == "missing" else WARNING,
-            message=f"The alarm {alarm.name} {failure}: {flaw.reason}",
-            summary=fitting(f"the alarm {alarm.name} {failure}", f"{alarm.name} {failure}", f"an alarm {failure}"),
+            message=f"Alarm '{alarm.name}' {failure}: {flaw.reason}",
+            summary=fitting(f"alarm '{alarm.name}' {failure}", f"'{alarm.name}' {failure}", f"an alarm {failure}"),
             mistake=True,
             remedy=flaw.remedy,
-            cause=f"alarm {failure}",
+            cause="alarm reaches nobody" if flaw.field == "action" else "alarm cannot fire",
         )

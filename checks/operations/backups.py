@@ -96,11 +96,12 @@ def no_backup(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
         return
     if backup == NONE and store.spec.tier == "best-effort":  # the manifest says that it may be lost
         return
-    replica_note = ", and its replicas copy every mistake" if (replication_of(store).most_copies or 1) > 1 else ""
+    has_replicas = (replication_of(store).most_copies or 1) > 1
+    replica_note = ". Replicas don't help, because mistakes are replicated too" if has_replicas else ""
     lack = (
-        "states no backup; without one, deleted or damaged data cannot be restored"
+        "declares no backup. Without one, deleted or corrupted data can't be restored"
         if backup is None
-        else "has no backup: deleted or damaged data cannot be restored"
+        else "has no backup, so deleted or corrupted data can't be restored"
     )
     keeps_deleted = stated(store.spec, "delete.mode") == "soft" and not must_be_kept(store)  # but not what is damaged
     is_ordinary_bucket = keeps_objects(store) and is_managed(store) and not is_critical(store)
@@ -109,8 +110,8 @@ def no_backup(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
         at=store,
         field="backup",
         severity=ERROR if backup == NONE and not is_eased else WARNING,
-        message=f"{store.label} {lack}{replica_note}",
-        summary=f"{store.label} has no {'known ' if backup is None else ''}backup",
+        message=f"'{store.label}' {lack}{replica_note}",
+        summary=f"'{store.label}' has no {'known ' if backup is None else ''}backup",
         evidence=_size_evidence(store),
         remedy=_backup_remedy(store),
         also_assumes=assume_data_matters(store),
@@ -126,10 +127,10 @@ def _backup_remedy(store: Datastore) -> Remedy:
     method = "Take daily backups with point-in-time recovery"
     times = "every: 1d, point_in_time: 5m"
     if keeps_objects(store):
-        method = "Keep old versions of the objects"
+        method = "Enable object versioning"
         times = "every: 1h"
     elif runs(store, *_RESTORED_FROM_SNAPSHOTS) or coordinates(store) or is_search_index(store):
-        method = "Take a snapshot every hour"
+        method = "Take hourly snapshots"
         times = "every: 1h"
     backup = f"backup: {{{times}, retention: 35d, location: other-region}}"
     return f"{method}, and keep a copy in another region (" + quoted_edit(backup) + ")."
@@ -146,9 +147,11 @@ def _no_point_in_time_findings(store: Datastore, analyses: Analyses) -> Iterator
             at=store,
             field="backup.point_in_time",
             severity=WARNING if analyses.promises.concern(store) or analyses.promises.matters(store) else INFO,
-            message=f"{store.label} has no point-in-time recovery and no known backup: deleted data stays lost",
-            summary=fitting(f"{store.label} has no known backup", "no known backup"),
-            remedy="Switch on point-in-time recovery" + in_manifest(store, _POINT_IN_TIME) + ".",
+            message=(
+                f"'{store.label}' has no point-in-time recovery and no known backup, so deleted data can't be restored"
+            ),
+            summary=fitting(f"'{store.label}' has no known backup", "a table has no known backup"),
+            remedy="Enable point-in-time recovery" + in_manifest(store, _POINT_IN_TIME) + ".",
             also_assumes=assume_data_matters(store),
             traits=traits_for(assume_data_matters(store)),
             cause="no backup",
@@ -159,9 +162,13 @@ def _no_point_in_time_findings(store: Datastore, analyses: Analyses) -> Iterator
             at=store,
             field="backup.point_in_time",
             severity=WARNING,
-            message=f"{store.label} has no point-in-time recovery: a restore loses all writes since its last dump",
-            summary=fitting(f"{store.label} has no point-in-time recovery", "no point-in-time recovery"),
-            remedy="Switch on automated backups, kept for 7 days or more" + in_manifest(store, _POINT_IN_TIME) + ".",
+            message=f"'{store.label}' has no point-in-time recovery, so a restore loses all writes since the last dump",
+            summary=fitting(
+                f"'{store.label}' has no point-in-time recovery", "a database has no point-in-time recovery"
+            ),
+            remedy=(
+                "Enable automated backups with at least 7 days of retention" + in_manifest(store, _POINT_IN_TIME) + "."
+            ),
             also_assumes=assume_data_matters(store),
             cause="no point-in-time recovery",
             harm=4,

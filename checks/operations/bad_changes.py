@@ -23,6 +23,7 @@ from archlint.analysis.operations.rollout_targets import around_entry, behind_en
 from archlint.analysis.orchestration import is_scheduled
 from archlint.checks.alternatives import quoted_on_each
 from archlint.checks.operations.rollout_advice import release_in_steps
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -193,11 +194,12 @@ def _fast_deploy_findings(system: System, name: str, strictest: Allowance, analy
         at=_change_element(system, name),
         field="steps",
         message=(
-            f"A deploy replaces all instances of {service.label} {duration_text}, an alert takes "
-            f"{show(detection, 's')}: a bad version reaches all users first, and stops {strictest.flow.name} for "
-            f"{show(restore, 's')}; the error budget allows {show(strictest.allowed, 's')} {strictest.period}"
+            f"A deploy replaces all instances of '{service.label}' {duration_text}, but an alert takes "
+            f"{show(detection, 's')} to fire, so a bad version reaches all users first. It takes down the "
+            f"'{strictest.flow.name}' flow for {show(restore, 's')}, and the error budget is only "
+            f"{show(strictest.allowed, 's')} {strictest.period}"
         ),
-        summary=f"a bad version of {service.label} reaches all users",
+        summary=f"a bad '{service.label}' deploy hits all users",
         exposure=restore / strictest.allowed if strictest.allowed else None,
         evidence=(
             Evidence("deploy", fast_deploys[service], "s"),
@@ -207,7 +209,7 @@ def _fast_deploy_findings(system: System, name: str, strictest: Allowance, analy
         ),
         formula="deploy = batches x startup < detection",
         remedy=release_in_steps(system, strictest.allowed / restore),
-        related=(Related(service, "is replaced before an alert comes", "deploy"),),
+        related=(Related(service, "is fully deployed before an alert fires", "deploy"),),
     )
 
 
@@ -282,15 +284,18 @@ def _deploy_rollback_findings(service: Service, analyses: Analyses) -> Iterator[
     if rollback == "automatic" or not analyses.promises.concern(service):
         return
     is_down = stated(service.spec, "deploy.strategy") == "recreate" or stops_all_old(service)
-    effect = "the old instances may have stopped, so it is down" if is_down else "the deploy tries again and again"
+    effect = "The old instances may already have stopped, leaving it down" if is_down else "The deploy keeps retrying"
     yield Finding(
         at=service,
         field="deploy.rollback",
         severity=WARNING if is_down else INFO,
-        message=f"Nothing rolls back a version of {service.label} that does not start: {effect} until you act",
-        summary=f"a failed deploy of {service.label} is not rolled back",
+        message=(
+            f"'{service.label}' isn't rolled back automatically when a new version fails to start. {effect} until "
+            "someone intervenes"
+        ),
+        summary=f"'{service.label}' has no automatic rollback",
         mistake=is_down,
-        remedy="Let a failed deploy roll back automatically (" + quoted_edit("deploy.rollback: automatic") + ").",
+        remedy="Enable automatic rollback for failed deploys (" + quoted_edit("deploy.rollback: automatic") + ").",
         cause="down after a failed deploy" if is_down else "no rollback of a failed deploy",
     )
 
@@ -310,28 +315,27 @@ def _change_rollback_findings(system: System, analyses: Analyses) -> Iterator[Fi
             continue
         bad_per_year = None if spec.per is None or spec.failure_rate is None else spec.per * spec.failure_rate * YEAR
         frequency_text = (
-            "" if bad_per_year is None else f" ({show(round(bad_per_year, 1))} bad ones are expected a year)"
+            "" if bad_per_year is None else f" (expect {show(round(bad_per_year, 1))} bad changes per year)"
         )
         flow_name = strictest.flow.name if strictest is not None else flows[0].name
         budget_text = (
-            "" if strictest is None else f"; the error budget allows {show(strictest.allowed, 's')} {strictest.period}"
+            "" if strictest is None else f". The error budget is {show(strictest.allowed, 's')} {strictest.period}"
         )
         yield Finding(
             at=_change_element(system, name),
             field="rollback",
             message=(
-                f"Nobody can roll back a bad {name} change{frequency_text}: "
-                f"{flow_name} fails until a new one is written, tested "
-                f"and released{budget_text}"
+                f"A bad '{name}' change can't be rolled back, so the '{flow_name}' flow is down until a fix is "
+                f"written, tested and released{frequency_text}{budget_text}"
             ),
-            summary=f"a bad {name} change cannot be rolled back",
+            summary=f"'{name}' changes can't be rolled back",
             evidence=() if bad_per_year is None else (Evidence("bad changes a year", bad_per_year),),
             remedy=(
-                "Keep the last good version ready, and let the pipeline roll back to it ("
+                "Keep the last good version deployable, and add automatic rollback to the pipeline ("
                 + quoted_edit("rollback: automatic")
                 + ")."
             ),
-            related=tuple(Related(flow, "can fail") for flow in flows[:3]),
+            related=tuple(Related(flow, "can go down") for flow in flows[:3]),
         )
 
 
@@ -388,10 +392,10 @@ def machine_made_input_crashes_consumer(system: System, analyses: Analyses) -> I
 def _crash_finding(system: System, name: str, spec: ChangeSpec, flow: Flow, crashing: list[Component]) -> Finding:
     """Return the finding for a generated file that is not validated and can crash the components that read it."""
     first = crashing[0]
-    unchecked = "nothing checks it" if spec.validated is False else "no check of it is stated"
+    unchecked = "isn't validated" if spec.validated is False else "declares no validation"
     share = exposed_share(system, spec, first).least
-    reached = "all" if share >= 1 else show(share, "fraction")
-    interval_text = "" if not spec.per else f", one every {show(1 / spec.per, 's')}"
+    reached = "all" if share >= 1 else f"{show(share, 'fraction')} of the"
+    interval_text = "" if not spec.per else f" every {show(1 / spec.per, 's')}"
     more_text = f" and {show(len(crashing) - 1)} more" if len(crashing) > 1 else ""
     change = _change_element(system, name)
     return Finding(
@@ -399,14 +403,16 @@ def _crash_finding(system: System, name: str, spec: ChangeSpec, flow: Flow, cras
         field="validated",
         severity=ERROR if share >= 1 and spec.validated is False else WARNING,
         message=(
-            f"A program makes {name}{interval_text}, and {unchecked}: a bad one crashes {reached} instances of "
-            f"{first.label}{more_text}, and {flow.name} fails"
+            f"'{name}' is generated automatically{interval_text} and {unchecked}. A bad file crashes {reached} "
+            f"instances of '{first.label}'{more_text}, so the '{flow.name}' flow fails"
         ),
-        summary=f"a bad {name} file crashes {first.label}",
+        summary=fitting(
+            f"a bad '{name}' file crashes '{first.label}'", f"a bad generated file crashes '{first.label}'"
+        ),
         evidence=(Evidence("instances that crash first", share, "fraction"),),
         remedy=either(
-            "Check its size and format before it is sent (" + quoted_edit("validated: true") + ")",
-            f"Let {first.label}{more_text} keep the last good one ("
+            "Validate the file's size and format before distributing it (" + quoted_edit("validated: true") + ")",
+            f"Fall back to the last known good file in '{first.label}'{more_text} ("
             + quoted_on_each("on_bad_input: last-known-good", [change] if spec.on_bad_input else crashing)
             + ")",
         ),
@@ -485,17 +491,17 @@ def _large_first_step_finding(system: System, name: str, share: float, restore: 
 
     spec = system.manifest.changes[name]
     is_first = not isinstance(spec.steps, list) or share == float(spec.steps[0])
-    field, words = ("steps", "starts with") if is_first else ("bake", "has reached")
-    alert_text = "" if is_first else " when an alert comes"
+    field = "steps" if is_first else "bake"
+    stage = "in its first rollout stage" if is_first else "before an alert fires"
     return Finding(
         at=_change_element(system, name),
         field=field,
         message=(
-            f"A {name} change {words} {show(share, 'fraction')} of the users{alert_text}: a bad one costs {flow.name} "
-            f"{show(cost, 's')} ({show(share, 'fraction')} x {show(restore, 's')}); its error budget allows "
-            f"{show(allowed, 's')} {strictest.period}"
+            f"Each '{name}' change reaches {show(share, 'fraction')} of users {stage}. A bad one costs the "
+            f"'{flow.name}' flow {show(cost, 's')} of downtime ({show(share, 'fraction')} x {show(restore, 's')}), "
+            f"but its error budget is {show(allowed, 's')} {strictest.period}"
         ),
-        summary=f"one bad {name} change uses {flow.name}'s error budget",
+        summary=fitting(f"one bad '{name}' change exceeds the error budget", f"'{name}' rollout stages are too large"),
         exposure=cost / allowed if allowed else None,
         evidence=(
             Evidence("users affected", share, "fraction"),
@@ -505,5 +511,5 @@ def _large_first_step_finding(system: System, name: str, share: float, restore: 
         formula="cost = users affected x time to restore",
         clears=(Clear("restore", at_most(allowed / share, "s").value, at_most(allowed / share, "s").text, WARNING),),
         remedy=release_in_steps(system, allowed / restore),
-        related=(Related(flow, "has this budget", "slo"),),
+        related=(Related(flow, "has this error budget", "slo"),),
     )

@@ -12,6 +12,7 @@ from archlint.analysis.primitives.idempotency import shortfall_of_dedupe
 from archlint.analysis.protections.model import assumed_by
 from archlint.analysis.requests.kinds import calls_of_message
 from archlint.checks.summaries import fitting
+from archlint.phrases import counted
 from archlint.plugin import (
     INFO,
     NONE,
@@ -92,7 +93,7 @@ def one_message_repeats_its_batch(consume: Consume, analyses: Analyses) -> Itera
     if size <= 1:
         return
     name = consume.consumer.label
-    reason = "" if shortfall is None else f"; {shortfall.reason}"
+    reason = "" if shortfall is None else f". Deduplication isn't enough: {shortfall.reason}"
     yield Finding(
         at=consume,
         field="batch" if isinstance(consume.spec.batch, int) else "batch.size",
@@ -100,15 +101,15 @@ def one_message_repeats_its_batch(consume: Consume, analyses: Analyses) -> Itera
         if _repeat_may_be_harmless(consume) and not analyses.promises.concern(consume.consumer)
         else WARNING,
         message=(
-            f"{name} takes {show(size, 'messages')} at once and does not report "
-            f"which of them failed: if it fails at one, up to {size - 1:,} that were handled come again; if it only "
-            f"logs the failure, that message is lost{reason}"
+            f"'{name}' reads batches of {show(size, 'messages')} and doesn't report which ones failed. One failure "
+            f"redelivers up to {counted(size - 1, 'already processed message')}. If the handler only logs the error "
+            f"instead, the failed message is lost{reason}"
         ),
-        summary=fitting(f"one bad message can repeat a batch of {name}", f"{name} can repeat whole batches"),
+        summary=fitting(f"one bad message makes '{name}' retry its batch", f"'{name}' can retry whole batches"),
         mistake=True,
         exposure=size,
         remedy=(
-            "Repeat only the messages that failed ("
+            "Retry only the failed messages ("
             + quoted_edit("repeats: message")
             + "; in Lambda, `ReportBatchItemFailures`)."
         ),

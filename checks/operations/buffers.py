@@ -167,15 +167,17 @@ def _producer_buffer_finding(publish: Publish, topic: Topic, endurance: Lasting,
         field=field,
         severity=severity,
         message=(
-            f"While {topic.broker.label} is down, the buffer of {publish.publisher.label} lasts "
-            f"{show(endurance.seconds, 's')}{size_text}; {outage.words} {show(outage.seconds, 's')}. "
-            "Then messages are lost, or requests fail"
+            f"If '{topic.broker.label}' goes down, '{publish.publisher.label}' can buffer messages for "
+            f"{show(endurance.seconds, 's')}{size_text}, but {outage.words} {show(outage.seconds, 's')}. After the "
+            "buffer runs out, messages are lost or requests fail"
         ),
-        summary=f"buffer lasts {show(endurance.seconds, 's')}, an outage {show(outage.seconds, 's')}",
+        summary=f"buffer lasts {show(endurance.seconds, 's')}, but an outage lasts {show(outage.seconds, 's')}",
         exposure=outage.seconds / endurance.seconds if endurance.seconds else None,
         evidence=_buffer_evidence(endurance, outage, "B", "B/s"),
-        formula="buffer / (messages of one instance x size) >= outage",
-        assumes=f"people repair {topic.broker.label} (else state its `own.repair`)" if outage.is_assumed else "",
+        formula="buffer / (message rate per instance x size) >= outage",
+        assumes=(
+            f"'{topic.broker.label}' is recovered manually. If not, set its `own.repair`" if outage.is_assumed else ""
+        ),
         clears=(Clear(field, enough.value, enough.text, severity),),
         remedy=either(
             advise_outbox(publish),
@@ -195,7 +197,7 @@ def _relay_backlog_findings(publish: Publish, topic: Topic, analyses: Analyses) 
         return
     is_disk = backlog.field == "disk.size"
     effect = (
-        "its disk is full, and all writes fail" if is_disk else "it drops the log, and these changes are never sent"
+        "its disk is full and all writes fail" if is_disk else "it drops the log and those changes are never published"
     )
     size_text = (
         f" ({show(endurance.size, 'B')} at {show(endurance.rate, 'B/s')})" if endurance.size and endurance.rate else ""
@@ -206,15 +208,16 @@ def _relay_backlog_findings(publish: Publish, topic: Topic, analyses: Analyses) 
         field=backlog.field,
         severity=WARNING,
         message=(
-            f"While {topic.broker.label} is down, {store.label} keeps the messages of {publish.publisher.label} for at "
-            f"most {show(endurance.seconds, 's')}{size_text}; {outage.words} {show(outage.seconds, 's')}. Then {effect}"
+            f"If '{topic.broker.label}' goes down, '{store.label}' can hold messages from '{publish.publisher.label}' "
+            f"for at most {show(endurance.seconds, 's')}{size_text}, but {outage.words} {show(outage.seconds, 's')}. "
+            f"Once '{store.label}' reaches that limit, {effect}"
         ),
-        summary=f"{store.label} keeps messages for {show(endurance.seconds, 's')} of outage",
+        summary=f"'{store.label}' can only hold {show(endurance.seconds, 's')} of backlog",
         exposure=outage.seconds / endurance.seconds,
         evidence=_buffer_evidence(endurance, outage, "B", "B/s"),
         formula="space / (messages x size) >= outage" if size_text else "retention >= outage",
-        remedy=manual_step(f"Raise `{backlog.field}` until {enough.text} of messages or more can wait."),
-        related=(Related(publish, "writes them"),),
+        remedy=manual_step(f"Raise `{backlog.field}` to hold at least {enough.text} of unsent messages."),
+        related=(Related(publish, "writes these messages"),),
         key=f"{publish.publisher.name} {topic.name}",
     )
 
@@ -232,21 +235,21 @@ def _full_queue_finding(consume: Consume, topic: Topic, endurance: Lasting, outa
         field=field,
         severity=WARNING,
         message=(
-            f"When {consume.consumer.label} is down, {topic.label} is full after {show(endurance.seconds, 's')} "
-            f"({show(endurance.size or 0.0, 'messages')} at {show(endurance.rate or 0.0, '/s')}); {outage.words} "
-            f"{show(outage.seconds, 's')}. Then messages are rejected or lost"
+            f"If '{consume.consumer.label}' goes down, '{topic.label}' fills up in {show(endurance.seconds, 's')} "
+            f"({show(endurance.size or 0.0, 'messages')} at {show(endurance.rate or 0.0, '/s')}), but {outage.words} "
+            f"{show(outage.seconds, 's')}. Once the queue is full, messages are rejected or lost"
         ),
-        summary=f"{topic.label} is full after {show(endurance.seconds, 's')} of outage",
+        summary=f"'{topic.label}' fills up {show(endurance.seconds, 's')} into an outage",
         exposure=outage.seconds / endurance.seconds if endurance.seconds else None,
         evidence=_buffer_evidence(endurance, outage, "messages", "/s"),
         formula="length / messages per second >= outage",
         clears=(Clear(field, enough.value, enough.text, WARNING, topic),),
         remedy=(
-            f"Raise `{field}` of {topic.short_label} to "
+            f"Raise `{field}` on '{topic.short_label}' to "
             + edit(field, advised.text)
-            + ", and check that its disk holds that much."
+            + ", and check that there is enough disk space."
         ),
-        related=(Related(consume, "reads them"),),
+        related=(Related(consume, "consumes these messages"),),
         key=consume.consumer.name,
     )
 

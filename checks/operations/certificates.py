@@ -6,6 +6,7 @@ import datetime
 from typing import Any
 
 from archlint.analysis.analyses import Analyses
+from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
 from archlint.plugin import (
     ERROR,
@@ -93,17 +94,21 @@ def certificate_expiry(system: System, analyses: Analyses) -> Iterator[Finding]:
 
 def _expiry_finding(place: Element, end: datetime.date, days_left: int) -> Finding:
     """Return the finding for a manually renewed certificate that expires soon or has expired."""
-    when = f"has expired on {end}" if days_left < 0 else f"expires on {end}, in {show(days_left * DAY, 's')}"
+    state = "has expired" if days_left < 0 else f"expires on {end}"
+    when = f"expired on {end}" if days_left < 0 else f"expires on {end} (in {show(days_left * DAY, 's')})"
     return Finding(
         at=place,
         field="expires",
         severity=ERROR if days_left < URGENT_DAYS else WARNING,
         when=4,
-        message=f"The certificate {place.name} {when}, and is not renewed automatically: then every client refuses it",
-        summary=f"certificate {place.name} {'has expired' if days_left < 0 else f'expires on {end}'}",
+        message=(
+            f"Certificate '{place.name}' {when} and isn't renewed automatically. All clients reject an expired "
+            "certificate"
+        ),
+        summary=fitting(f"certificate '{place.name}' {state}", f"a certificate {state}"),
         evidence=(Evidence("time left", days_left * DAY, "s"),),
         remedy=manual_step(
-            "Renew it now, and set `expires` to the new date. Then renew it automatically (`renewal: automatic`)."
+            "Renew it now, and set `expires` to the new date. Then automate renewal (`renewal: automatic`)."
         ),
         key=place.name,
     )
@@ -116,12 +121,12 @@ def _no_alert_finding(place: Element, certificate: Any) -> Finding:
         at=place,
         field="alert_before",
         severity=WARNING,
-        message=f"No alert comes before the certificate {place.name} expires{date_text}, and it is renewed manually",
-        summary=f"certificate {place.name} expires without an alert",
+        message=f"Certificate '{place.name}' is renewed manually, and no alert fires before it expires{date_text}",
+        summary=f"no expiry alert on certificate '{place.name}'",
         remedy=(
-            "Renew it automatically ("
+            "Automate renewal ("
             + quoted_edit("renewal: automatic")
-            + "), and alert 30 days before its end ("
+            + "), and alert 30 days before expiry ("
             + quoted_edit("alert_before: 30d")
             + ")."
         ),
@@ -136,10 +141,13 @@ def _unwatched_renewal_finding(place: Element, end: datetime.date) -> Finding:
         field="alert_before",
         severity=WARNING,
         when=4,
-        message=f"The certificate {place.name} expires on {end}: if its automatic renewal has stopped, no alert comes",
-        summary=f"certificate {place.name} expires without an alert",
+        message=(
+            f"Certificate '{place.name}' expires on {end} and has no expiry alert, so a failed automatic renewal "
+            "would go unnoticed"
+        ),
+        summary=f"no expiry alert on certificate '{place.name}'",
         remedy=(
-            "Check that it was renewed, and set `expires`. Alert when a renewal is late ("
+            "Check that it was renewed, and update `expires`. Add an alert for overdue renewals ("
             + quoted_edit("alert_before: 14d")
             + ")."
         ),
@@ -154,8 +162,8 @@ def _stalled_renewal_finding(place: Element, end: datetime.date) -> Finding:
         field="expires",
         severity=WARNING,
         when=4,
-        message=f"The certificate {place.name} expires on {end}: its automatic renewal may have stopped",
-        summary=f"certificate {place.name} expires on {end}",
-        remedy="Check that it was renewed. Then update `expires`, or leave it out.",
+        message=f"Certificate '{place.name}' is close to expiry ({end}), so automatic renewal may have stopped working",
+        summary=fitting(f"certificate '{place.name}' expires on {end}", f"a certificate expires on {end}"),
+        remedy="Check that it was renewed, then update or remove `expires`.",
         key=place.name,
     )

@@ -94,10 +94,13 @@ def service_selects_nothing(service: Service | Datastore | Cache | Broker, analy
     yield Finding(
         at=service,
         field="scheduling.selected",
-        message=f"The Kubernetes Service of {service.label} selects none of its pods, so every request to it fails",
-        summary=f"no request reaches {service.label}",
+        message=(
+            f"The Kubernetes Service for '{service.label}' has a selector that matches none of its pods, so every "
+            "request to it fails"
+        ),
+        summary=f"Service for '{service.label}' selects no pods",
         mistake=True,
-        remedy=either("Write the labels of the `template` of the pods in the `selector`", "Remove the Service"),
+        remedy=either("Change the `selector` to match the labels in the pod `template`", "Remove the Service"),
     )
 
 
@@ -175,9 +178,7 @@ def recreate_behind_service(service: Service | Datastore | Cache | Broker, analy
         return
     is_single = isinstance(max_replicas, Known) and max_replicas.value == 1
     noun = "replicas" if isinstance(service, Service) else "nodes"
-    count = (
-        f"all of its {show(max_replicas.value, noun)}" if isinstance(max_replicas, Known) else "all of its instances"
-    )
+    count = f"all {show(max_replicas.value, noun)}" if isinstance(max_replicas, Known) else "all its instances"
     stopped_text = "its only instance before the new one starts" if is_single else f"{count} before new ones start"
     change = "`deploy.max_unavailable` to " + edit("deploy.max_unavailable", 0)
     if recreates:
@@ -189,19 +190,19 @@ def recreate_behind_service(service: Service | Datastore | Cache | Broker, analy
     if is_single and stated(service.spec, "scheduling.exclusive_volume"):
         severity, remedy = (
             INFO,
-            either("Deploy at quiet hours", "Move its data off the volume that only one node can mount"),
+            either("Deploy during off-peak hours", "Move its data off the volume that only one node can mount"),
         )
     elif stated(service.spec, "scheduling.host_port"):
         severity, remedy = (
             INFO,
-            either("Deploy at quiet hours", "Keep a node free for the new pod: it needs a host port"),
+            either("Deploy during off-peak hours", "Keep a node free for the new pod, which needs a host port"),
         )
     yield Finding(
         at=service,
         field="deploy.strategy",
         severity=severity,
-        message=f"{service.label} stops {stopped_text}, so each deploy is an outage",
-        summary=f"{service.label} is down during deploys",
+        message=f"'{service.label}' stops {stopped_text}, so every deploy causes downtime",
+        summary=f"'{service.label}' is down during deploys",
         remedy=remedy,
         cause="recreated at each deploy",
     )
@@ -280,12 +281,15 @@ def rollout_without_health_check(service: Service, analyses: Analyses) -> Iterat
         field="health_check",
         severity=INFO if service.spec.tier == "best-effort" or service.spec.staff_only else WARNING,
         message=(
-            f"A rolling deploy of {service.label} only waits until a new instance "
-            f"{'opens its port' if probes else 'runs'}, so a version that cannot serve replaces the one that can"
+            f"A rolling deploy of '{service.label}' only waits for each new instance to "
+            f"{'open its port' if probes else 'start'}, so a version that can't serve requests still replaces the "
+            "working one"
         ),
-        summary=fitting(f"{service.label} rolls out without an HTTP check", f"no HTTP check on {service.label}"),
+        summary=fitting(
+            f"'{service.label}' rolls out with no HTTP health check", f"no HTTP health check on '{service.label}'"
+        ),
         mistake=True,
-        remedy="Let a `health_check` ask the application over HTTP" + statement + ".",
+        remedy="Add a `health_check` that sends an HTTP request to the application" + statement + ".",
         also_assumes=assume_outage_matters(service, analyses),
         cause="rollout without a health check",
     )
@@ -351,9 +355,9 @@ def deploy_resets_autoscaling(service: Service, analyses: Analyses) -> Iterator[
     if reset_replicas >= before_deploy.value:
         return
     need_text = (
-        f"its peak needs {show(before_deploy.value)}"
+        f"it needs {show(before_deploy.value)} at peak"
         if before_deploy is needed
-        else f"it may have up to {show(before_deploy.value)}"
+        else f"it may be running up to {show(before_deploy.value)}"
     )
     min_replicas = fewest(service)
     spare = reset_replicas - min_replicas.value if isinstance(min_replicas, Known) else -1
@@ -371,11 +375,10 @@ def deploy_resets_autoscaling(service: Service, analyses: Analyses) -> Iterator[
         field="deploy.replicas",
         severity=INFO if is_slight else WARNING,
         message=(
-            f"Each deploy sets {service.label} back to {show(reset_replicas, 'replicas')}; "
-            f"{need_text}, and autoscaling has to add "
-            "them again"
+            f"Each deploy resets '{service.label}' to {show(reset_replicas, 'replicas')}, but {need_text}, so the "
+            "autoscaler has to scale it up again"
         ),
-        summary=f"each deploy sets {service.label} to {show(reset_replicas, 'replicas')}",
+        summary=f"deploys reset '{service.label}' to {show(reset_replicas, 'replicas')}",
         mistake=not is_slight,
         exposure=before_deploy.value / reset_replicas if reset_replicas else None,
         limit=reset_replicas,
@@ -383,8 +386,9 @@ def deploy_resets_autoscaling(service: Service, analyses: Analyses) -> Iterator[
         evidence=tuple(evidence),
         clears=(Clear("deploy.replicas", before_deploy.value, str(before_deploy.value), INFO),),
         remedy=(
-            "Leave the number of replicas to the autoscaler: remove `replicas` from the file that deploys it"
-            f"{'' if service.system.drafted else ', and `deploy.replicas` here'}." + implied_edit("deploy.replicas", "")
+            "Remove `replicas` from the deployment file"
+            f"{'' if service.system.drafted else ' and `deploy.replicas` from this manifest'}, "
+            "so only the autoscaler sets the replica count." + implied_edit("deploy.replicas", "")
         ),
     )
 
@@ -469,17 +473,19 @@ def priority_inverted(component: Service | Datastore | Cache | Broker | Job, ana
         at=component,
         field="scheduling.priority",
         message=(
-            f"{component.label} is {tier}, but its priority `{priority}` is above that of "
-            f"{victim.label}{more_text} ({_tier(victim, analyses)}): on a full cluster, Kubernetes "
-            f"evicts {victim.label} for it"
+            f"'{component.label}' is {tier}, but has a higher priority (`{priority}`) than '{victim.label}' "
+            f"({_tier(victim, analyses)}){more_text}. When the cluster is full, Kubernetes evicts '{victim.label}' to "
+            "make room for it"
         ),
-        summary=f"{component.label} may evict {victim.label}",
+        summary=fitting(
+            f"'{component.label}' may evict '{victim.label}'", f"'{component.label}' has too high a priority"
+        ),
         mistake=True,
-        remedy=f"Give {component.label} a lower `scheduling.priority` than {victim.label}.",
+        remedy=f"Set a lower `scheduling.priority` on '{component.label}' than on '{victim.label}'.",
         related=(
             Related(
                 victim,
-                f"has the priority `{victim_priority}`" if victim_priority else "names no priority",
+                f"has priority `{victim_priority}`" if victim_priority else "doesn't set a priority",
                 "scheduling",
             ),
         ),

@@ -12,6 +12,7 @@ from archlint.analysis.settings.meanings import setting_for, switch_for
 from archlint.checks.assumed_harm import assume_data_matters
 from archlint.checks.setting_advice import set_settings
 from archlint.checks.summaries import fitting
+from archlint.phrases import listed_names
 from archlint.plugin import (
     INFO,
     NONE,
@@ -117,12 +118,16 @@ def _replacement_finding(store: Datastore) -> Finding:
         field="settings.UpdateReplacePolicy",
         severity=INFO if is_saved else WARNING,
         message=(
-            f"{store.label} is kept when it leaves its stack, but a change that replaces it, such as another key or "
-            "name, deletes it with its data"
+            f"'{store.label}' is retained when removed from its stack, but not when replaced. A change that forces "
+            "replacement, such as a new key or name, deletes it and its data"
         ),
-        summary=fitting(f"a change that replaces {store.label} deletes it", "a replacement deletes a retained store"),
+        summary=fitting(
+            f"replacing '{store.label}' deletes its data", "replacing a retained datastore deletes its data"
+        ),
         mistake=True,
-        remedy="Keep the old one when it is replaced: " + set_settings(store, {"UpdateReplacePolicy": "Retain"}) + ".",
+        remedy=(
+            "Retain the old resource on replacement: " + set_settings(store, {"UpdateReplacePolicy": "Retain"}) + "."
+        ),
         rule="replacement",
         cause="deleted when it is replaced",
     )
@@ -146,12 +151,12 @@ def _unprotected_store_findings(store: Datastore) -> Iterator[Finding]:
             at=store,
             field=skip_setting.field,
             message=(
-                f"{store.label} has no deletion protection and skips its final snapshot: one change that replaces or "
-                "removes it deletes its data, and its automated backups too"
+                f"'{store.label}' has no deletion protection and skips its final snapshot, so any change that "
+                "replaces or removes it deletes both its data and its automated backups"
             ),
-            summary=fitting(f"one change can delete {store.label} and its backups", f"{store.label} can be deleted"),
+            summary=fitting(f"'{store.label}' has no deletion protection", "a database has no deletion protection"),
             mistake=True,
-            remedy="Protect the data: " + set_settings(store, protection) + ".",
+            remedy="Enable deletion protection and the final snapshot: " + set_settings(store, protection) + ".",
             also_assumes=assume_data_matters(store),
             rule="deletion-protection",
             cause="deleted with its backups",
@@ -205,17 +210,17 @@ def _withstands(target: Component, guard: Any) -> bool:
 
 def _unguarded_command_finding(place: Guard, field: str) -> Finding:
     targets = list(place.spec.on or ())
-    names = " and ".join(targets) if len(targets) < 3 else f"{targets[0]} and {len(targets) - 1} more"
+    scope = f"all of {listed_names(targets, most=2)}" if targets else "the whole system"
     return Finding(
         at=place,
         field="limit" if field in SAFETY_FIELDS else field,
         message=(
-            f"One {place.name} command can touch all of {names or 'the system'}: nothing limits it"
-            f"{', and it is irreversible' if place.spec.soft is False else ''}"
+            f"The '{place.name}' command has no safety limit, so a single run can affect {scope}"
+            f"{'. It is also irreversible' if place.spec.soft is False else ''}"
         ),
-        summary=f"{place.name} can touch all of {names or 'the system'}",
+        summary=f"'{place.name}' has no safety limit",
         remedy=either(
-            "Let one command delete only a small part (" + quoted_edit("limit: 5%") + ")",
+            "Limit how much a single command can delete (" + quoted_edit("limit: 5%") + ")",
             "Use soft deletion (" + quoted_edit("soft: true") + ")",
         ),
         rule="unlimited-command",

@@ -142,21 +142,22 @@ def disk_full_within_horizon(store: Datastore, analyses: Analyses, options: Hori
         return
     date = after(start, use.months)
     is_soon = use.months - months_past <= URGENT_MONTHS
-    when = "now" if use.months <= months_past or date is None else _date_phrase(date, analyses.today)
+    state = "is already full"
+    if use.months > months_past and date is not None:
+        state = f"fills up {_date_phrase(date, analyses.today)}"
     enough = at_least(use.after(months_ahead), "B")
     lasting = round_up(use.after(max(months_ahead, months_past + YEAR_IN_MONTHS)) / NEAR, "B")
-    data_text = "" if store.spec.size is None else f"has {show(use.data, 'B')} and "
+    data_text = "" if store.spec.size is None else f"takes up {show(use.data, 'B')} and "
     yield Finding(
         at=store,
         field="disk.size",
         severity=ERROR if is_soon else WARNING,
-        assumes="the disk is empty today, as no `size` is stated" if store.spec.size is None else "",
+        assumes="the disk is empty today, because `size` is not set" if store.spec.size is None else "",
         message=(
-            f"The disk of {store.label} is full {when}: it holds {show(use.disk, 'B')}, the data "
-            f"{data_text}grows by {show(use.growth, 'B')} a month"
-            f"{' on each node' if share_of_a_node(store) < 1 else ''}"
+            f"The {show(use.disk, 'B')} disk on '{store.label}' {state}. The data {data_text}grows by "
+            f"{show(use.growth, 'B')} per month{' on each node' if share_of_a_node(store) < 1 else ''}"
         ),
-        summary=f"the disk of {store.label} is full {when}",
+        summary=f"'{store.label}' disk {state}",
         exposure=use.after(months_ahead) / use.disk,
         evidence=(
             Evidence("disk of a node", use.disk, "B"),
@@ -169,7 +170,7 @@ def disk_full_within_horizon(store: Datastore, analyses: Analyses, options: Hori
         remedy=(
             "Raise `disk.size` to "
             + edit("disk.size", lasting.text)
-            + ", which lasts over a year."
+            + ", enough for over a year."
             + _advise_missing_alert(store)
         ),
         harm=OUTAGE if is_soon else None,
@@ -202,10 +203,10 @@ def _nearly_full_finding(store: Datastore, data: float, disk: float) -> Finding:
         field="disk.size",
         severity=WARNING,
         message=(
-            f"The disk of {store.label} is {show(data / disk, 'fraction')} full ({show(data, 'B')} of "
-            f"{show(disk, 'B')}): logs or a table rewrite can fill the rest, and then it accepts no writes"
+            f"The disk on '{store.label}' is {show(data / disk, 'fraction')} full ({show(data, 'B')} of "
+            f"{show(disk, 'B')}). Logs or a table rewrite can fill the rest, and then writes fail"
         ),
-        summary=f"the disk of {store.label} is {show(data / disk, 'fraction')} full",
+        summary=f"'{store.label}' disk is {show(data / disk, 'fraction')} full",
         exposure=data / disk,
         evidence=(Evidence("disk of a node", disk, "B"), Evidence("data on a node", data, "B")),
         remedy=(
@@ -293,19 +294,18 @@ def disk_alert(store: Datastore | Broker, analyses: Analyses, options: Notice) -
     date = after(start, use.months)
     month_text = "" if date is None else f" in {month_name(date)}"
     highest_alert = 1 - options.days * DAY / MONTH * use.growth / use.disk
-    problem = f"No alert comes before the disk of {store.label} is full{month_text}"
+    problem = f"'{store.label}' has no disk space alert, and its disk will fill up{month_text}"
+    summary = f"'{store.label}' has no disk space alert"
     if not is_missing:
-        problem = (
-            f"The alert for the disk of {store.label} comes {show(seconds_left, 's')} before it is full{month_text}"
-        )
+        notice = show(seconds_left, "s")
+        problem = f"The disk space alert for '{store.label}' fires only {notice} before the disk fills up{month_text}"
+        summary = f"disk space alert gives only {notice} of warning"
     yield Finding(
         at=store,
         field="disk.alert_at",
         severity=WARNING if analyses.promises.concern(store) else INFO,
-        message=f"{problem} ({show(use.growth, 'B')} a month): then it accepts no writes",
-        summary=f"the disk of {store.label} fills without an alert"
-        if is_missing
-        else (f"the alert leaves {show(seconds_left, 's')} for the disk"),
+        message=f"{problem} (at {show(use.growth, 'B')} per month). Writes fail once the disk is full",
+        summary=summary,
         evidence=(Evidence("free at the alert", free, "B"), Evidence("growth a month", use.growth, "B")),
         formula="time left = free space at the alert / growth",
         remedy=_advise_alert(highest_alert),
@@ -317,14 +317,16 @@ def _no_alert_finding(store: Datastore | Broker) -> Finding:
 
     growth_limit, alarm = setting_for("disk-grows-to", store), meant_for(store)
     is_fixed = growth_limit is not None and not bytes_in(growth_limit)
-    fixed_text = ", and the disk does not grow" if is_fixed else ""
+    fixed_text = " and no storage autoscaling" if is_fixed else ""
     return Finding(
         at=store,
         field="disk.alert_at",
         severity=WARNING if is_fixed else INFO,
-        message=f"No alert comes before the disk of {store.label} is full{fixed_text}: then it accepts no writes",
-        summary=fitting(f"the disk of {store.label} has no alert", "a disk has no alert"),
-        remedy="Add an alarm on `FreeStorageSpace`, or let the disk grow (`MaxAllocatedStorage`)."
+        message=(
+            f"'{store.label}' has no disk space alert{fixed_text}. If the disk fills up, writes fail without warning"
+        ),
+        summary=fitting(f"'{store.label}' has no disk space alert", "no disk space alert"),
+        remedy="Add an alarm on `FreeStorageSpace`, or enable storage autoscaling (`MaxAllocatedStorage`)."
         if is_fixed
         else _advise_alert(),
         caused_by=alarm and Related(*alarm),
@@ -343,9 +345,9 @@ def _read_only_before_alert_finding(store: Datastore, alert: float, analyses: An
         field="disk.alert_at",
         severity=WARNING if analyses.promises.concern(store) else INFO,
         message=(
-            f"The alert for the disk of {store.label} comes at {show(alert, 'fraction')}; "
-            f"from {show(FLOOD_STAGE, 'fraction')} on, its indexes accept no writes"
+            f"The disk space alert for '{store.label}' fires at {show(alert, 'fraction')}, but its indexes already "
+            f"become read-only at {show(FLOOD_STAGE, 'fraction')}"
         ),
-        summary=f"{store.label} is read-only when the alert comes",
+        summary=f"disk alert for '{store.label}' fires too late",
         remedy=_advise_alert(),
     )

@@ -17,7 +17,9 @@ from archlint.analysis.operations.probes import (
 from archlint.analysis.orchestration import is_scheduled
 from archlint.analysis.technology import runs
 from archlint.checks.alternatives import with_edits_of
-from archlint.checks.operations.probe_fields import field_of_probe
+from archlint.checks.operations.probe_fields import field_of_probe, name_probe
+from archlint.checks.summaries import fitting
+from archlint.phrases import listed_names
 from archlint.plugin import (
     WARNING,
     Component,
@@ -52,7 +54,7 @@ def is_probed(service: Service) -> bool:
     harm=4,
     when=2,
     causes=("system.deep-checks",),
-    purpose="So that a slow dependency does not take out all replicas",
+    purpose="To keep a slow dependency from taking down every replica",
 )
 def health_check_can_remove_everything(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """One slow dependency takes all instances out of service.
@@ -119,18 +121,26 @@ def health_check_can_remove_everything(service: Service, analyses: Analyses) -> 
     if worst is None:
         raise Unknown("health_check.when_all_fail")
     restarts = is_replaced or kind_of(worst) == "liveness"
-    shallow = "Let the probe test only the instance itself (" + _on_probes("deep: false", probes, service) + ")"
-    keep = "Keep sending requests when all instances fail (" + _on_probes("when_all_fail: keep", [worst], service) + ")"
+    shallow = "Remove dependency checks from the probe (" + _on_probes("deep: false", probes, service) + ")"
+    keep = (
+        "Keep routing traffic when all instances are unhealthy ("
+        + _on_probes("when_all_fail: keep", [worst], service)
+        + ")"
+    )
     yield Finding(
         at=service,
         field="health_check",
         message=(
-            f"The {kind_of(worst)} probe of {service.label} asks {dependency.label}: when that is slow or down, "
-            f"every instance fails the probe and {'restarts' if restarts else 'gets no requests'}"
+            f"The {name_probe(kind_of(worst))} for '{service.label}' depends on '{dependency.label}'. If "
+            f"'{dependency.label}' is slow or down, every instance fails the probe and "
+            f"{'restarts' if restarts else 'stops receiving traffic'}"
         ),
-        summary=f"slow {dependency.label} takes out all of {service.label}",
+        summary=fitting(
+            f"'{service.label}' health check depends on '{dependency.label}'",
+            f"'{service.label}' probe checks a dependency",
+        ),
         remedy=either(shallow, "" if restarts else keep),
-        related=(Related(dependency, "all instances need it"),),
+        related=(Related(dependency, "all instances depend on it"),),
     )
 
 
@@ -144,7 +154,7 @@ def _on_probes(statement: str, probes: Sequence[object], service: Service) -> Re
     ]
     edits = (quoted_edit(statement, owner, under=field_of_probe(owner, probe)) for owner, probe in owners)
     balancers = dict.fromkeys(owner.label for owner, _ in owners if owner is not service)
-    place = f" in `health_check` of {' and '.join(balancers)}" if balancers else ""
+    place = f" in the `health_check` of {listed_names(balancers)}" if balancers else ""
     return with_edits_of(f"`{statement}`{place}", edits)
 
 

@@ -21,7 +21,7 @@ from archlint.plugin import INFO, WARNING, Evidence, Finding, Service, Trait, ch
     harm=2,
     when=2,
     traits=(Trait.PRACTICE,),
-    purpose="So that a replica that hangs gets no requests",
+    purpose="To take hung replicas out of rotation",
 )
 def hung_instance_stays_in_rotation(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Nothing takes an instance out of service that accepts requests and never answers.
@@ -67,15 +67,15 @@ def hung_instance_stays_in_rotation(service: Service, analyses: Analyses) -> Ite
         at=service,
         field="health_check",
         severity=WARNING if analyses.promises.concern(service) else INFO,
-        summary=f"a hung replica of {service.label} stays in rotation",
+        summary=f"'{service.label}' has no health check",
         message=(
-            f"If 1 of the {count} replicas of {service.label} hangs, up to {show(share, 'fraction')} of its requests "
-            f"fail until people act: it has no probe, and {balancer.label} states none"
+            f"'{service.label}' has no health check, and '{balancer.label}' doesn't declare one. If 1 of the {count} "
+            f"replicas hangs, up to {show(share, 'fraction')} of requests fail until someone intervenes"
         ),
         evidence=(Evidence("replicas", count), Evidence("requests that fail", share, "fraction")),
-        formula="requests that fail = (1 / replicas) ^ tries",
+        formula="failed requests = (1 / replicas) ^ attempts",
         remedy=(
-            f"Let {balancer.label} probe each replica ("
+            f"Configure '{balancer.label}' to health-check each replica ("
             + quoted_edit("health_check: {interval: 5s, timeout: 2s}")
             + ")."
         ),

@@ -9,7 +9,8 @@ from archlint.analysis.availability.domains import Domain
 from archlint.analysis.operations.tools import lost_with, needed_by_users, primaries
 from archlint.analysis.orchestration import is_platform
 from archlint.analysis.requests.graph import shared_graph
-from archlint.phrases import listed
+from archlint.checks.summaries import fitting
+from archlint.phrases import listed, listed_names
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -36,11 +37,13 @@ TOOLS = {
     "deploy": "deploys",
     "status_page": "the status page",
 }
+_TOOL_NAMES = {**TOOLS, "admin_access": "admin access", "failover_controller": "the failover controller"}
+"""How sentences name the tools. The values of `TOOLS` go into evidence, so they can't change."""
 """The tools that `operations.independence` lists, in the order in which an incident needs them."""
 _EXAMPLES = {
-    "admin_access": ", such as through an emergency account with its own login and network",
-    "paging": ", such as through a hosted service",
-    "status_page": ", such as at another provider",
+    "admin_access": ", for example with a break-glass account that has its own login and network path",
+    "paging": ", for example by using a hosted service",
+    "status_page": ", for example by hosting it with another provider",
 }
 
 FROM_OUTSIDE = frozenset({"paging", "status_page", "failover_controller"})
@@ -138,15 +141,19 @@ def _shared_domain_findings(
         )
         places = [*tool_domains, *(place for place in user_domains if references == [place.name])]
         if (domain := next((place for place in places if place in user_domains), None)) is not None:
+            where, tool_name = domain.quoted_label, _TOOL_NAMES[tool]
+            moved = f"'{tool_domains[domain].label}'" if domain in tool_domains else tool_name
             yield Finding(
                 at=Element(system, "independence", ("operations", "independence"), independence),
                 field=tool,
                 severity=WARNING,
-                message=f"Losing {domain.label} stops {user_domains[domain].label}, and {TOOLS[tool]} too",
-                summary=f"losing {domain.label} stops {TOOLS[tool]}",
-                remedy=f"Run {tool_domains[domain].label if domain in tool_domains else TOOLS[tool]} "
-                f"outside {domain.label}.",
-                related=(Related(user_domains[domain], "users need it"),),
+                message=(
+                    f"Losing {where} takes down both '{user_domains[domain].label}' and {tool_name}, which you need "
+                    "during that outage"
+                ),
+                summary=fitting(f"losing {where} breaks {tool_name}", f"an outage also breaks {tool_name}"),
+                remedy=f"Run {moved} outside {where}.",
+                related=(Related(user_domains[domain], "users depend on it"),),
                 key=_key_of_domain(domain),
             )
 
@@ -180,7 +187,7 @@ def _advise_removal(system: System, component: Component, tools: list[str]) -> s
     """Return the sentence that says which names to remove from which lists, once the tools work without them."""
     references = [name for tool in tools for name in _tool_dependencies(system, tool)]
     fields = [f"`{_field_of_tool(system, tool)}`" for tool in tools]
-    return f"Then remove {listed(_names_that_need(system, references, component))} from {listed(fields)}."
+    return f"Then remove {listed_names(_names_that_need(system, references, component))} from {listed(fields)}."
 
 
 def _names_that_need(system: System, references: Iterable[str], component: Component) -> list[str]:
@@ -201,24 +208,24 @@ def _key_of_domain(domain: Domain) -> str:
 
 def _shared_component_finding(place: Element, component: Component, tools: list[str]) -> Finding:
     """Return the finding for incident tools that fail with a component which users need too."""
-    words = [TOOLS[tool] for tool in tools]
+    words = [_TOOL_NAMES[tool] for tool in tools]
     names = listed(words)
     example = _EXAMPLES.get(tools[0], "") if len(tools) == 1 else ""
-    fails = "fails" if len(words) == 1 and not words[0].endswith("s") else "fail"
-    delay_text = ": the repair has to wait" if NEEDED_TO_REPAIR.intersection(tools) else ""
+    delay_text = ", which delays recovery" if NEEDED_TO_REPAIR.intersection(tools) else ""
     is_inherent = tools == ["deploy"] and stated(component.spec, "plane") == "control"
     blocks_repair = NEEDED_TO_REPAIR.intersection(tools) - ({"rollback"} if is_platform(component) else set())
     return Finding(
         at=place,
         field=tools[0],
         severity=ERROR if blocks_repair else INFO if is_inherent else WARNING,
-        message=f"If {component.label} fails, users notice it, and {names} {fails} too{delay_text}",
-        summary=f"{words[0]} {'fails' if not words[0].endswith('s') else 'fail'} together with {component.label}",
-        evidence=(Evidence("tools", names),),
+        message=f"An outage of '{component.label}' affects users and also breaks {names}{delay_text}",
+        summary=fitting(f"losing '{component.label}' breaks {words[0]}", f"an outage also breaks {words[0]}"),
+        evidence=(Evidence("tools", listed([TOOLS[tool] for tool in tools])),),
         remedy=(
-            f"Make {names} work without {component.label}{example}. {_advise_removal(place.system, component, tools)}"
+            f"Make {names} independent of '{component.label}'{example}. "
+            f"{_advise_removal(place.system, component, tools)}"
         ),
-        related=(Related(component, "users need it"),),
+        related=(Related(component, "users depend on it"),),
         key=component.name,
     )
 
@@ -285,22 +292,21 @@ def break_glass_depends_on_the_system(system: System, analyses: Analyses) -> Ite
     if not shared:
         return
     first = shared[0]
-    other_users = "the usual access needs" if first in usual_access_needs else "users need"
+    other_users = "normal admin access" if first in usual_access_needs else "user traffic"
     more_text = f" and {show(len(shared) - 1)} more" if len(shared) > 1 else ""
     yield Finding(
         at=Element(system, "access", ("operations", "access"), access),
         field="depends_on",
         message=(
-            f"The emergency access needs {first.label}{more_text}, which {other_users} too: "
-            f"when {first.label} fails, nobody can "
-            "log in to repair it"
+            f"Break-glass access and {other_users} both depend on '{first.label}'{more_text}. If '{first.label}' "
+            "fails, nobody can log in to fix it"
         ),
-        summary=f"no access when {first.label} fails",
+        summary=f"break-glass access depends on '{first.label}'",
         remedy=(
-            f"Make the emergency access work without {first.label}: give it its own login and network. "
-            f"Then remove {listed(_names_that_need(system, access.depends_on, first))} from `depends_on`."
+            f"Set up a separate login and network path for break-glass access, so it works without '{first.label}'. "
+            f"Then remove {listed_names(_names_that_need(system, access.depends_on, first))} from `depends_on`."
         ),
-        related=(Related(first, f"{other_users} it too"),),
+        related=(Related(first, f"{other_users} also depends on it"),),
         key=first.name,
     )
 

@@ -134,9 +134,9 @@ def schema_change_at_scale(store: Datastore, analyses: Analyses) -> Iterator[Fin
         if records is None and (time is None or allowed is None):
             raise Unknown("records")
         return
-    users = f"{promise.flow.name} waits" if promise is not None else "its users wait"
-    duration_text = "" if time is None else f" for about {show(time, 's')}, as a restore takes"
-    limit = f"; the error budget allows {show(budget.allowed, 's')} {budget.period}" if is_long and budget else ""
+    users = f"the '{promise.flow.name}' flow" if promise is not None else "its clients"
+    duration_text = "" if time is None else f" for about {show(time, 's')} (estimated from the restore time)"
+    limit = f". The error budget is {show(budget.allowed, 's')} {budget.period}" if is_long and budget else ""
     size = "all records" if records is None else f"{_record_count_text(records)} records"
     size += f" ({show(given(store.spec.size), 'B')})" if is_heavy else ""
     field = "schema_changes" if element is store else "strategy"
@@ -144,15 +144,15 @@ def schema_change_at_scale(store: Datastore, analyses: Analyses) -> Iterator[Fin
         at=element,
         field=field,
         severity=WARNING if analyses.promises.concern(store) else INFO,
-        message=f"A change of the schema of {store.label} rewrites {size}, and {users}{duration_text}{limit}",
-        summary=f"schema changes of {store.label} stop its users",
+        message=f"An offline schema change on '{store.label}' rewrites {size}, blocking {users}{duration_text}{limit}",
+        summary=f"schema changes block '{store.label}'",
         exposure=float(time) / allowed if is_long and time and allowed else None,
         evidence=(
             *(() if records is None else (Evidence("records", records),)),
             *(() if time is None else (Evidence("time to write all data", float(time), "s"),)),
         ),
         remedy=(
-            "Add the new schema next to the old one, copy in small batches, then remove the old one ("
+            "Add the new schema alongside the old one, backfill in small batches, then drop the old one ("
             + quoted_edit(f"{field}: expand-contract")
             + ")."
         ),
@@ -264,22 +264,24 @@ def multi_leader_across_continents(store: Datastore, analyses: Analyses) -> Iter
     lag, writes = stated(store.spec, "replication.lag_p99"), analyses.load.writes(store)
     delay = float(lag) if lag is not None else rtt / 2
     count_text = (
-        f": {show(writes.value * delay)} writes at any time" if isinstance(writes, Known) and writes.value else ""
+        f" ({show(writes.value * delay)} writes in flight at any time)"
+        if isinstance(writes, Known) and writes.value
+        else ""
     )
     yield Finding(
         at=store,
         field="conflict_resolution",
         message=(
-            f"{region} and {other_region} both change records of {store.label}, "
-            f"and each knows the writes of the other only "
-            f"{show(delay, 's')} later{count_text}. If both change one record, one change is lost without an error"
+            f"'{store.label}' accepts writes in both '{region}' and '{other_region}', with {show(delay, 's')} of "
+            f"replication lag{count_text}. If both regions update the same record within that time, one update is "
+            "silently lost"
         ),
-        summary=f"{store.label} drops changes of a distant region",
+        summary=f"'{store.label}' can lose conflicting writes",
         evidence=(Evidence("round trip", rtt, "s"), Evidence("time until the other side knows", delay, "s")),
-        formula="unknown writes = writes x lag",
+        formula="writes in flight = write rate x lag",
         remedy=(
-            "Send all writes of a record to one region. Or, if its data are counters or sets, "
-            "merge both changes (" + quoted_edit("conflict_resolution: crdt") + ")."
+            "Route all writes for a given record to one region. Or, for counters and sets, "
+            "merge conflicting updates (" + quoted_edit("conflict_resolution: crdt") + ")."
         ),
     )
 
@@ -365,10 +367,11 @@ def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Find
         at=edge,
         field="per_request_max",
         message=(
-            f"One request of {edge.owner.label} makes up to {show(fan_out)} {noun} to {target.label}, which needs "
-            f"{show(time, 's')} for them ({show(free.value, '/s')} free); the limit is {show(allowed.value, 's')}"
+            f"A single request to '{edge.owner.label}' sends up to {show(fan_out)} {noun} to '{target.label}'. "
+            f"Processing them takes {show(time, 's')} with {show(free.value, '/s')} of spare capacity, but the limit "
+            f"is {show(allowed.value, 's')}"
         ),
-        summary=f"one request keeps {target.label} busy for {show(time, 's')}",
+        summary=f"fan-out keeps '{target.label}' busy for {show(time, 's')}",
         exposure=time / allowed.value if allowed.value else None,
         evidence=(
             Evidence(f"{noun} of one request", fan_out),
@@ -379,12 +382,12 @@ def celebrity_fan_out(edge: Call | Publish, analyses: Analyses) -> Iterator[Find
         formula="time = per_request_max / (capacity - load)",
         clears=(Clear("per_request_max", largest_fan_out.value, largest_fan_out.text, WARNING),),
         remedy=(
-            "Do not push to the largest audiences: let their readers fetch what is new. "
-            "Push only up to a limit ("
+            "Use fan-out on read for the largest audiences, so readers fetch updates themselves. "
+            "Cap fan-out on write ("
             + quoted_edit(f"per_request_max: {round_down(NEAR * largest_fan_out.value).text}")
             + ")."
         ),
-        related=(Related(target, "is kept busy", "capacity"),),
+        related=(Related(target, "receives the fan-out", "capacity"),),
     )
 
 

@@ -9,7 +9,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.instances import zones
 from archlint.analysis.requests.graph import shared_graph
 from archlint.analysis.technology import runs, runs_on_one_of
-from archlint.phrases import listed
+from archlint.phrases import listed_names
 from archlint.plugin import (
     WARNING,
     Call,
@@ -146,7 +146,7 @@ def _shared_zone(
         if zones(component) == (zone,) and not _is_monitoring_tool(component, hosts)
     )
     first = next(confined, None)
-    return None if first is None else (zone, first)
+    return None if first is None else (f"zone '{zone}'", first)
 
 
 def _shared_domain(
@@ -161,7 +161,7 @@ def _shared_domain(
         places = [monitoring.domains] if monitoring.domains else [stated(host.spec, "domains") or {} for host in hosts]
         is_inside = bool(places) and all(place.get(domain.kind) in (domain.name, [domain.name]) for place in places)
         if is_inside or monitoring.runs_on == [domain.name]:
-            return domain.label, component
+            return domain.quoted_label, component
     return None
 
 
@@ -223,23 +223,24 @@ def _is_monitoring_tool(component: Component, hosts: list[Component]) -> bool:
 def _shared_component_finding(place: Element, paths: list[tuple[Component, ...]], monitoring: Any) -> Finding:
     """Return the finding for monitoring that runs on, or needs, a component of the system that it watches."""
     direct = [path[0].label for path in paths if len(path) == 1]
-    hosts, lost = " and ".join(direct) or paths[0][0].label, direct[0] if direct else paths[0][-1].label
-    if not direct:
-        system_clause = "so does the system" if isinstance(paths[0][-1], External) else f"it watches {lost}"
-        relation = f"needs {lost}, and {system_clause}"
+    hosts, lost = listed_names(direct or [paths[0][0].label]), direct[0] if direct else paths[0][-1].label
+    if not direct and isinstance(paths[0][-1], External):
+        relation = f"depends on '{lost}', as does the system it monitors"
+    elif not direct:
+        relation = f"depends on '{lost}', one of the components it monitors"
     elif any(isinstance(path[0], External) for path in paths):
-        relation = "the system needs too"
+        relation = "the monitored system also depends on"
     else:
-        relation = "it watches"
-    although = ", although `out_of_band` is true" if monitoring.out_of_band else ""
+        relation = "it also monitors"
+    although = ", even though `out_of_band` is true" if monitoring.out_of_band else ""
     return Finding(
         at=place,
         field="runs_on",
-        message=f"Monitoring runs on {hosts}, which {relation}: when {lost} fails, no one gets an alert{although}",
-        summary=f"monitoring fails together with {lost}",
+        message=f"Monitoring runs on {hosts}, which {relation}. If '{lost}' fails, nobody is alerted{although}",
+        summary=f"monitoring goes down with '{lost}'",
         remedy=(
-            "Move the monitoring and its alerts to a place that needs nothing of the system, such as a hosted service. "
-            f"Then remove {listed([path[0].label for path in paths])} from `runs_on`."
+            "Move monitoring and alerting to independent infrastructure, such as a hosted service. "
+            f"Then remove {listed_names(path[0].label for path in paths)} from `runs_on`."
         ),
     )
 
@@ -249,11 +250,11 @@ def _shared_zone_finding(place: Element, zone: str, component: Component) -> Fin
         at=place,
         field="runs_on",
         message=(
-            f"Monitoring runs only in {zone}, as {component.label} does: when {zone} fails, both stop, and no one gets "
-            "an alert"
+            f"Monitoring and '{component.label}' are both confined to {zone}. An outage there takes both down, so "
+            "nobody is alerted"
         ),
-        summary=f"monitoring fails together with {zone}",
-        remedy=f"Run the monitoring outside {zone}, and name its new place in `runs_on`.",
+        summary=f"monitoring goes down with {zone}",
+        remedy=f"Run monitoring outside {zone}, and update `runs_on`.",
     )
 
 
@@ -262,10 +263,12 @@ def _in_band_finding(place: Element) -> Finding:
     return Finding(
         at=place,
         field="out_of_band",
-        message="Monitoring stops when the system, its network or its login fails (`out_of_band: false`)",
-        summary="monitoring fails together with the system",
+        message=(
+            "Monitoring goes down whenever the system, its network or its authentication fails (`out_of_band: false`)"
+        ),
+        summary="monitoring depends on the system it monitors",
         remedy=(
-            "Send metrics and alerts from outside the account, network and login of the system ("
+            "Run metrics and alerting independently of the system's account, network and authentication ("
             + quoted_edit("out_of_band: true")
             + ")."
         ),

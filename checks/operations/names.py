@@ -76,11 +76,11 @@ def single_dns_provider(system: System, analyses: Analyses) -> Iterator[Finding]
         at=Element(system, "dns", ("operations", "dns"), dns),
         field="providers",
         severity=INFO if exceeds(STRICT_AVAILABILITY, max(promised)) else WARNING,
-        message="One provider serves all names: if it fails, nobody finds the system, although it is healthy",
-        summary="one DNS provider serves all names",
+        message="There is only one DNS provider. If it fails, users can't reach the system even though it is healthy",
+        summary="only one DNS provider",
         evidence=(Evidence("strictest objective", max(promised), "fraction"),),
         remedy=(
-            "Let a second provider serve the same zone, and list the name servers of both ("
+            "Add a second DNS provider for the same zone, and list both providers' name servers ("
             + quoted_edit("providers: 2")
             + ")."
         ),

@@ -16,6 +16,7 @@ from archlint.checks import dead_letter_advice
 from archlint.checks.alternatives import listed_changes
 from archlint.checks.assumed_harm import assume_messages_matter
 from archlint.checks.summaries import fitting
+from archlint.phrases import counted
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -50,13 +51,17 @@ WEEKEND = 2 * DAY
 SHORT_RETENTION = 900.0
 """Seconds. A team that keeps messages no longer than this has chosen to lose those that are not handled at once."""
 
-_LIMIT_DELIVERIES = (
-    "Set " + quoted_edit("max_deliveries: 5") + ", so that such a message reaches the dead letter queue."
-)
+_LIMIT_DELIVERIES = "Set " + quoted_edit("max_deliveries: 5") + ", so poison messages move to the dead-letter queue."
 
 _REFUSALS = {
-    "policy": ("has no policy that lets it send", "Add a queue policy that allows `sqs:SendMessage` to the topic."),
-    "key": ("is encrypted with a key that the topic may not use", "Use the encryption of SQS, or a key of your own."),
+    "policy": (
+        "has no policy that allows the topic to send to it",
+        "Add a queue policy that grants `sqs:SendMessage` to the topic.",
+    ),
+    "key": (
+        "is encrypted with a key that the topic isn't allowed to use",
+        "Use SQS-managed encryption or a customer managed key.",
+    ),
 }
 
 
@@ -178,10 +183,10 @@ def _topic_findings(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
         if _may_have_no_consumer(topic) or _is_short_lived(topic) or _is_low_stakes_draft(topic, analyses)
         else WARNING,
         message=(
-            f"{topic.name} has no dead letter queue: if a consumer always fails at a message, it is delivered again "
-            "and again until it expires, and is then lost"
+            f"'{topic.name}' has no dead-letter queue, so a message that always fails is redelivered until it "
+            "expires, and is then lost"
         ),
-        summary=f"{topic.name.rpartition('/')[2]} has no dead letter queue",
+        summary=f"'{topic.name.rpartition('/')[2]}' has no dead-letter queue",
         also_assumes=assume_messages_matter(topic),
         remedy=dead_letter_advice.for_topic(topic),
         rule="no-dead-letters",
@@ -205,11 +210,11 @@ def _single_delivery_finding(subject: Consume | Topic, topic: Topic, field: str)
         field=field,
         severity=INFO if _is_short_lived(topic) else WARNING,
         message=(
-            f"{name} delivers each message once (`maxReceiveCount` 1): after one timeout, throttle or restart of its "
-            "consumer, a good message goes to the dead letters without a retry"
+            f"'{name}' delivers each message only once (`maxReceiveCount` is 1). If the consumer times out, is "
+            "throttled or restarts, a valid message goes to the dead-letter queue without a retry"
         ),
-        summary=fitting(f"{name} never retries a message", "a queue never retries a message"),
-        remedy="Set `max_deliveries` to " + edit(field, 5) + ", if a message can be handled twice.",
+        summary=fitting(f"'{name}' never retries a message", "a queue never retries a message"),
+        remedy="Set `max_deliveries` to " + edit(field, 5) + ", if it is safe to process a message twice.",
         rule="one-delivery",
         cause="one delivery",
     )
@@ -226,11 +231,11 @@ def _unwatched_dead_letters_finding(topic: Topic, dead_letters: Topic) -> Findin
         field="alert",
         severity=INFO if _is_short_lived(topic) else WARNING,
         message=(
-            f"{name} gets the messages of {topic.name.rpartition('/')[2]} that failed, but it has no alert and no "
-            f"consumer: they expire{expiry_text}, and nobody knows"
+            f"'{name}' receives failed messages from '{topic.name.rpartition('/')[2]}' but has no alert and no "
+            f"consumer, so they expire unnoticed{expiry_text}"
         ),
-        summary=fitting(f"nothing watches the dead letters in {name}", f"nothing watches {name}"),
-        remedy=f"Add an alert on the number of messages in {name} (" + quoted_edit("alert: true") + ").",
+        summary=fitting(f"no alert on dead-letter queue '{name}'", f"no alert on '{name}'"),
+        remedy=f"Add an alert on the number of messages in '{name}' (" + quoted_edit("alert: true") + ").",
         key=topic.name,
         rule="no-alert",
         traits=(Trait.PRACTICE,),
@@ -283,19 +288,22 @@ def _short_dead_letter_retention_findings(topic: Topic, dead_letters: Topic) -> 
             field="dead_letter",
             severity=WARNING if dead_retention < WEEKEND and not _is_short_lived(topic) else INFO,
             message=(
-                f"{topic.name} keeps messages for {show(retention, 's')}, "
-                f"its dead letter queue {dead_letters.name} for "
-                f"{show(dead_retention, 's')} from when they were first sent: an older one is deleted as it arrives"
+                f"'{topic.name}' retains messages for {show(retention, 's')}, but its dead-letter queue "
+                f"'{dead_letters.name}' retains them for only {show(dead_retention, 's')}. Retention counts from the "
+                "original send time, so older messages are deleted as soon as they are dead-lettered"
             ),
-            summary=f"dead letters of {topic.name.rpartition('/')[2]} expire early",
+            summary=fitting(
+                f"dead-letter retention too short for '{topic.name.rpartition('/')[2]}'",
+                "dead-letter queue retention is too short",
+            ),
             mistake=True,
             exposure=retention / dead_retention if dead_retention else None,
             remedy=(
-                f"Set the `retention` of {dead_letters.short_label} to "
+                f"Set `retention` on '{dead_letters.short_label}' to "
                 + edit("retention", show(retention, "s"), dead_letters)
                 + " or more."
             ),
-            related=(Related(dead_letters, f"keeps messages for {show(dead_retention, 's')}", "retention"),),
+            related=(Related(dead_letters, f"retains messages for {show(dead_retention, 's')}", "retention"),),
             rule="short-retention",
             cause="dead letters expire early",
             when=1,
@@ -311,16 +319,16 @@ def _polls_a_stream(consume: Consume) -> bool:
 def _skipped_records_finding(consume: Consume) -> Finding:
     """Return the finding for a stream consumer that skips a failed batch and has no destination for failures."""
     name, tries = consume.consumer.label, deliveries_of(consume) or inf
-    when = "it is too old" if tries == inf else f"{tries:,.0f} {'try has' if tries == 1 else 'tries have'} failed"
+    when = "once it is too old" if tries == inf else f"after {counted(round(tries), 'failed attempt')}"
     return Finding(
         at=consume,
         field="dead_letter",
         severity=WARNING,
         message=(
-            f"{name} skips a batch of its stream when {when}, and has no destination for failures: after an outage "
-            "of what it calls, these records are never handled, and nothing lists them"
+            f"'{name}' skips a batch of stream records {when} and has no on-failure destination. After a downstream "
+            "outage, the skipped records are never processed, and nothing tracks which ones they were"
         ),
-        summary=fitting(f"{name} drops records that fail", "a stream consumer drops records that fail"),
+        summary=fitting(f"'{name}' drops failed records", "a stream consumer drops failed records"),
         remedy=dead_letter_advice.for_consumer(consume, limits_deliveries=False),
         rule="skipped-records",
         cause="drops records",
@@ -367,7 +375,7 @@ def _endless_redelivery_finding(consume: Consume, analyses: Analyses, *, crashes
     is_isolated = behaves(consumer, "runs-requests-apart")
     survives = stated(consumer.spec, "on_bad_input") in ("reject", "last-known-good")
     crash_hits_users = has_callers and not is_isolated and not survives
-    users_text = f"; {consumer.label} also answers users, so they notice each crash" if crash_hits_users else ""
+    users_text = f". '{consumer.label}' also serves requests, so any crash affects users" if crash_hits_users else ""
     is_important = analyses.promises.concern(consumer)
     is_routine = topic is not None and not crashes and _is_low_stakes_draft(topic, analyses)
     is_mild = (_is_short_lived(topic) or is_routine) and not (crash_hits_users or is_important)
@@ -376,14 +384,17 @@ def _endless_redelivery_finding(consume: Consume, analyses: Analyses, *, crashes
     is_mild = is_mild or (others_pass and topic is not None and present(topic.spec.alert) not in (None, False))
     is_isolated = is_isolated or others_pass
     message = (
-        f"A message of {consume.name} that {consumer.label} cannot handle is delivered again and again{users_text}"
+        f"If '{consumer.label}' can't process a message from '{consume.name}', that message keeps being "
+        f"redelivered{users_text}"
     )
     summary = (
-        f"{consumer.label} has no dead letter queue" if is_isolated else f"one bad message can stop {consumer.label}"
+        f"'{consumer.label}' has no dead-letter queue"
+        if is_isolated
+        else f"a poison message can stall '{consumer.label}'"
     )
     if _polls_a_stream(consume):
-        message = f"{consumer.label} retries a bad record of its stream until that expires, and its whole shard waits"
-        summary = fitting(f"one bad record stalls {consumer.label}", "one bad record stalls a shard")
+        message = f"'{consumer.label}' retries a bad stream record until the record expires, blocking the whole shard"
+        summary = fitting(f"one bad record stalls '{consumer.label}'", "one bad record stalls a shard")
     return Finding(
         at=consume,
         field="dead_letter",
@@ -393,7 +404,7 @@ def _endless_redelivery_finding(consume: Consume, analyses: Analyses, *, crashes
         remedy=_LIMIT_DELIVERIES if _has_dead_letters(consume) else dead_letter_advice.for_consumer(consume),
         rule="no-dead-letters",
         traits=(Trait.PRACTICE,),
-        caused_by=None if topic is None else Related(topic.broker, "delivers it again", "topics"),
+        caused_by=None if topic is None else Related(topic.broker, "redelivers the message", "topics"),
     )
 
 
@@ -474,9 +485,7 @@ def poison_message_blocks(consume: Consume, analyses: Analyses) -> Iterator[Find
     partitions = 1 if topic.spec.ordering == "total" else topic.spec.partitions
     waiting = rate.value * blocked / partitions if isinstance(rate, Known) and partitions else None
     waiting_text = (
-        "everything behind it"
-        if waiting is None or waiting < 1
-        else f"{show(round(waiting))} messages behind it at peak"
+        "everything behind it" if waiting is None or waiting < 1 else f"{show(round(waiting))} later messages (at peak)"
     )
     delays = blocked - deliveries * lease
     shorter = at_most(max(0.0, allowed - delays) / deliveries, "s")
@@ -486,11 +495,10 @@ def poison_message_blocks(consume: Consume, analyses: Analyses) -> Iterator[Find
         at=consume,
         field="max_deliveries",
         message=(
-            f"A message that crashes {consume.consumer.label} stops {waiting_text} for {show(blocked, 's')} "
-            f"({' + '.join(parts_of_time)}); the consumer may fall behind by "
-            f"{show(allowed, 's')}"
+            f"A poison message that crashes '{consume.consumer.label}' blocks {waiting_text} for {show(blocked, 's')} "
+            f"({' + '.join(parts_of_time)}), but the allowed consumer lag is {show(allowed, 's')}"
         ),
-        summary=f"one bad message delays others by {show(blocked, 's')}",
+        summary=f"a poison message blocks others for {show(blocked, 's')}",
         exposure=blocked / allowed if allowed else None,
         evidence=(Evidence("time blocked", blocked, "s"), Evidence("largest lag", allowed, "s")),
         formula="time blocked = max_deliveries x lease" + (" + delays between deliveries" if delays else ""),
@@ -503,7 +511,9 @@ def _shorter_block_remedy(consume: Consume, deliveries: int, lease: float, allow
     """Return the advice that makes all deliveries of a bad message fit into the `allowed` seconds."""
     for fewer in range(min(deliveries, dead_letter_advice.DELIVERIES), 2, -1):
         if not exceeds(time_of_deliveries(consume, fewer, lease), allowed):
-            return "Put a bad message aside sooner: set `max_deliveries` to " + edit("max_deliveries", fewer) + "."
+            return (
+                "Set `max_deliveries` to " + edit("max_deliveries", fewer) + " to stop retrying poison messages sooner."
+            )
     tries = min(deliveries, 3)
     # Half of the time is for the leases, and half for the delays between them.
     longest = round_down(allowed / tries / 2, "s")
@@ -513,7 +523,7 @@ def _shorter_block_remedy(consume: Consume, deliveries: int, lease: float, allow
     if lease <= longest.value:
         return "Set " + listed_changes(changes) + "."
     changes.append("`lease` to " + edit("lease", longest.text))
-    return "Set " + listed_changes(changes) + ". Let the worker renew the lease while it works."
+    return "Set " + listed_changes(changes) + ". Renew the lease while a message is being processed."
 
 
 def _blocked_forever_finding(consume: Consume, max_lag: float) -> Finding:
@@ -522,10 +532,10 @@ def _blocked_forever_finding(consume: Consume, max_lag: float) -> Finding:
         at=consume,
         field="max_deliveries",
         message=(
-            f"A message that crashes {consume.consumer.label} stops everything behind it forever (unlimited "
-            f"deliveries); the consumer may fall behind by {show(max_lag, 's')}"
+            f"Deliveries are unlimited, so a poison message that crashes '{consume.consumer.label}' blocks everything "
+            f"behind it forever. The allowed consumer lag is {show(max_lag, 's')}"
         ),
-        summary="one bad message blocks the others forever",
+        summary="a poison message blocks others forever",
         remedy=_LIMIT_DELIVERIES,
     )
 
@@ -570,9 +580,12 @@ def delivery_refused(queue: Broker, analyses: Analyses) -> Iterator[Finding]:
             yield Finding(
                 at=source,
                 field="refused_by",
-                message=f"{queue.label} subscribes to {source.name}, but {lack}: each message for it is dropped",
+                message=(
+                    f"'{queue.label}' subscribes to '{source.name}' but {lack}, so every message for this queue is "
+                    "dropped"
+                ),
                 summary=fitting(
-                    f"{source.name} cannot deliver to {queue.label}", "a topic cannot deliver to its queue"
+                    f"'{source.name}' can't deliver to '{queue.label}'", "a topic can't deliver to its queue"
                 ),
                 mistake=True,
                 remedy=remedy,

@@ -1,4 +1,4 @@
-"""Names the fields of a probe for the edits of a Fix."""
+"""Names a probe in a sentence, and its fields for the edits of a Fix."""
 
 from __future__ import annotations
 
@@ -11,3 +11,7 @@ def field_of_probe(component: Component, probe: object) -> str:
     if not isinstance(probes, list):
         return "health_check"
     return next((f"health_check[{index}]" for index, other in enumerate(probes) if other is probe), "health_check")
+
+
+def name_probe(kind: str | None) -> str:
+    return "load balancer health check" if kind in (None, "balancer") else f"{kind} probe"

@@ -23,7 +23,7 @@ from archlint.analysis.operations.probes import (
     starved_probe,
 )
 from archlint.analysis.orchestration import is_scheduled
-from archlint.checks.operations.probe_fields import field_of_probe
+from archlint.checks.operations.probe_fields import field_of_probe, name_probe
 from archlint.checks.setting_advice import in_manifest
 from archlint.checks.summaries import fitting
 from archlint.fix import quoted_item
@@ -229,24 +229,24 @@ def _busy_restart_finding(service: Service, starved: Starved, dependency: Compon
         field="health_check",
         severity=WARNING,
         message=(
-            f"The liveness probe of {name} shares {show(starved.slots, 'slots')} with requests and waits {timeout}: if "
-            f"{dependency.label} is slow or a peak fills them for {show(starved.restarts_after, 's')}, busy instances "
-            "are restarted, and the others get their load"
+            f"The liveness probe for '{name}' competes with requests for {show(starved.slots, 'workers')} and times "
+            f"out after {timeout}. If a traffic spike or slow calls to '{dependency.label}' keep every worker busy "
+            f"for {show(starved.restarts_after, 's')}, the instance is restarted and its load shifts to the others"
         ),
         rule="shared-slots",
-        summary=fitting(f"a probe restarts {name} when it is busy", f"a probe restarts busy {name}"),
+        summary=fitting(f"liveness probe restarts '{name}' under load", f"probe restarts '{name}' under load"),
         mistake=True,
         evidence=(
             Evidence("slots", starved.slots),
             Evidence("timeout", starved.timeout, "s"),
             Evidence("time until the restart", starved.restarts_after, "s"),
         ),
-        formula="time until the restart = interval x (failures - 1) + timeout",
+        formula="time to restart = interval x (failures - 1) + timeout",
         remedy=either(
-            "For the liveness probe, set `timeout` to "
+            "Set the liveness probe's `timeout` to "
             + edit(probe + ".timeout", "10s")
-            + ", and raise `failures` until a restart takes several minutes",
-            "Let the probe only test the port" + in_manifest(service, "takes_slot: false", probe),
+            + ", and raise `failures` so it tolerates several minutes of slow responses",
+            "Switch to a TCP probe" + in_manifest(service, "takes_slot: false", probe),
         ),
         cause="restarted when busy",
         harm=3,
@@ -260,22 +260,22 @@ def _hasty_probe_finding(service: Service, *, scheduled: bool) -> Finding | None
         timeout = TIMEOUT if probe.timeout is None and scheduled else probe.timeout
         if timeout is None or timeout > HASTY_TIMEOUT or not (probe.boots or probe.failures == 1):
             continue
-        wait_text = f"waits {show(timeout, 's')}"
+        wait_text = f"times out after {show(timeout, 's')}"
         reason = (
-            f"loads the application each time, and {wait_text}: on a busy node that takes longer, and"
+            f"loads the application on every run and {wait_text}. Loading takes longer on a busy node, so the probe"
             if probe.boots
-            else f"{wait_text} and allows no failure: after one slow answer,"
+            else f"{wait_text} and tolerates no failures, so one slow response"
         )
         field = field_of_probe(service, probe)
         return Finding(
             at=service,
             field="health_check",
             severity=WARNING,
-            message=f"The liveness probe of {service.label} {reason} a healthy instance is restarted",
-            summary=f"a hasty probe restarts {service.label}",
+            message=f"The liveness probe for '{service.label}' {reason} restarts a healthy instance",
+            summary=f"'{service.label}' liveness probe is too strict",
             mistake=True,
             remedy=(
-                "For the liveness probe, set `timeout` to "
+                "Set the liveness probe's `timeout` to "
                 + edit(f"{field}.timeout", "10s")
                 + " and `failures` to "
                 + edit(f"{field}.failures", 3)
@@ -296,12 +296,13 @@ def _little_start_time_finding(service: Service, start: Start) -> Finding:
         field="health_check",
         severity=WARNING,
         message=(
-            f"The {start.probe.kind or 'balancer'} probe restarts {service.label} unless it serves within about "
-            f"{show(start.last_probe, 's')}: on a busy node its framework can need longer, and it never starts"
+            f"The {name_probe(start.probe.kind)} restarts '{service.label}' if it isn't up within about "
+            f"{show(start.last_probe, 's')}. Its framework can take longer to boot on a busy node, causing a crash "
+            "loop"
         ),
-        summary=f"{service.label} has only {show(start.last_probe, 's')} to start",
+        summary=f"probe gives '{service.label}' only {show(start.last_probe, 's')} to start",
         rule="slow-start",
-        assumes="an estimate of startup",
+        assumes="an estimated startup time",
         evidence=(Evidence("time to start", start.last_probe, "s"),),
         formula="time to start = startup grace + interval x (failures - 1)",
         remedy=either(
@@ -320,7 +321,7 @@ def _advise_startup_probe(service: Service, start: Start, seconds: float, durati
     # Next to a second startup probe, the first would still restart it.
     if start.probe.kind == "startup" and failures and not service.system.drafted:
         statement = quoted_edit(f"failures: {failures}", under=field_of_probe(service, start.probe))
-        return f"Let the startup probe allow {duration} (" + statement + ")"
+        return f"Extend the startup probe to allow {duration} (" + statement + ")"
     return f"Add a startup probe that allows {duration}" + _quote_startup_probe(service, start, seconds)
 
 
@@ -330,7 +331,7 @@ def _quote_startup_probe(service: Service, start: Start, seconds: float) -> Reme
         failures = failures_for(start, seconds)
         return f" (`failures: {failures}`)" if failures else ""
     probe = f"{{kind: startup, interval: 10s, failures: {math.ceil(seconds / 10)}}}"
-    return " (" + quoted_item("health_check", probe) + ", in a list with the other probes of `health_check`)"
+    return " (" + quoted_item("health_check", probe) + ", listed with the other probes under `health_check`)"
 
 
 def _restart_during_start_finding(service: Service, startup: float, start: Start) -> Finding:
@@ -346,11 +347,11 @@ def _restart_during_start_finding(service: Service, startup: float, start: Start
         field="health_check.startup_grace" if has_one_probe else "health_check",
         severity=severity,
         message=(
-            f"{service.label} needs {show(startup, 's')} to start, but its {start.probe.kind or 'balancer'} probe "
-            f"restarts it after {allowed}: it may never serve"
+            f"'{service.label}' takes {show(startup, 's')} to start, but its {name_probe(start.probe.kind)} restarts "
+            f"it after {allowed}, so it may never finish starting"
         ),
         rule="slow-start",
-        summary=f"a probe restarts {service.label} while it starts",
+        summary=f"probe restarts '{service.label}' during startup",
         mistake=True,
         exposure=startup / start.allowed if start.allowed else None,
         evidence=(
@@ -377,10 +378,10 @@ def _slow_request_restart_finding(service: Service, slow: Slow, instances: int) 
     enough_timeout = at_least(2 * slow.latency, "s")
     probe = field_of_probe(service, slow.probe)
     advice: Remedy = (
-        "Let the probe only test that the process answers (" + quoted_edit("deep: false", under=probe) + ")"
+        "Change the probe to check only that the process responds (" + quoted_edit("deep: false", under=probe) + ")"
     )
     if stated(service.spec, "capacity.concurrency") == 1:
-        advice = "Give an instance a second slot, and let the probe only test that the process answers"
+        advice = "Add a second worker per instance, and change the probe to check only that the process responds"
     verb = "restarts" if slow.probe.kind == "liveness" else "removes"
     has_several = isinstance(service.spec.health_check, list)
     return Finding(
@@ -388,12 +389,12 @@ def _slow_request_restart_finding(service: Service, slow: Slow, instances: int) 
         field="health_check" if has_several else "health_check.timeout",
         severity=WARNING,
         message=(
-            f"The {slow.probe.kind or 'balancer'} probe of {service.label} waits {show(slow.timeout, 's')}, but "
-            f"{show(slow.share, 'fraction')} of its requests take {show(slow.latency, 's')} or more: it {verb} a "
-            f"healthy instance {_frequency_text(per_month)}"
+            f"The {name_probe(slow.probe.kind)} for '{service.label}' times out after {show(slow.timeout, 's')}, but "
+            f"{show(slow.share, 'fraction')} of requests take {show(slow.latency, 's')} or more. As a result, it "
+            f"{verb} a healthy instance {_frequency_text(per_month)}"
         ),
         rule="slow-requests",
-        summary=f"a probe {verb} slow instances of {service.label}",
+        summary=f"probe timeout too short for '{service.label}'",
         mistake=True,
         exposure=slow.latency / slow.timeout if slow.timeout else None,
         evidence=(
@@ -404,7 +405,7 @@ def _slow_request_restart_finding(service: Service, slow: Slow, instances: int) 
             Evidence("instances", instances),
             Evidence("restarts a month", per_month),
         ),
-        formula="restarts a month = instances x probes a month x (share of slow requests) ^ failures",
+        formula="restarts per month = instances x probes per month x (share of slow requests) ^ failures",
         remedy=either(advice, "Set its `timeout` to " + edit(f"{probe}.timeout", enough_timeout.text) + " or more"),
     )
 

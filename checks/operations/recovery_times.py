@@ -58,9 +58,9 @@ STEP_NAMES = {
     "DNS": "DNS TTL",
 }
 LOSS_PHRASES = {
-    "instance": "the loss of an instance",
-    "account": "the loss of an account",
-    "corruption": "data was damaged or deleted",
+    "instance": "losing an instance",
+    "account": "losing an account",
+    "corruption": "data corruption or deletion",
 }
 
 
@@ -192,24 +192,20 @@ def _no_failover_finding(store: Component, repair: Repair) -> Finding:
     time = show(repair.seconds, "s")
     promised = show(repair.promised, "s")
     is_of_node = repair.lost in ("instance", "host")
-    assumes = f"a repair by people takes {time} (else state `own.repair`)" if is_of_node else ""
-    duration = f"in {time}" if repair.is_stated else f"usually {time} (a default)"
+    assumes = f"manual recovery takes {time}. If not, set `own.repair`" if is_of_node else ""
+    duration = f"takes {time}" if repair.is_stated else f"typically takes {time} (a default estimate)"
     return Finding(
         at=store,
         field="failover",
         severity=WARNING,
         message=(
-            f"{store.label} has no failover, so it is down until the {repair.lost} of its leader recovers, "
-            f"{duration}; its RTO is {promised}"
+            f"'{store.label}' has no failover, so if the leader's {repair.lost} fails, it is down until that "
+            f"{repair.lost} recovers. This {duration}, but the RTO is {promised}"
         ),
-        summary=f"{store.label} has no failover, RTO {promised}",
+        summary=f"'{store.label}' has no failover (RTO {promised})",
         exposure=repair.seconds / repair.promised if repair.promised else None,
         assumes="" if repair.is_stated else assumes,
-        remedy=(
-            f"Let another node of {store.label} take over automatically ("
-            + quoted_edit("failover: {automatic: true}")
-            + ")."
-        ),
+        remedy=(f"Enable automatic failover for '{store.label}' (" + quoted_edit("failover: {automatic: true}") + ")."),
         key="failover",
     )
 
@@ -226,16 +222,16 @@ def _is_reported_elsewhere(recovery: Recovery) -> bool:
 def _advise_shorter_step(step: str, field: str, time_left: float, *, is_manual: bool) -> Remedy:
     """Return the advice to shorten the longest step of a recovery to the seconds that the other steps leave."""
     if time_left <= 0:
-        return f"Shorten the {STEP_NAMES[step]} (`{field}`), and the other steps too"
+        return f"Speed up every recovery step, starting with {STEP_NAMES[step]} (`{field}`)"
     change = f"Speed up the {STEP_NAMES[step]}"
     if is_manual and field.startswith("failover"):
         change = "Make the failover `automatic`"
     time = round_down(time_left, "s").text
     if field.startswith("snapshots."):  # that field is a rate
-        return manual_step(f"{change} (`{field}`), until it takes {time} or less in a test")
+        return manual_step(f"{change} (`{field}`) until it takes {time} or less in a test")
     # The steps that all stores share are no fields of this one.
     target = time + implied_edit(field, time, from_top=True) if field.startswith("operations.") else edit(field, time)
-    return f"{change}, until a test brings `{field}` to " + target + " or less"
+    return f"{change} to bring `{field}` to " + target + " or less, and confirm it with a test"
 
 
 def _late_recovery_finding(store: Component, recovery: Recovery) -> Finding:
@@ -248,7 +244,7 @@ def _late_recovery_finding(store: Component, recovery: Recovery) -> Finding:
     is_switch = recovery.by == "failover" and not fails_over_within_region(store, recovery.kind)
     manual = is_switch and stated(store.spec, "failover.automatic") is False
     prefix = "at least " if "failover.time" in recovery.missing else ""
-    loss_text = LOSS_PHRASES.get(recovery.kind, f"the loss of a {recovery.kind}")
+    loss_text = LOSS_PHRASES.get(recovery.kind, f"losing a {recovery.kind}")
     is_store_field = not longest.field.startswith(_SHARED_STEPS)
     time_left = recovery.promised - recovery.without(longest.name)
     shorter = at_most(time_left, "s") if time_left > 0 else None
@@ -257,11 +253,11 @@ def _late_recovery_finding(store: Component, recovery: Recovery) -> Finding:
         field=longest.field if is_store_field else recovery.route,
         severity=severity,
         message=(
-            f"After {loss_text}, {store.label} serves again in "
-            f"{prefix}{total}{f' ({steps_text})' if len(steps) > 1 else ''}"
-            f"{', by a manual failover' if manual else ''}; its RTO is {promised}"
+            f"After {loss_text}, '{store.label}' takes {prefix}{total} to recover"
+            f"{' by manual failover' if manual else ''}{f' ({steps_text})' if len(steps) > 1 else ''}, "
+            f"but its RTO is {promised}"
         ),
-        summary=f"{store.label} recovers in {total}, RTO {promised}",
+        summary=f"'{store.label}' recovery takes {total} (RTO {promised})",
         exposure=recovery.total / recovery.promised if recovery.promised else None,
         evidence=(
             *(Evidence(STEP_NAMES[step.name], step.seconds or 0.0, "s") for step in steps),
@@ -343,14 +339,14 @@ def dns_ttl_longer_than_rto(system: System, analyses: Analyses) -> Iterator[Find
         field="ttl",
         severity=severity,
         message=(
-            f"Resolvers keep the address of a lost {kind} for {show(ttl, 's')}; {store.label} must serve again after "
-            f"{show(promised, 's')}"
+            f"After a {kind} outage, DNS resolvers cache the old address for {show(ttl, 's')}, but '{store.label}' "
+            f"has an RTO of {show(promised, 's')}"
         ),
-        summary=f"DNS TTL is {show(ttl, 's')}, the RTO {show(promised, 's')}",
+        summary=f"DNS TTL of {show(ttl, 's')} exceeds the {show(promised, 's')} RTO",
         exposure=ttl / promised if promised else None,
         evidence=(Evidence("DNS TTL", ttl, "s"), Evidence("RTO", promised, "s")),
         formula="DNS TTL <= RTO",
         clears=(Clear("ttl", shorter.value, shorter.text, severity),) if promised else (),
         remedy="Set `ttl` to " + edit("ttl", at_most(min(promised / 2, 60), "s").text) + ".",
-        related=(Related(store, f"promises {show(promised, 's')}", route),),
+        related=(Related(store, f"has an RTO of {show(promised, 's')}", route),),
     )

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from archlint.analysis.analyses import Analyses
-from archlint.phrases import listed
+from archlint.phrases import listed_names
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -102,22 +102,22 @@ def _stays_down_finding(components: list[Component], analyses: Analyses) -> Find
     first, *others = sorted(
         components, key=lambda component: (not is_needed(component), not component.entered_by, component.label)
     )
-    names = listed([component.label for component in (first, *others)], most=MAX_NAMED + 1)
-    subject = f"{names} stay" if others else f"{names} stays"
-    pronoun = "them" if others else "it"
-    short_subject = f"{len(components):,} components stay" if others else subject
+    names = listed_names([component.label for component in (first, *others)], most=MAX_NAMED + 1)
+    subject = f"{names} don't" if others else f"{names} doesn't"
+    effect = "they stay" if others else "it stays"
+    short_subject = f"{len(components):,} components don't" if others else subject
     restarts = quoted_edit("restart: always")
     for other in others:
         restarts += implied_edit("restart", "always", other)
-    here = "" if first.system.drafted else ", and " + restarts + " here"
+    here = "" if first.system.drafted else ", and " + restarts + " in this manifest"
     return Finding(
         at=first,
         field="restart",
         severity=WARNING if is_needed(first) else INFO,
-        message=f"{subject} down after a crash or a reboot: nothing starts {pronoun} again",
-        summary=f"{short_subject} down after a crash or reboot",
+        message=f"{subject} restart automatically, so {effect} down after a crash or reboot",
+        summary=f"{short_subject} restart automatically",
         exposure=len(components) if others else None,
-        remedy=f"Let the platform start {pronoun} again: `restart: unless-stopped` in a Compose file" + here + ".",
-        related=tuple(Related(other, "is not started again", "restart") for other in others),
+        remedy="Set a restart policy (`restart: unless-stopped` in Compose" + here + ").",
+        related=tuple(Related(other, "doesn't restart automatically", "restart") for other in others),
         cause="nothing starts it again",
     )

@@ -112,15 +112,19 @@ def backup_unproven(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     if not is_unchecked(store, "restore_test"):
         raise Unknown("backup.proven")
     is_never = stated(store.system.manifest.verification, "restore_test") == NONE
-    lack = "nobody has restored" if is_never else "the restore test leaves out"
+    lack = "has never been restored" if is_never else "isn't covered by the restore test"
     yield Finding(
         at=store,
         field="backup.proven",
         severity=WARNING,
-        message=f"{store.label} has a backup that {lack}: it may be empty or impossible to read",
-        summary=f"{lack} the backup of {store.label}" if is_never else f"no restore test names {store.label}",
+        message=f"The backup of '{store.label}' {lack}, so it may be empty or unreadable",
+        summary=(
+            f"backup of '{store.label}' was never tested" if is_never else f"no restore test covers '{store.label}'"
+        ),
         evidence=_size_evidence(store),
-        remedy="Restore the backup to an empty server, and set `backup.proven` to that date. Automate that test.",
+        remedy=(
+            "Restore the backup to an empty server, and record the date in `backup.proven`. Then automate this test."
+        ),
     )
 
 
@@ -198,15 +202,20 @@ def backup_in_the_same_failure_domain(store: Datastore | Cache | Broker, analyse
     if place is None:
         return
     label = place.label if place.name else f"the {place.kind} of {store.label}"
+    where = place.quoted_label if place.name else f"the {place.kind} of '{store.label}'"
+    kind = place.kind.replace("_", " ")
     elsewhere = f"other-{place.kind if place.kind in WIDE else 'region'}"
     setting = quoted_edit(f"backup.location: {elsewhere}") if location in SHARED_DOMAIN_KINDS else "`backup.domains`"
     if location in SHARED_DOMAIN_KINDS and domains is not None:
         setting += ", without `backup.domains`" + implied_edit("backup.domains", "")
-    message = f"{store.label} and its backup are both in {label}: losing it destroys the data permanently"
-    summary = f"{store.label} and its backup are in one {place.kind.replace('_', ' ')}"
+    common = where if place.name else f"the same {kind}"
+    message = f"'{store.label}' and its backup share {common}, so losing that {kind} destroys the data permanently"
+    summary = f"'{store.label}' shares its {kind} with its backup"
     if location == "same-zone" and place.kind == "region":  # copies in other zones may survive the backup's zone
-        message = f"The backup of {store.label} is in one of its own zones: losing {label} destroys data and backup"
-        summary = f"{store.label} shares a zone with its backup"
+        message = (
+            f"'{store.label}' shares a zone with its backup, so losing {where} destroys both the data and the backup"
+        )
+        summary = f"'{store.label}' shares a zone with its backup"
     yield Finding(
         at=store,
         field="backup.location" if location in SHARED_DOMAIN_KINDS else "backup.domains",
@@ -214,7 +223,7 @@ def backup_in_the_same_failure_domain(store: Datastore | Cache | Broker, analyse
         message=message,
         summary=summary,
         evidence=(Evidence("shared", label), *_size_evidence(store)),
-        remedy=f"Copy the backups to a place outside {label} (" + setting + "), and test a restore from there.",
+        remedy=f"Keep a copy of the backups outside {where} (" + setting + "), and test restoring from it.",
         loses_store=True,
     )
 
@@ -305,10 +314,10 @@ def restore_slower_than_rto(store: Datastore | Cache | Broker, analyses: Analyse
         field="backup.restore_time",
         severity=severity,
         message=(
-            f"Restoring {store.label} takes {show(time, 's')}, its RTO is {show(promised, 's')}: "
-            "after deleted or damaged data, replicas do not help"
+            f"Restoring '{store.label}' takes {show(time, 's')}, but its RTO is {show(promised, 's')}. Replicas don't "
+            "help when data is deleted or corrupted"
         ),
-        summary=f"restore of {store.label} takes {show(time, 's')}, RTO {show(promised, 's')}",
+        summary=f"restoring '{store.label}' takes {show(time, 's')} (RTO {show(promised, 's')})",
         exposure=time / promised if promised else None,
         evidence=(Evidence("restore", time, "s"), Evidence("RTO", promised, "s"), *_size_evidence(store)),
         formula="restore <= RTO",
@@ -329,13 +338,13 @@ def restore_slower_than_rto(store: Datastore | Cache | Broker, analyses: Analyse
 
 def _advise_faster_restore(store: Datastore | Cache | Broker, promised: float) -> Remedy:
     target = round_down(RESTORE_SHARE * promised, "s").text
-    advice = "Restore from disk snapshots or in parallel, until a test brings `backup.restore_time` to "
+    advice = "Use disk snapshots or a parallel restore to bring the tested `backup.restore_time` to "
     advice_with_edit = advice + edit("backup.restore_time", target) + " or less"
     tested = stated(verification_of(store, "restore_test"), "duration")
     if tested is None or tested != restore_time(store):
         return advice_with_edit
     duration = implied_edit("verification.restore_test.duration", target, from_top=True)
-    return advice_with_edit + ", and state that as `duration` of `restore_test` too" + duration
+    return advice_with_edit + ", and update `duration` in `restore_test` to match" + duration
 
 
 def _too_large_to_restore_finding(store: Datastore | Cache | Broker, promised: float | None) -> Finding:
@@ -349,13 +358,12 @@ def _too_large_to_restore_finding(store: Datastore | Cache | Broker, promised: f
         field="backup.restore_time",
         severity=WARNING,
         message=(
-            f"Copying the {show(given(store.spec.size), 'B')} of {store.label} "
-            f"back takes {show(copy_seconds, 's')} even at "
-            f"10 Gbit/s a node; its RTO is {show(promised, 's')}"
+            f"Restoring {show(given(store.spec.size), 'B')} to '{store.label}' takes {show(copy_seconds, 's')} even "
+            f"at 10 Gbit/s per node, but its RTO is {show(promised, 's')}"
         ),
-        summary=f"{store.label} is too large to restore in {show(promised, 's')}",
+        summary=f"'{store.label}' is too large to restore in {show(promised, 's')}",
         exposure=copy_seconds / promised if promised else None,
         evidence=(Evidence("restore", copy_seconds, "s"), Evidence("RTO", promised, "s"), *_size_evidence(store)),
-        formula="data of one node / rate <= RTO",
+        formula="data per node / rate <= RTO",
         remedy=either(_advise_faster_restore(store, promised)),
     )

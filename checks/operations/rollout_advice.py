@@ -15,9 +15,9 @@ def release_in_steps(system: System, largest_first_step: float = USUAL_FIRST_STE
     first_step = round_down(min(USUAL_FIRST_STEP, largest_first_step), "fraction").text
     bake = round_up(max(USUAL_BAKE, 2 * (detection_time(system) or 0.0)), "s").text
     return (
-        "Release to a few users first, and watch each step for longer than an alert takes: set "
+        "Roll out in stages, starting with a small canary, and hold each stage long enough for alerts to fire. Set "
         + quoted_edit(f"steps: [{first_step}, 10%, 50%]")
-        + " and a `bake` of "
+        + " and a `bake` time of "
         + edit("bake", bake)
         + "."
     )

@@ -13,7 +13,8 @@ from archlint.analysis.operations.rollout_targets import around_entry, behind_en
 from archlint.analysis.requests.graph import shared_graph
 from archlint.checks.operations.rollout_advice import release_in_steps
 from archlint.checks.purposes import NOT_ALL_AT_ONCE
-from archlint.phrases import listed
+from archlint.checks.summaries import fitting
+from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -37,13 +38,14 @@ from archlint.plugin import (
     show,
 )
 from archlint.records import dataclass, replace
+from archlint.system.naming import name_flows
 
 if TYPE_CHECKING:
     from archlint.system.sections import ChangeSpec
 
 SURVIVING_REACTIONS = frozenset({"last-known-good", "reject"})
 """The values of `on_bad_input` with which an instance continues to serve after a change that it cannot use."""
-_VALIDATE = " Also check each change before it is sent, and mark it as `validated`."
+_VALIDATE = " Also validate each change before rollout, and mark it as `validated`."
 MAX_NAMED = 3
 
 
@@ -190,9 +192,9 @@ def same_window_everywhere(system: System, analyses: Analyses) -> Iterator[Findi
         yield replace(
             finding,
             field="same_window_everywhere",
-            summary=f"all take {finding.at.name} in one window",
+            summary=f"'{finding.at.name}' rollout isn't staggered",
             remedy=(
-                "Give each zone or region its own window, a day apart ("
+                "Use a separate update window for each zone or region, a day apart ("
                 + quoted_edit("same_window_everywhere: false")
                 + ")."
             ),
@@ -264,11 +266,11 @@ def _unstaged_change_finding(
     allowed = min((budget.in_window for budget in budgets if budget.in_window is not None), default=None)
     restore = time_to_restore(system, spec)
     is_over_budget = allowed is not None and restore is not None and exceeds(restore, allowed)
-    flow_names = listed([flow.name for flow in flows], most=MAX_NAMED)
-    harm = f"crashes {listed(crashing, most=MAX_NAMED)} and stops" if crashing else "can stop"
+    flow_names = name_flows([flow.name for flow in flows], most=MAX_NAMED)
+    harm = f"crashes {listed_names(crashing, most=MAX_NAMED)} and takes down" if crashing else "can take down"
     duration_text = "" if restore is None else f" for {show(restore, 's')}"
     budget_text = (
-        f"; the error budget allows {show(allowed, 's')} per window" if is_over_budget and allowed is not None else ""
+        f". The error budget is {show(allowed, 's')} per window" if is_over_budget and allowed is not None else ""
     )
     return Finding(
         at=Element(system, name, ("changes", name), spec),
@@ -276,9 +278,11 @@ def _unstaged_change_finding(
         severity=(ERROR if crashing or (is_over_budget and spec.restore is not None) else WARNING)
         if promised
         else INFO,
-        message=f"Each {name} change reaches all users {_reach_phrase(spec)}: "
-        f"a bad one {harm} {flow_names} everywhere{duration_text}{budget_text}",
-        summary=f"a bad {name} change hits all users at once",
+        message=(
+            f"Each '{name}' change reaches all users {_reach_phrase(spec)}, so a bad one {harm} {flow_names} "
+            f"everywhere{duration_text}{budget_text}"
+        ),
+        summary=fitting(f"a bad '{name}' change hits all users at once", f"a bad '{name}' change hits all users"),
         exposure=restore / allowed if restore is not None and allowed else None,
         evidence=(
             *([Evidence("time to restore", restore, "s")] if restore is not None else []),
@@ -286,15 +290,15 @@ def _unstaged_change_finding(
         ),
         formula="exposure = time to restore / error budget per window" if restore is not None and allowed else "",
         remedy=release_in_steps(system) + (_VALIDATE if crashing and not spec.validated else ""),
-        related=tuple(Related(flow, "can stop") for flow in flows[:MAX_NAMED]),
+        related=tuple(Related(flow, "can go down") for flow in flows[:MAX_NAMED]),
     )
 
 
 def _reach_phrase(spec: ChangeSpec) -> str:
-    """Return the phrase for how a change reaches all users, such as "in one step"."""
+    """Return the phrase for how a change reaches all users, such as "at once"."""
     if _has_steps(spec) or (spec.bake in (NONE, 0) and spec.scope not in (None, "global")):
-        return "before an alert reports it"
-    return "in the same window" if spec.same_window_everywhere else "in one step"
+        return "before an alert can fire"
+    return "in the same update window" if spec.same_window_everywhere else "at once"
 
 
 def _has_steps(spec: ChangeSpec) -> bool:

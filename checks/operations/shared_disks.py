@@ -5,6 +5,7 @@ from __future__ import annotations
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.operations.shared_disks import Neighbour, alert_of, crowded_by, neighbours_of
 from archlint.checks.assumed_harm import assume_data_matters
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     WARNING,
     Broker,
@@ -103,23 +104,22 @@ def _shared_disk_finding(store: Component, neighbours: list[Neighbour], *, alert
     first = neighbours[0]
     topics = [topic for neighbour in neighbours for topic in neighbour.forever]
     name = first.component.label
-    reason = f"keeps all messages of {topics[0].name}" if topics else "states no limit for its files"
+    reason = f"retains '{topics[0].name}' messages forever" if topics else "declares no limit on its disk usage"
     more_text = f" (and {len(neighbours) - 1} more)" if len(neighbours) > 1 else ""
-    alert_text = "" if alerted else ", and no alert comes before"
+    alert_text = "" if alerted else ", with no alert beforehand"
     size = stated(store.spec, "disk.size")
     return Finding(
         at=store,
         field="disk.shared_with",
         message=(
-            f"{name}{more_text} writes to the disk of {store.label} and {reason}: "
-            f"when the disk is full, {store.label} stops "
-            f"accepting writes{alert_text}"
+            f"'{name}'{more_text} shares a disk with '{store.label}' and {reason}. When the disk fills up, "
+            f"'{store.label}' stops accepting writes{alert_text}"
         ),
-        summary=f"{name} can fill the disk of {store.label}",
+        summary=fitting(f"'{name}' can fill the disk used by '{store.label}'", f"'{name}' can fill a shared disk"),
         evidence=() if size is None else (Evidence("disk", float(size), "B"),),
         also_assumes=assume_data_matters(store),
-        remedy=f"Give {name} a volume or quota of its own, and remove it from `disk.shared_with`.",
-        related=tuple(Related(topic, "keeps everything", "retention") for topic in topics[:3])
+        remedy=f"Set up a separate volume or quota for '{name}', and remove it from `disk.shared_with`.",
+        related=tuple(Related(topic, "has unlimited retention", "retention") for topic in topics[:3])
         or (Related(first.component, "writes to the same disk"),),
         concerns=(store, *topics),
     )

@@ -158,11 +158,11 @@ def _herd_overload_finding(call: Call, herd: Herd, worst: Reached, deadline: flo
         field="jitter",
         severity=ERROR if exceeds_maximum and not is_passing else WARNING,
         message=(
-            f"{show(herd.members)} instances of {call.caller.label} start within {show(herd.spread, 's')}, and "
-            f"{target.label} gets {show(worst.rate, '/s')}; it serves {show(served, '/s')}, so the last ones wait "
-            f"{show(_longest_wait(herd, worst), 's')} and give up after {show(deadline, 's')}"
+            f"{show(herd.members)} instances of '{call.caller.label}' start within {show(herd.spread, 's')}, so "
+            f"'{target.label}' receives {show(worst.rate, '/s')} but can only serve {show(served, '/s')}. The last "
+            f"callers would wait {show(_longest_wait(herd, worst), 's')}, but time out after {show(deadline, 's')}"
         ),
-        summary=f"{target.label} gets {show(worst.rate, '/s')} at once",
+        summary=f"thundering herd of {show(worst.rate, '/s')} on '{target.label}'",
         exposure=worst.rate / worst.now,
         evidence=(
             Evidence("instances", herd.members),
@@ -172,9 +172,9 @@ def _herd_overload_finding(call: Call, herd: Herd, worst: Reached, deadline: flo
         ),
         formula="load = instances x calls at once / spread + mean load",
         remedy=(
-            f"Let each instance wait for a random time of up to {enough.text} first ("
+            f"Delay each instance by a random time of up to {enough.text} ("
             + quoted_edit(f"jitter: {enough.text}")
             + ")."
         ),
-        related=(Related(target, f"serves {show(served, '/s')}", "capacity"),),
+        related=(Related(target, f"can serve {show(served, '/s')}", "capacity"),),
     )

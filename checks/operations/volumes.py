@@ -75,15 +75,15 @@ def data_lost_with_its_instance(store: Datastore | Broker, analyses: Analyses) -
         return
     is_broker = isinstance(store, Broker)
     is_important = analyses.promises.concern(store) if isinstance(store, Broker) else not fills_again(store)
-    lost_text = "waiting messages are" if is_broker else "its data is"
+    lost_text = "queued messages are" if is_broker else "its data is"
     yield Finding(
         at=store,
         field="disk.persistent",
         severity=WARNING if is_important else INFO,
-        message=f"{store.label} has no volume that outlives it: {lost_text} lost when its container is removed",
-        summary=f"{store.label} loses {'messages' if is_broker else 'its data'} with its container",
+        message=f"'{store.label}' has no persistent volume, so {lost_text} lost when the container is removed",
+        summary=f"'{store.label}' has no persistent volume",
         remedy=(
-            "Mount a persistent volume, with a name, at exactly the data directory ("
+            "Mount a named, persistent volume at the exact path of the data directory ("
             + quoted_edit("disk.persistent: true")
             + ")."
         ),

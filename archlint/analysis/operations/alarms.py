@@ -72,15 +72,19 @@ def missing_data(alarm: AlarmSpec) -> Flaw | None:
     metric = _metric_of(alarm)
     short_name = metric.name.rpartition("/")[2]
     if alarm.metric and alarm.metric != metric.name:
-        return Flaw("metric", f"it watches {alarm.metric}, but the metric is {metric.name}", "Correct the capitals.")
+        return Flaw(
+            "metric",
+            f"it watches {alarm.metric}, but the metric is named {metric.name}",
+            "Correct the capitalisation of the metric name.",
+        )
     unit = alarm.metric_unit or metric.unit
     if alarm.unit and unit and alarm.unit != unit:
         published = "without a unit" if unit == "None" else f"in {unit}"
-        reason = f"it asks for the unit {alarm.unit}, but {short_name} is published {published}, so it gets no data"
+        reason = f"it filters on the unit {alarm.unit}, but {short_name} is published {published}, so it gets no data"
         return Flaw("unit", reason, "Remove the unit from the alarm.")
     if alarm.only_redriven and metric.name == "AWS/SQS/NumberOfMessagesSent":
-        reason = f"{short_name} does not count messages that a redrive policy moves to a dead letter queue"
-        return Flaw("metric", reason, "Watch ApproximateNumberOfMessagesVisible.")
+        reason = f"{short_name} doesn't count messages that a redrive policy moves to a dead-letter queue"
+        return Flaw("metric", reason, "Use the ApproximateNumberOfMessagesVisible metric instead.")
     return _wrong_dimension(alarm.dimensions, metric) if alarm.dimensions is not None else None
 
 
@@ -90,20 +94,18 @@ def _wrong_dimension(dimensions: Mapping[str, str], metric: _Metric) -> Flaw | N
     invalid = [name for name in dimensions if name not in valid and valid != ["*"]]
     absent = " and ".join(name for name in metric.dimensions if name.isalpha() and name not in dimensions)
     if invalid:
-        remedy = f"Replace the name {invalid[0]} with a dimension of the metric: {', '.join(valid)}."
-        reason = f"{short_name} has no dimension {invalid[0]}, so it gets no data"
+        remedy = f"Replace {invalid[0]} with a valid dimension for this metric: {', '.join(valid)}."
+        reason = f"{short_name} has no {invalid[0]} dimension, so the alarm gets no data"
         return Flaw(f"dimensions.{invalid[0]}", reason, remedy, wrong_name=invalid[0])
     if absent:
-        reason = f"{short_name} exists only by {absent}, which the alarm does not name, so it gets no data"
-        return Flaw("dimensions", reason, f"Add {absent} to its dimensions.")
+        reason = f"{short_name} is only published per {absent}, which the alarm doesn't specify, so it gets no data"
+        return Flaw("dimensions", reason, f"Add {absent} to the alarm's dimensions.")
     for name, form in dimensions.items() if metric.name.lower() in _known_metrics() else ():
         if form in _FORMS and (form != "name" or name in _ARN_SUFFIX_DIMENSIONS):
-            right_form = (
-                "the end of the ARN (`arn_suffix`, or the full name)" if name in _ARN_SUFFIX_DIMENSIONS else "the name"
-            )
-            right_form = "the `identifier`" if form == "id" else right_form
-            reason = f"its dimension {name} is {_FORMS[form]}, by which CloudWatch finds no data"
-            return Flaw(f"dimensions.{name}", reason, f"Set {name} to {right_form} of the resource.")
+            right_form = "ARN suffix (`arn_suffix`, or the full name)" if name in _ARN_SUFFIX_DIMENSIONS else "name"
+            right_form = "`identifier`" if form == "id" else right_form
+            reason = f"its {name} dimension is set to {_FORMS[form]}, so CloudWatch finds no matching data"
+            return Flaw(f"dimensions.{name}", reason, f"Set {name} to the resource's {right_form}.")
     return None
 
 
@@ -115,8 +117,10 @@ def unreachable_threshold(alarm: AlarmSpec) -> Flaw | None:
         return None
     if alarm.fires.endswith("below"):
         if metric.unit == "Bytes" and 0 < threshold < FEWEST_BYTES:
-            reason = f"{short_name} is in bytes, so it waits until only {threshold:,g} bytes are left"
-            return Flaw("threshold", reason, manual_step("Write the threshold in bytes: 10 GB is 10000000000."))
+            reason = (
+                f"{short_name} is in bytes, so the threshold isn't reached until only {threshold:,g} bytes are left"
+            )
+            return Flaw("threshold", reason, manual_step("Set the threshold in bytes (10 GB is 10000000000)."))
         if alarm.fires == "below" and threshold == 0 and metric.name.lower() in _known_metrics():
             return Flaw("threshold", f"{short_name} is never below 0", "Raise the threshold.")
         return None
@@ -128,19 +132,27 @@ def unreachable_threshold(alarm: AlarmSpec) -> Flaw | None:
     if threshold < reached or (threshold == reached and not is_above):
         return None
     awaited = f"{'more than ' * is_above}{threshold:,.12g}{f' {metric.unit.lower()}' * is_time}"
-    reason = f"it waits for {awaited}, but the {alarm.statistic} of {short_name} is at most {largest:,.12g}"
+    reason = f"it needs a value of {awaited}, but the {alarm.statistic} of {short_name} is at most {largest:,.12g}"
     if largest == 1 and (metric.unit == "Count" or not (is_time or metric.largest)):  # one sample for each event
-        return Flaw("statistic", reason, "Use the statistic Sum.")
+        return Flaw("statistic", reason, "Use the Sum statistic.")
     return Flaw("threshold", reason, manual_step(f"Set the threshold below {largest:,.12g}."))
 
 
 def failed_notification(alarm: AlarmSpec) -> Flaw | None:
     """Return the flaw of an alarm that has no action, or may not publish to its topic, or None."""
     if alarm.action == "refused":
-        reason = "its topic is encrypted with the AWS managed key, which CloudWatch may not use"
-        return Flaw("action", reason, "Encrypt the topic with a key of your own that allows cloudwatch.amazonaws.com.")
+        reason = "its topic is encrypted with the AWS managed key, which CloudWatch isn't allowed to use"
+        return Flaw(
+            "action",
+            reason,
+            "Encrypt the topic with a customer managed key that grants access to cloudwatch.amazonaws.com.",
+        )
     if alarm.action == "missing":
-        return Flaw("action", "it has no action", "Send it to the topic of the other alarms, or delete it.")
+        return Flaw(
+            "action",
+            "it has no action",
+            "Add an action that notifies the same topic as your other alarms, or delete the alarm.",
+        )
     return None
 
 

@@ -203,11 +203,11 @@ def outages_of(broker: Component) -> list[Outage]:
     for kind in ("instance", "zone"):
         time = promised if isinstance(promised, float | int) else getattr(promised, kind, None)
         if time is not None:
-            outages.append(Outage(float(time), "its RTO is"))
+            outages.append(Outage(float(time), "the broker's RTO is"))
     if takeover is None and stated(broker.spec, "failover") == NONE:
         repair = time_without_failover(broker)
         is_assumed = repair.basis == "default"
-        words = "without a failover, a repair usually takes" if is_assumed else "without a failover, a repair takes"
+        words = "recovery without failover typically takes" if is_assumed else "recovery without failover takes"
         outages.append(Outage(repair.value, words, is_assumed=is_assumed))
     return sorted(outages, key=lambda outage: outage.seconds)
 

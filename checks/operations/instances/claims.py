@@ -7,6 +7,7 @@ from archlint.analysis.load.instances import greatest, instances_field
 from archlint.analysis.operations.deploys import keeps_all_old, overlaps
 from archlint.analysis.replication.counts import keeps_data
 from archlint.checks.summaries import fitting
+from archlint.phrases import listed_names
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -35,7 +36,7 @@ ONE_NODE = "which only one node can mount (ReadWriteOnce)"
     mentions=("scheduling.claims",),
     harm=4,
     when=3,
-    purpose="So that each replica can start",
+    purpose="To make sure every replica can start",
 )
 def volume_against_placement(system: System, analyses: Analyses) -> Iterator[Finding]:
     """Instances on different nodes need a volume that only one node can mount.
@@ -90,7 +91,7 @@ def volume_against_placement(system: System, analyses: Analyses) -> Iterator[Fin
         claims.setdefault(tuple(components), []).append(claim)
     reported: set[Component] = set()
     for group in sorted(claims, key=len, reverse=True):
-        volume = f"the volume{'s' if len(claims[group]) > 1 else ''} {' and '.join(claims[group])}"
+        volume = f"the volume{'s' if len(claims[group]) > 1 else ''} {listed_names(claims[group])}"
         # One of them may be free: the others follow it.
         if sum(not _is_pinned_to_same_node(component) for component in group) > 1:
             if reported.isdisjoint(group):
@@ -111,21 +112,27 @@ def _is_pinned_to_same_node(component: Component) -> bool:
 def _shared_volume_finding(group: tuple[Component, ...], volume: str) -> Finding:
     """Return the finding for several components that mount a one-node volume and may run on different nodes."""
     first, second, *rest = group
-    names = f"{first.label}, {second.label} and {len(rest)} more" if rest else f"{first.label} and {second.label}"
+    names = (
+        f"'{first.label}', '{second.label}' and {len(rest)} more" if rest else f"'{first.label}' and '{second.label}'"
+    )
     return Finding(
         at=first,
         field="scheduling.claims",
         message=(
-            f"{names} mount {volume}, {ONE_NODE}, and nothing keeps them on one node: a pod that lands on another "
+            f"{names} share {volume}, {ONE_NODE}. Nothing keeps them on the same node, and a pod scheduled on another "
             "node never starts"
         ),
-        summary=fitting(f"{names} share a one-node volume", f"{first.label} shares a one-node volume"),
+        summary=fitting(
+            f"{names} share a ReadWriteOnce volume",
+            f"'{first.label}' shares a ReadWriteOnce volume",
+            "workloads share a ReadWriteOnce volume",
+        ),
         mistake=True,
         remedy=either(
             "Move the files to object storage or a ReadWriteMany volume",
-            "Keep them together with `scheduling.same_node`",
+            "Schedule the pods on the same node with `scheduling.same_node`",
         ),
-        related=tuple(Related(other, "mounts it too", "scheduling.claims") for other in group[1:4]),
+        related=tuple(Related(other, "mounts the same volume", "scheduling.claims") for other in group[1:4]),
         key="shared",
     )
 
@@ -137,21 +144,22 @@ def _replicas_volume_finding(component: Component, volume: str, analyses: Analys
         return None
     is_apart = stated(component.spec, "scheduling.anti_affinity") == "required"
     is_together = _is_pinned_to_same_node(component) and not is_apart
-    effect = (
-        "their anti-affinity forbids one node, so only one of them starts" if is_apart
-        else "all run on one node, and its loss stops them all" if is_together
-        else "those that land on another node never start"
-    )  # fmt: skip
+    if is_apart:
+        effect = "Anti-affinity forces them onto different nodes, so only one of them starts"
+    elif is_together:
+        effect = "They all run on the same node, so losing that node takes them all down"
+    else:
+        effect = "Pods scheduled on any other node never start"
     name, count = component.label, show(max_replicas.value, instances_field(component))
-    ways = ["Move the files to object storage or a ReadWriteMany volume", "Give each replica its own volume"]
+    ways = ["Move the files to object storage or a ReadWriteMany volume", "Use a separate volume for each replica"]
     if keeps_data(component):  # two servers that open the same data files destroy them
         ways.reverse()
     return Finding(
         at=component,
         field="scheduling.claims",
         severity=INFO if is_together and not analyses.promises.concern(component) else WARNING,
-        message=f"Up to {count} of {name} mount {volume}, {ONE_NODE}: {effect}",
-        summary=fitting(f"a volume holds all of {name} on one node", f"{name} can run on only one node"),
+        message=f"Up to {count} of '{name}' share {volume}, {ONE_NODE}. {effect}",
+        summary=fitting(f"'{name}' replicas share a ReadWriteOnce volume", f"a volume ties '{name}' to one node"),
         mistake=not is_together,
         remedy=either(*ways),
         key="replicas",
@@ -162,18 +170,24 @@ def _rolling_volume_finding(component: Component, volume: str) -> Finding | None
     """Return a finding if a deploy starts a new instance while the old one still has a one-node volume."""
     if isinstance(component, Job) or not overlaps(component) or not keeps_all_old(component):
         return None
-    effects = [] if _is_pinned_to_same_node(component) else ["on another node it waits forever, and the deploy hangs"]
-    effects += [] if isinstance(component, Service) else ["on the same node both open the same data"]
+    effects = []
+    if not _is_pinned_to_same_node(component):
+        effects.append("If the new pod is on another node, it waits forever and the deploy hangs")
+    if not isinstance(component, Service):
+        effects.append("If both pods are on the same node, they open the same data files")
     if not effects:
         return None
     name = component.label
     return Finding(
         at=component,
         field="deploy.strategy",
-        message=f"A deploy starts a new {name} while the old one has {volume}, {ONE_NODE}: {'; '.join(effects)}",
-        summary=fitting(f"a deploy of {name} can hang on its volume", f"{name} can hang at a deploy"),
+        message=(
+            f"A deploy starts a new '{name}' pod while the old one still holds {volume}, {ONE_NODE}. "
+            f"{'. '.join(effects)}"
+        ),
+        summary=fitting(f"a ReadWriteOnce volume can block '{name}' deploys", f"a volume can block '{name}' deploys"),
         mistake=True,
-        remedy="Set `deploy.strategy` to `recreate`, so that the old instance stops first.",
+        remedy="Set `deploy.strategy` to `recreate`, so the old pod stops first.",
         key="deploy",
         cause="rolls with a one-node volume",
         harm=2 if isinstance(component, Service) else None,

@@ -81,18 +81,18 @@ def all_capacity_on_spot(component: Service | Datastore | Cache | Broker, analys
     is_worker = is_worker and not stated(component.spec, "scheduling.selected")
     if is_worker or spot not in ("only", "preferred") or (spot == "preferred" and _is_spread(component)):
         return
-    placement = "runs only on spot machines" if spot == "only" else "prefers spot machines, and nothing spreads it"
+    placement = (
+        "runs only on spot capacity"
+        if spot == "only"
+        else "prefers spot capacity and has no rule to spread its instances"
+    )
     yield Finding(
         at=component,
         field="spot",
         severity=WARNING if is_important else INFO,
-        message=f"{name} {placement}: one wave of reclaims can take all of its instances at once",
-        summary=fitting(f"all of {name} can be on spot machines", f"{name} is all on spot"),
-        remedy=(
-            "Keep enough instances for the usual load on machines that are not spot ("
-            + quoted_edit("spot: some")
-            + ")."
-        ),
+        message=f"'{name}' {placement}, so the provider can reclaim all its instances at once",
+        summary=fitting(f"'{name}' may run entirely on spot instances", f"'{name}' relies on spot instances"),
+        remedy=("Run enough on-demand instances to handle normal load (" + quoted_edit("spot: some") + ")."),
         cause="all on spot",
     )
 
@@ -154,17 +154,18 @@ def runs_on_cpu_credits(component: Service | Datastore | Cache | Broker, analyse
         return
     name, users = component.label, {edge.source for edge in component.incoming if isinstance(edge.source, Service)}
     is_crowded = len(users) >= MANY_SERVICES and not isinstance(component, Service) and has_one_copy(component)
-    shared_text = f", and {len(users)} services share it" if len(users) > 1 else ""
+    shared_text = f" and is shared by {len(users)} services" if len(users) > 1 else ""
     yield Finding(
         at=component,
         field=size.field,
         severity=WARNING if is_crowded else INFO,
         message=(
-            f"{name} runs on the burstable size {size.value}{shared_text}: "
-            f"when lasting load has spent its CPU credits, it "
-            "slows down or costs more"
+            f"'{name}' runs on a burstable instance type ({size.value}){shared_text}. Once sustained load uses up its "
+            "CPU credits, it is throttled or costs more"
         ),
-        summary=f"{len(users)} services share the small {name}" if is_crowded else f"{name} runs on CPU credits",
-        remedy=f"Set `{size.key}` to a size with a fixed CPU, such as a general-purpose one with the same memory.",
+        summary=(
+            f"burstable '{name}' backs {len(users)} services" if is_crowded else f"'{name}' uses a burstable instance"
+        ),
+        remedy=f"Set `{size.key}` to a non-burstable type, such as a general-purpose one with the same memory.",
         cause="small and shared" if is_crowded else "burstable size",
     )

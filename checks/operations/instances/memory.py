@@ -107,9 +107,9 @@ def memory_setting_above_limit(
     processes_text = f"{processes} processes x " if processes > 1 else ""
     total_text, limit_text = _binary_size_text(total), _binary_size_text(limit)
     consequence = (
-        f"which leaves only {_binary_size_text(limit - total)}"
+        f"That leaves only {_binary_size_text(limit - total)} for overhead before it is OOM-killed"
         if exceeds(limit, total)
-        else "before its own setting applies"
+        else "It also needs memory for overhead, so it would be OOM-killed before that setting takes effect"
     )
     if shares:
         remedy: Remedy = f"Lower `{setting.key}` to about " + edit(setting.field, round(100 * ROOM / processes)) + "."
@@ -119,19 +119,18 @@ def memory_setting_above_limit(
         at=component,
         field=setting.field,
         message=(
-            f"{name} may grow to {total_text} ({processes_text}`{setting.key}` "
-            f"{setting.value}) and needs more memory next to that, "
-            f"but it is killed at {limit_text}, {consequence}"
+            f"'{name}' is configured to use up to {total_text} ({processes_text}`{setting.key}` {setting.value}), and "
+            f"its memory limit is {limit_text}. {consequence}"
         ),
         summary=fitting(
-            f"{name} may take {total_text}, is killed at {limit_text}", f"{name} outgrows its memory limit"
+            f"'{name}' may use {total_text} with a {limit_text} memory limit", f"'{name}' can exceed its memory limit"
         ),
         mistake=True,
         exposure=total / limit if limit else None,
         evidence=(Evidence("memory by its settings", total, "B"), Evidence("limit", limit, "B")),
         formula="processes x setting >= limit - min(10% of the limit, 256MiB)",
         remedy=remedy,
-        related=(Related(component, f"is killed at {limit_text}", limit_field),),
+        related=(Related(component, f"has a memory limit of {limit_text}", limit_field),),
         explains=("refuses",),
         cause=f"`{setting.key}` above the memory limit",
     )
@@ -145,7 +144,7 @@ def _remedy(component: Component, setting: Setting, processes: int, limit_field:
     fitting_size = math.floor(limit * advice.share / processes / MIB)
     if fitting_size < advice.least:
         return "Raise " + higher_limit + "."
-    floor = f", and `{advice.floor}` too if it is higher" if advice.floor else ""
+    floor = f", along with `{advice.floor}` if that is higher" if advice.floor else ""
     lower_setting = f"Lower `{setting.key}` to " + edit(setting.field, in_notation_of(setting, fitting_size)) + floor
     return either(lower_setting, "Raise " + higher_limit)
 

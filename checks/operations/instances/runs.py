@@ -79,20 +79,20 @@ def hung_run_stops_its_schedule(job: Job, analyses: Analyses) -> Iterator[Findin
         return
     period = usual_gap(job)
     limited_job = next(_frequent_with_limit(job.system.jobs.values()), None) if _is_frequent(job) else None
-    starts = f"starts every {show(period, 's')}" if period else "starts"
+    schedule = f" (scheduled every {show(period, 's')})" if period else ""
     yield Finding(
         at=job,
         field="overlap",
         severity=WARNING if limited_job or analyses.promises.concern(job) else INFO,
         message=(
-            f"{job.label} {starts} only if its last run has ended, and a run has no time limit: one that hangs stops "
-            "all later runs, and none of them is reported as failed"
+            f"'{job.label}'{schedule} has no time limit and doesn't allow concurrent runs. One hung run blocks all "
+            "later runs, and none is reported as failed"
         ),
-        summary=fitting(f"one hung run stops {job.label} for good", f"a hung run stops {job.label}"),
+        summary=fitting(f"one hung run blocks '{job.label}' indefinitely", f"'{job.label}' has no time limit"),
         remedy=(
-            "Limit the time of a run (`activeDeadlineSeconds` of the job in Kubernetes)."
+            "Set a time limit for each run (`activeDeadlineSeconds` on a Kubernetes Job)."
             if job.system.drafted
-            else "Stop a run that hangs: set `timeout` to about twice the time of the longest normal run."
+            else "Set `timeout` to about twice the longest normal run time, so hung runs are killed."
         ),
         related=(limited_job,) if limited_job else (),
         also_assumes=assume_outage_matters(job, analyses) if limited_job else (),

@@ -9,41 +9,50 @@ from archlint.checks.summaries import fitting
 from archlint.plugin import INFO, WARNING, Component, Finding, Iterator, NotApplicable, Related, check, stated
 
 _EFFECT_AND_REMEDY = {
-    "selects-nothing": ("it selects no pod", "Let it name the pods by their own labels."),
-    "no-target": ("it names a workload that does not exist, so no replica is ever added", "Correct its target."),
-    "no-request": (
-        "a container of the pod has no request for that resource, so the share of the request cannot be computed",
-        "Give each container of the pod a request, sidecars too.",
+    "selects-nothing": ("its selector matches no pods", "Change the selector to match the pod labels."),
+    "no-target": (
+        "it targets a workload that doesn't exist, so it never adds replicas",
+        "Point the autoscaler at the right workload.",
     ),
-    "unknown-key": ("Kubernetes has no such key at that place, and drops it or refuses the object", "Correct the key."),
-    "repeated": ("the key stands twice with different values, and the first is lost", "Make one key of the two."),
-    "not-in-chart": ("no template of the chart reads that value", "Let a template read it, or remove it."),
+    "no-request": (
+        "a container in the pod has no request for the scaling resource, so utilisation can't be calculated",
+        "Set a resource request on every container in the pod, including sidecars.",
+    ),
+    "unknown-key": (
+        "the key isn't valid there, so Kubernetes ignores it or rejects the object",
+        "Correct the key's spelling or position.",
+    ),
+    "repeated": ("the key appears twice with different values, so the first is ignored", "Merge the duplicate keys."),
+    "not-in-chart": ("no template in the chart uses that value", "Use the value in a template, or remove it."),
     "not-read": ("neither the program nor its start command reads that variable", "Pass it in the start command."),
     "removed": ("the installed version no longer has that command", "Remove it."),
     "no-base-backup": (
-        "no schedule takes a base backup, and without one nothing can be restored, not even from an archived log",
-        "Schedule full backups (CloudNativePG: a `ScheduledBackup`). Restore one to prove that it works.",
+        "no base backup is scheduled. Without one, nothing can be restored, even from archived logs",
+        "Schedule full backups (a `ScheduledBackup` in CloudNativePG), and test a restore.",
     ),
     "one-base-backup": (
-        "no schedule takes a base backup after the first, so the archived log grows and a restore replays it all",
-        "Add `schedules.full` to a repository, and set how many backups it keeps.",
+        "no base backup is scheduled after the first, so the log archive keeps growing and a restore replays all of it",
+        "Add `schedules.full` to a backup repository, and set how many backups to retain.",
     ),
     "other-database": (
-        "it names a database that the files do not have, so no base backup of this one is taken",
-        "Correct the name of the database in the schedule.",
+        "it refers to a database that isn't defined in these files, so this database gets no base backup",
+        "Correct the database name in the schedule.",
     ),
     "no-destination": (
-        "the database does not configure the method or storage that it asks for, so no base backup is taken",
-        "Name a `method` or `storageName` that the database has (for a plugin of CloudNativePG: `method: plugin`).",
+        "it uses a backup method or storage that isn't configured on the database, so no base backup is taken",
+        "Use a `method` or `storageName` configured on the database (`method: plugin` for a CloudNativePG plugin).",
     ),
     "polled": (
-        "Lambda uses it only for asynchronous calls, so it never gets a failed message of the queue or stream",
-        "Give the source queue a redrive policy. For a stream, set an on-failure destination on the event source.",
+        "Lambda only uses it for asynchronous invocations, so failed messages from a queue or stream never reach it",
+        "Add a redrive policy to the source queue. For a stream, set an on-failure destination on the event source.",
     ),
-    "not-asynchronous": ("Lambda uses it only for asynchronous calls, and no known trigger makes one", "Remove it."),
+    "not-asynchronous": (
+        "Lambda only uses it for asynchronous invocations, and no known trigger is asynchronous",
+        "Remove it.",
+    ),
     "not-replicated": (
-        "nothing configures replication, so each copy has other data, and none can take over for another",
-        "Run one copy. For a standby, configure replication, or use an operator or a managed service.",
+        "replication isn't configured, so each instance holds different data and none can take over from another",
+        "Run a single instance. If you need a standby, configure replication, or use an operator or a managed service.",
     ),
 }
 """By reason: what happens, and the remedy where no replacement is stated."""
@@ -141,10 +150,12 @@ def safeguard_without_effect(component: Component, analyses: Analyses) -> Iterat
             at=component,
             field=f"no_effect[{json.dumps(name)}]",
             severity=INFO if entry.because in ("removed", "not-asynchronous") else WARNING,
-            message=f"`{name}` {verdict} {component.label}: {effect}",
-            summary=fitting(f"{short_name} {verdict} {component.label}", f"a setting misses {component.label}"),
+            message=f"`{name}` {verdict} '{component.label}': {effect}",
+            summary=fitting(
+                f"{short_name} {verdict} '{component.label}'", f"ineffective setting on '{component.label}'"
+            ),
             mistake=True,
-            remedy=f"Use {entry.instead} in its place." if entry.instead else remedy,
+            remedy=f"Use {entry.instead} instead." if entry.instead else remedy,
             caused_by=Related(component, f"is not set by `{name}`", entry.meant_for) if entry.meant_for else None,
             covers=True,
             rule=entry.because,

@@ -98,12 +98,14 @@ def _no_stop_delay_finding(service: Service) -> Finding:
         field="deploy.stop_delay",
         severity=INFO,
         message=(
-            f"{service.label} gets the stop signal while its balancer still sends requests: unless it serves for some "
-            "seconds more, each deploy fails a few"
+            f"'{service.label}' receives SIGTERM while the load balancer is still sending it traffic. Unless it keeps "
+            "serving for a few more seconds, every deploy drops some requests"
         ),
-        summary=f"{service.label} stops before its balancer knows",
+        summary=fitting(
+            f"'{service.label}' stops while still receiving traffic", f"'{service.label}' has no preStop delay"
+        ),
         remedy=(
-            f"Wait {SPARE_SECONDS}s before the stop signal, with a preStop sleep"
+            f"Add a {SPARE_SECONDS}s preStop sleep to delay SIGTERM"
             + in_manifest(service, f"deploy.stop_delay: {SPARE_SECONDS}s")
             + "."
         ),
@@ -120,10 +122,10 @@ def _short_remaining_grace_finding(service: Service, delay: float, grace: float)
         field="deploy.stop_delay",
         severity=INFO,
         message=(
-            f"{service.label} waits {show(delay, 's')} (preStop) of a grace period of {show(grace, 's')}: work that "
-            f"takes more than {show(grace - delay, 's')} after the stop signal is killed"
+            f"'{service.label}' spends {show(delay, 's')} of its {show(grace, 's')} grace period in preStop, so "
+            f"anything still running {show(grace - delay, 's')} after SIGTERM is killed"
         ),
-        summary=f"{service.label} has {show(grace - delay, 's')} to shut down",
+        summary=f"'{service.label}' has only {show(grace - delay, 's')} to shut down",
         remedy="Set `deploy.drain` to " + edit("deploy.drain", f"{math.ceil(delay + SPARE_SECONDS)}s") + " or more.",
         cause="killed in its shutdown",
     )
@@ -138,24 +140,23 @@ def _grace_period_findings(service: Service, delay: float, shutdown: float) -> I
         if not shutdown and delay > TIGHT_SECONDS and not exceeds(grace - delay, TIGHT_SECONDS):
             yield _short_remaining_grace_finding(service, delay, grace)
         return
-    name, period, wait_text = service.label, show(grace, "s"), f"waits {show(delay, 's')} (preStop)"
+    name, period, wait_text = service.label, show(grace, "s"), f"waits {show(delay, 's')} in preStop"
     if is_used_up:
         message = (
-            f"{name} {wait_text} before it gets the stop signal, and its grace period is {period}: no time is left to "
-            "finish requests and work in flight"
+            f"'{name}' {wait_text} before it receives SIGTERM, but its grace period is {period}. That leaves no time "
+            "to finish in-flight requests and jobs"
         )
     else:
         message = (
-            f"{name} {f'{wait_text} and then ' if delay else ''}takes up to "
-            f"{show(shutdown, 's')} to finish its work, but "
-            f"is killed after a grace period of {period}: each deploy can end work in flight"
+            f"'{name}' {f'{wait_text} and then ' if delay else ''}takes up to {show(shutdown, 's')} to shut down, "
+            f"but is killed after its {period} grace period. Every deploy can interrupt in-flight work"
         )
     enough = math.ceil(delay + (shutdown or SPARE_SECONDS))
     yield Finding(
         at=service,
         field="deploy.stop_delay" if is_used_up else "deploy.shutdown",
         message=message,
-        summary=fitting(f"{name} is killed before it has shut down", f"{name} is killed in its shutdown"),
+        summary=fitting(f"'{name}' is killed before its shutdown finishes", f"grace period too short for '{name}'"),
         mistake=True,
         exposure=(delay + shutdown) / grace if grace else None,
         evidence=(Evidence("time to stop", delay + shutdown, "s"), Evidence("grace period", grace, "s")),
@@ -221,20 +222,20 @@ def stop_signal_does_not_arrive(service: Service, analyses: Analyses) -> Iterato
         is_drained = is_drained and not (
             stated(service.spec, "deploy.stop_delay") or analyses.promises.concern(service)
         )
-        consequence = "after the whole grace period" if is_drained else "with the work that is in flight"
+        consequence = " after the full grace period" if is_drained else ", interrupting in-flight work"
         yield Finding(
             at=service,
             field="deploy.gets_stop_signal",
             also_assumes=() if is_drained else assume_outage_matters(service, analyses),
             severity=INFO if is_drained or service.spec.tier == "best-effort" else WARNING,
             message=(
-                f"{service.label} never gets the stop signal, because a shell does not pass it on: each deploy kills "
-                f"it without a shutdown, {consequence}"
+                f"'{service.label}' runs under a shell that doesn't forward SIGTERM, so it can't shut down "
+                f"gracefully. Every deploy kills it{consequence}"
             ),
-            summary=fitting(f"the stop signal never reaches {service.label}", f"{service.label} gets no SIGTERM"),
+            summary=fitting(f"'{service.label}' never receives SIGTERM", f"'{service.label}' gets no SIGTERM"),
             mistake=True,
             remedy=(
-                "Start the program with `exec` in each script on the way, so that it gets the signal"
+                "Use `exec` in every wrapper script that starts the program, so it receives the signal"
                 + in_manifest(service, "deploy.gets_stop_signal: true")
                 + "."
             ),
@@ -294,14 +295,14 @@ def proxy_stops_first(service: Service, analyses: Analyses) -> Iterator[Finding]
             field="deploy.proxy_stops_first",
             severity=INFO if service.spec.tier == "best-effort" else WARNING,
             message=(
-                f"The proxy of {service.label} closes its port as soon as an instance stops, while balancers still "
-                "send to it: each deploy can refuse requests"
+                f"The proxy for '{service.label}' closes its port as soon as shutdown begins, while load balancers "
+                "are still sending traffic, so requests can fail on every deploy"
             ),
             also_assumes=assume_outage_matters(service, analyses),
-            summary=f"the proxy of {service.label} stops too early",
+            summary=f"proxy for '{service.label}' stops too early",
             mistake=True,
             remedy=(
-                f"Let the preStop hook of the proxy sleep for {SPARE_SECONDS}s first"
+                f"Add a {SPARE_SECONDS}s sleep at the start of the proxy's preStop hook"
                 + in_manifest(service, "deploy.proxy_stops_first: false")
                 + "."
             ),

@@ -82,18 +82,19 @@ def standby_missing_on_the_database(store: Datastore, analyses: Analyses) -> Ite
                 at=store,
                 field="nodes",
                 message=(
-                    f"{cache.label} fails over to another zone, but the database {store.label} has one instance: "
-                    "the loss of its zone, or a patch, still stops all that needs it"
+                    f"The cache '{cache.label}' can fail over to another zone, but the database '{store.label}' has "
+                    "only one instance. A zone outage or patching still takes down everything that depends on the "
+                    "database"
                 ),
-                summary=fitting(f"{store.label} has no standby, unlike its cache", f"{store.label} has no standby"),
+                summary=fitting(f"'{store.label}' has no standby, unlike its cache", f"'{store.label}' has no standby"),
                 mistake=True,
                 remedy=(
-                    f"Give {store.label} a standby in another zone (Multi-AZ), and set `nodes` to "
+                    f"Add a standby for '{store.label}' in another zone (Multi-AZ), and set `nodes` to "
                     + edit("nodes", 2)
                     + "."
                 ),
                 also_assumes=assume_outage_matters(store, analyses),
-                related=(Related(cache, "survives the loss of a zone"),),
+                related=(Related(cache, "survives a zone outage"),),
             )
             return
 

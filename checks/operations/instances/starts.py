@@ -50,7 +50,7 @@ _RECREATE = "`deploy.strategy` to `recreate`" + implied_edit("deploy.strategy", 
     mentions=("singleton",),
     harm=5,
     when=3,
-    purpose="So that each task starts only once",
+    purpose="To run each task only once",
 )
 def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Finding]:
     """Two instances of a scheduler run at the same time, and both start each task.
@@ -96,22 +96,23 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
     verdict = verdict_of_scheduler_locks(service, analyses)
     if isinstance(verdict, Protection):
         return
-    lock_note = "" if verdict is None else f"; {verdict.reason}"
+    lock_note = "" if verdict is None else f". The lock doesn't prevent this: {verdict.reason}"
     max_replicas, name = need(service, greatest(service)), service.label
     if max_replicas > 1:
         yield Finding(
             at=service,
             field="replicas",
             message=(
-                f"{name} is a scheduler that must run once, "
-                f"but has up to {show(max_replicas, 'replicas')}: each of them "
-                f"starts every periodic task{lock_note}"
+                f"'{name}' is a scheduler that must run as a single instance, but it has up to "
+                f"{show(max_replicas, 'replicas')}, so each replica starts every periodic task{lock_note}"
             ),
-            summary=fitting(f"{name} starts each task up to {max_replicas} times", f"{name} starts tasks twice"),
+            summary=fitting(
+                f"'{name}' starts each task up to {max_replicas} times", f"'{name}' starts duplicate tasks"
+            ),
             mistake=True,
             exposure=max_replicas,
             remedy=_remedy_for_replicas(service),
-            related=(Related(service, "must run once", "singleton"),),
+            related=(Related(service, "must run as a single instance", "singleton"),),
             when=4,
         )
     elif max_replicas and overlaps(service) and not standbys(service):
@@ -119,13 +120,13 @@ def singleton_runs_twice(service: Service, analyses: Analyses) -> Iterator[Findi
             at=service,
             field="deploy.strategy",
             message=(
-                f"{name} is a scheduler that must run once, but a deploy starts the new instance before the old one "
-                f"stops: periodic tasks of that time start twice{lock_note}"
+                f"'{name}' is a scheduler that must run as a single instance, but a deploy starts the new instance "
+                f"before the old one stops. Periodic tasks due during the overlap run twice{lock_note}"
             ),
-            summary=fitting(f"{name} runs twice during each deploy", f"{name} runs twice in a deploy"),
+            summary=fitting(f"two '{name}' schedulers run during each deploy", f"deploys can duplicate '{name}' tasks"),
             mistake=True,
             remedy=_remedy_for_overlap(service),
-            related=(Related(service, "must run once", "singleton"),),
+            related=(Related(service, "must run as a single instance", "singleton"),),
             cause="scheduler that rolls",
             exposure=max_replicas,  # so that more replicas count as worse
             harm=3,
@@ -137,7 +138,7 @@ def _remedy_for_replicas(service: Service) -> Remedy:
     if serves_requests(service) or service.consumes:
         return _advise_lock_or_separate_scheduler(service)
     one_replica = (
-        "Run the scheduler as a service of its own, and stop the old instance first in a deploy: set "
+        "Run the scheduler as a separate service, and stop the old instance first when deploying: set "
         + named_edit("replicas", 1)
         + " and "
         + _RECREATE
@@ -206,20 +207,23 @@ def restart_changes_version(component: Service | Datastore | Cache | Broker, ana
         return
     max_instances = greatest(component)
     if _keeps_data(component):
-        severity, effect = WARNING, "a new container can open its stored data with a new major version"
+        severity, effect = WARNING, "a new container can start a newer major version on the existing data"
     elif not isinstance(max_instances, Known) or max_instances.value > 1:
         severity = INFO
-        effect = "its instances can run different versions, each start needs the registry, and a rollback gets the same"
+        effect = (
+            "its instances can run different versions. Every start also depends on the registry, and a rollback "
+            "pulls the same image again"
+        )
     else:
         return
     yield Finding(
         at=component,
         field="deploy.moving_tag",
         severity=severity,
-        message=f"{name} pulls the image tag `{tag}`, which moves: {effect}",
-        summary=fitting(f"a restart can upgrade {name} (`{tag}`)", f"a restart can upgrade {name}"),
+        message=f"'{name}' uses the mutable image tag `{tag}`, so {effect}",
+        summary=fitting(f"'{name}' uses the mutable image tag `{tag}`", f"'{name}' uses a mutable image tag"),
         mistake=severity == WARNING,
-        remedy="Name a version or a digest in the image" + in_manifest(component, "deploy.moving_tag: none") + ".",
+        remedy="Pin the image to a version or digest" + in_manifest(component, "deploy.moving_tag: none") + ".",
         also_assumes=assume_data_matters(component) if severity == WARNING else (),
         cause="moving tag on stored data" if severity == WARNING else "moving tag",
         harm=None if severity == WARNING else 2,
@@ -304,14 +308,14 @@ def _unordered_migration_finding(service: Service) -> Finding:
         at=service,
         field="deploy.migrations",
         message=(
-            f"A job migrates the database while the new instances of {service.label} already start: new code meets the "
-            "old schema, and a migration that fails does not stop the deploy"
+            f"New instances of '{service.label}' start while the database migration job is still running. New code "
+            "runs against the old schema, and a failed migration doesn't stop the deploy"
         ),
-        summary=fitting(f"{service.label} starts before its migration ends", "new pods do not wait for the migration"),
+        summary=fitting(f"'{service.label}' starts before migrations finish", "new pods don't wait for migrations"),
         mistake=True,
         remedy=(
-            "Let the deploy wait for the job, as a `pre-upgrade` hook of Helm or a `PreSync` hook of Argo CD "
-            "does" + in_manifest(service, "deploy.migrations: once") + "."
+            "Make the deploy wait for the job, for example with a Helm `pre-upgrade` hook or an Argo CD `PreSync` "
+            "hook" + in_manifest(service, "deploy.migrations: once") + "."
         ),
         cause="does not wait for its migration",
     )
@@ -331,10 +335,12 @@ def _probe_kills_migration_finding(service: Service, analyses: Analyses) -> Find
         at=service,
         field="deploy.migrations",
         message=(
-            f"Each instance of {service.label} migrates the database before it listens, and its probe restarts it "
-            f"after {allowed}: a longer migration is killed halfway, again at each start"
+            f"Each instance of '{service.label}' runs database migrations before opening its port, but a probe "
+            f"restarts it after {allowed}. A migration that takes longer is killed partway through on every start"
         ),
-        summary=fitting(f"a probe kills migrations of {service.label}", f"a probe kills migrations after {allowed}"),
+        summary=fitting(
+            f"a probe can kill '{service.label}' mid-migration", f"a probe kills migrations after {allowed}"
+        ),
         mistake=True,
         remedy=_migrate_once(service),
         cause="migrates under its liveness probe",
@@ -345,19 +351,19 @@ def _concurrent_migration_finding(service: Service, tag: str | None) -> Finding:
     """Return the finding for instances that each migrate the database at their start. `tag` is a moving image tag."""
     name, start_count = service.label, started_together(service)
     if tag:
-        effect = f"and pulls the tag `{tag}`: one that is only rescheduled can change the schema under the others"
+        effect = f"and pulls the `{tag}` tag, so even a rescheduled instance can change the schema that the others use"
     elif start_count > 1:
         count = show(start_count, instances_field(service))
-        effect = f"without a lock: a deploy starts {count} together, which apply the same migration"
+        effect = f"without a lock. A deploy starts {count} at once, so they race to apply the same migration"
     else:
-        effect = "without a lock: two that start together apply the same migration"
+        effect = "without a lock. If two start at once, they race to apply the same migration"
     is_likely = bool(tag) or start_count > 1
     return Finding(
         at=service,
         field="deploy.migrations",
         severity=WARNING if is_likely else INFO,
-        message=f"Each instance of {name} migrates the database as it starts, {effect}",
-        summary=fitting(f"each instance of {name} migrates at its start", f"{name} migrates at each start"),
+        message=f"Each instance of '{name}' runs database migrations at startup {effect}",
+        summary=fitting(f"every '{name}' instance runs migrations at startup", f"'{name}' runs migrations at startup"),
         mistake=is_likely,
         remedy=_migrate_once(service),
         cause="migrates at each start",
@@ -366,4 +372,4 @@ def _concurrent_migration_finding(service: Service, tag: str | None) -> Finding:
 
 def _migrate_once(service: Service) -> Remedy:
     statement = in_manifest(service, "deploy.migrations: once")
-    return "Migrate once for each deploy, in a job or release step before new instances start" + statement + "."
+    return "Run migrations once per deploy, in a job or release step before new instances start" + statement + "."

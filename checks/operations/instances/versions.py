@@ -46,10 +46,10 @@ _UPGRADED_IN_STEPS = ("cassandra", "elasticsearch", "mongodb", "mysql", "rabbitm
 """Stores that cannot skip a release series."""
 
 _FIRST_STEP = {
-    "store": "Try the upgrade on a copy first.",
-    "store in steps": "Try the upgrade on a copy first, and skip no release series on the way.",
-    "platform": "Go one minor version at a time.",
-    "runtime": "Run your tests with it first.",
+    "store": "Test the upgrade on a copy first.",
+    "store in steps": "Test the upgrade on a copy first, and don't skip any release series.",
+    "platform": "Move up one minor version at a time.",
+    "runtime": "Run your tests on the new version first.",
 }
 
 Versioned = Service | Datastore | Cache | Broker
@@ -129,24 +129,25 @@ def version_out_of_support(component: Service | Datastore | Cache | Broker, anal
         if extended_end:
             is_mild = today > extended_end + GRACE and _has_others_of_its_kind(component)
             problem = (
-                f"states {version}, whose extended support too had ended by {extended_end}: "
-                f"{support.provider} upgrades it by "
-                "force, so the file cannot create it again and may no longer say what runs"
+                f"declares {version}, which is past even extended support (ended by {extended_end}). "
+                f"{support.provider} forces an upgrade, so this file may not match what is running and can't be used "
+                "to recreate it"
             )
-            summary = f"{version} is past all support"
+            summary = fitting(f"{version} is past extended support", f"{version} is end-of-life")
             target = _upgrade_target(component, field, support, today)
-            remedy = "Look up the version that runs. State it, or upgrade to " + target + "."
+            remedy = "Check which version is running and update the file to match, or upgrade to " + target + "."
         elif support.is_of_all_versions:
-            problem = f"runs {version}, whose project had ended by {support.end}: no version gets any more fixes"
+            problem = f"runs {version}, which is retired as of {support.end}, so no version gets fixes any more"
             summary = f"{version} is retired and gets no fixes"
-            remedy = "Move to a product that is maintained. Run both in parallel first."
+            remedy = "Migrate to a maintained alternative, running both in parallel before you switch."
         else:
-            ended = "was announced to end on" if support.is_announced else "had ended by"
-            problem = (
-                f"runs {version}, whose standard support {ended} {support.end}: "
-                f"{_end_of_support_effect(support, kind, today)}"
+            ended = (
+                "was scheduled to leave standard support on"
+                if support.is_announced
+                else "is out of standard support as of"
             )
-            summary = fitting(f"{version} of {component.label} is out of support", f"{version} is out of support")
+            problem = f"runs {version}, which {ended} {support.end}. {_end_of_support_effect(support, kind, today)}"
+            summary = fitting(f"{version} on '{component.label}' is out of support", f"{version} is out of support")
             is_in_steps = kind == "store" and runs(component, *_UPGRADED_IN_STEPS)
             first_step = _FIRST_STEP["store in steps" if is_in_steps else kind]
             remedy = "Upgrade to " + _upgrade_target(component, field, support, today) + f". {first_step}"
@@ -154,7 +155,7 @@ def version_out_of_support(component: Service | Datastore | Cache | Broker, anal
             at=component,
             field=field,
             severity=INFO if is_mild or component.spec.tier == "best-effort" else WARNING,
-            message=f"{component.label} {problem}",
+            message=f"'{component.label}' {problem}",
             summary=summary,
             remedy=remedy,
             also_assumes=() if is_mild else assume_outage_matters(component, analyses),
@@ -194,7 +195,7 @@ def _upgrade_target(component: Versioned, field: str, support: Support, today: d
         return f"`{version}` (supported until {ends[version]}) or later" + upgrade
     # The newest versions often have no end date yet, and so no row in the table.
     last = next(reversed(ends), ".".join(map(str, support.release)))
-    return manual_step(f"the newest release, which is later than `{last}`") if last else "a supported runtime"
+    return manual_step(f"the latest release (newer than `{last}`)") if last else "a supported runtime"
 
 
 def _has_others_of_its_kind(component: Versioned) -> bool:
@@ -207,16 +208,18 @@ def _has_others_of_its_kind(component: Versioned) -> bool:
 
 
 def _end_of_support_effect(support: Support, kind: str, today: datetime.date) -> str:
-    """Return a phrase that says what happens after the standard support has ended."""
+    """Return a sentence that says what happens after the standard support has ended."""
     provider, last = support.provider, support.last
     if support.follows == "fees":
-        return f"{provider} bills extended support, and forces the upgrade {f'after {last}' if last else 'later'}"
+        return (
+            f"{provider} charges for extended support and will force an upgrade {f'after {last}' if last else 'later'}"
+        )
     if support.follows == "upgrade":
-        return f"{provider} upgrades it by force, at a time that you do not choose"
+        return f"{provider} will force an upgrade on its own schedule"
     if support.follows == "freeze" and last is not None:
-        refuses = "refuses" if today > last else "will refuse"
-        return f"it gets no more patches, and {provider} {refuses} updates of the function from {last}"
-    return "bugs that crash it or damage data are no longer fixed" if kind == "store" else "it gets no more patches"
+        blocks = "blocks" if today > last else "will block"
+        return f"It no longer gets patches, and {provider} {blocks} function updates from {last}"
+    return "Crashes and data corruption bugs are no longer fixed" if kind == "store" else "It no longer gets patches"
 
 
 @check("OPS105", "image-withdrawn", severity=WARNING, states=("settings",), mentions=("image",), harm=4, when=4)
@@ -260,18 +263,18 @@ def image_withdrawn(component: Service | Datastore | Cache | Broker | Job, analy
     withdrawal = withdrawal_of(str(image.value))
     if withdrawal is None or analyses.today < withdrawal.date:
         return
-    name, image_text = component.label, str(image.value).replace(":*", " at the version that its chart names")
+    name, image_text = component.label, str(image.value).replace(":*", " (at the version set by its chart)")
     yield Finding(
         at=component,
         field=image.field,
         message=(
-            f"{name} runs the image {image_text}, which its registry had removed by {withdrawal.date}: "
-            f"it starts only on nodes "
-            "that still have it, not on a new one after a drain or a scale-up"
+            f"'{name}' uses the image {image_text}, which is no longer in its registry as of {withdrawal.date}. It "
+            "only starts on nodes that have the image cached, so it fails on a new node after a drain or scale-up"
         ),
-        summary=fitting(f"the image of {name} can no longer be pulled", f"the image of {name} is gone"),
+        summary=fitting(f"image for '{name}' can no longer be pulled", f"can't pull the '{name}' image"),
         mistake=True,
-        remedy=f"Pull it from `{withdrawal.successor}` in place of `{withdrawal.prefix}`, "
-        f"or from a registry of your own.",
+        remedy=(
+            f"Pull the image from `{withdrawal.successor}` instead of `{withdrawal.prefix}`, or from your own registry."
+        ),
         cause=f"images of {withdrawal.prefix} withdrawn",
     )
