@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from archlint.checks.kubernetes.naming import name_object
 from archlint.plugin import ERROR, Unknown, check
 from archlint.production.certainty import is_certain
 from archlint.production.findings import FileFinding
@@ -63,10 +64,10 @@ def invalid_quantity(item: Object, production: Production) -> Iterator[FileFindi
         yield FileFinding(
             at=first.origin,
             key=key,
-            summary=f"Kubernetes refuses `{key}: {text}`",
-            message=f"Kubernetes refuses {item}: `{key}: {text}` is no valid quantity",
+            summary=f"invalid quantity `{key}: {text}`",
+            message=f"Kubernetes rejects {name_object(item)} because `{key}: {text}` isn't a valid quantity",
             quoted=(key, text),
-            remedy=f"Write {_valid_form(key, text)}.",
+            remedy=f"Use {_valid_form(key, text)}.",
             related=tuple((other.origin, "the same value") for other in others),
         )
     if not all(map(is_certain, quantities)):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from archlint.checks.kubernetes.naming import name_object
 from archlint.plugin import WARNING, NotApplicable, Unknown, check
 from archlint.production.certainty import is_certain
 from archlint.production.containers import protocol_of
@@ -79,11 +80,15 @@ def node_port_taken(service: Object, production: Production) -> Iterator[FileFin
             if other_number == number
         ]
         first, first_origin = claims[0]
-        name = f"{first} in {first.namespace}" if first.namespace != service.namespace else str(first)
+        name = name_object(first)
+        if first.namespace != service.namespace:
+            name += f" in namespace '{first.namespace}'"
         if first is not service:
-            message = f"{service} and {name} both ask for the node port {number}: the cluster refuses one of them"
+            message = (
+                f"{name_object(service)} and {name} both request node port {number}, so the cluster rejects one of them"
+            )
         elif protocol and (number, protocol) in (earlier[:2] for earlier in ports[:index]):
-            message = f"Two ports of {service} ask for the node port {number}: the cluster refuses it"
+            message = f"{name_object(service)} requests node port {number} twice, so the cluster rejects it"
         else:
             continue
         addresses = [other.address for other, _ in claims]
@@ -92,11 +97,11 @@ def node_port_taken(service: Object, production: Production) -> Iterator[FileFin
             # The order of the files decides where it stands, but not what it is known by.
             about=sorted(addresses, key=lambda address: address.identity)[addresses.index(service.address)],
             key=str(number),
-            summary=f"node port {number} is taken twice",
+            summary=f"node port {number} is used twice",
             message=message,
             quoted=(str(number),),
-            remedy="Give one of them another `nodePort`, or leave it out.",
-            related=((first_origin, f"the port of {first}"),),
+            remedy="Change or remove the `nodePort` on one of them.",
+            related=((first_origin, f"the port on {name_object(first)}"),),
         )
     if any(map(_has_unknown_node_port, neighbours)):
         raise Unknown("nodePort")

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from archlint.checks.kubernetes.naming import name_object
+from archlint.checks.summaries import fitting
+from archlint.phrases import listed
 from archlint.plugin import ERROR, INFO, WARNING, NotApplicable, Unknown, check
 from archlint.production.certainty import is_certain, is_whole
 from archlint.production.containers import has_port, is_for_metrics, protocol_of
@@ -14,9 +17,9 @@ from archlint.production.parts import Part
 from archlint.production.workloads import WORKING, Workload
 
 _PROBES = {
-    "startupProbe": ("no pod ever starts", ERROR),
-    "readinessProbe": ("no pod ever gets ready", ERROR),
-    "livenessProbe": ("the probe never runs, and a hung pod is not restarted", WARNING),
+    "startupProbe": ("the pods never start", ERROR),
+    "readinessProbe": ("the pods never become ready", ERROR),
+    "livenessProbe": ("the probe never runs and hung pods aren't restarted", WARNING),
 }
 _MESHES = ("istio", "linkerd", "consul", "kuma", "dapr")
 """Service meshes. They add a container when a pod starts, with ports that are named after them or after Envoy."""
@@ -100,11 +103,13 @@ def _probe_findings(workload: Workload, container: Part) -> Iterator[FileFinding
                 at=action.made_at("port"),
                 key=f"{probe}.{port.text()}",
                 severity=severity,
-                summary=f"a probe of {workload.item.name} names no port",
-                message=f"The {probe} of {workload.item} names the port `{port.text()}`, but "
-                f"{_describe_port_names([container])}: {effect}",
+                summary=f"'{workload.item.name}' probe uses an unknown port",
+                message=(
+                    f"The {probe} in {name_object(workload.item)} uses port `{port.text()}`, but "
+                    f"{_describe_port_names([container])}, so {effect}"
+                ),
                 quoted=(str(port.text()), *_names_of_ports([container])),
-                remedy="Write the name of a port of this container, or its number.",
+                remedy="Use the name or number of one of this container's ports.",
             )
 
 
@@ -131,12 +136,14 @@ def _service_findings(service: Object, selected: Sequence[Workload]) -> Iterator
                 about=service.address,
                 key=str(target.text()),
                 severity=INFO if is_for_metrics(port) or "metrics" in str(target.text()) else WARNING,
-                summary=f"{service} leads to no port",
-                message=f"{service} leads to the port `{target.text()}` of {workload.item}, but "
-                f"{fault}: connections to this port are refused",
+                summary=fitting(f"{name_object(service)} targets an unknown port", "a Service targets an unknown port"),
+                message=(
+                    f"{name_object(service)} targets port `{target.text()}` on {name_object(workload.item)}, but "
+                    f"{fault}, so connections to this port are refused"
+                ),
                 quoted=(str(target.text()), *offered),
-                remedy="Set `targetPort` to the name of a port of the pods, or to its number.",
-                related=((workload.main["ports"].origin, "the ports of the pods"),),
+                remedy="Set `targetPort` to the name or number of a container port.",
+                related=((workload.main["ports"].origin, "the container ports"),),
             )
     ports = service.spec["ports"]
     if ports.is_unknown or any(_is_undecided(port["targetPort"], containers) for port in ports.each()):
@@ -163,7 +170,7 @@ def _is_undecided(port: Part, containers: list[Part]) -> bool:
 
 
 def _describe_protocol_mismatch(port: Part, containers: list[Part]) -> str:
-    """Return a clause such as "that is not TCP" if the named port exists only with another protocol, else ""."""
+    """Return a clause such as "that port isn't TCP" if the named port exists only with another protocol, else ""."""
     # Kubernetes finds a port by its name and its protocol.
     declared = [container_port for container in containers for container_port in container["ports"].each()]
     protocols = {
@@ -173,13 +180,16 @@ def _describe_protocol_mismatch(port: Part, containers: list[Part]) -> str:
     }
     is_known = all(is_certain(container["ports"]) and is_whole(container["ports"]) for container in containers)
     protocol = protocol_of(port)
-    return f"that is not {protocol}" if is_known and protocols and protocol and not protocols & {protocol, None} else ""
+    is_mismatch = is_known and protocols and protocol and not protocols & {protocol, None}
+    return f"that port isn't {protocol}" if is_mismatch else ""
 
 
 def _describe_port_names(containers: list[Part]) -> str:
     """Return the clause that lists the names of the containers' ports, or says that none has a name."""
-    listed = ", ".join(f"`{name}`" for name in _names_of_ports(containers))
-    return f"there is only {listed}" if listed else "no port has a name"
+    names = [f"`{name}`" for name in _names_of_ports(containers)]
+    if not names:
+        return "there are no named ports"
+    return f"the only named {'port is' if len(names) == 1 else 'ports are'} {listed(names)}"
 
 
 def _names_of_ports(containers: list[Part]) -> list[str]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.analysis.operations.support import kubernetes_release_date, removal_of
+from archlint.checks.kubernetes.naming import name_object
 from archlint.plugin import WARNING, Unknown, check
 from archlint.production.certainty import is_certain
 from archlint.production.findings import FileFinding
@@ -58,9 +59,13 @@ def removed_api_version(item: Object, production: Production) -> Iterator[FileFi
     release, successor = removal
     yield FileFinding(
         at=item.part.made_at("apiVersion"),
-        summary=f"Kubernetes refuses {version.text()}",
-        message=f"{item} has the API version {version.text()}, which Kubernetes {release} and later refuse",
+        summary=f"removed API {version.text()}",
+        message=f"{name_object(item)} uses API version {version.text()}, which Kubernetes {release} and later reject",
         quoted=(str(version.text()),),
-        remedy=f"Write `apiVersion: {successor}`, with its fields." if successor else "Remove it: this kind is gone.",
+        remedy=(
+            f"Migrate to `apiVersion: {successor}`, and update the fields to match."
+            if successor
+            else "Remove this object, because its kind no longer exists."
+        ),
         valid_from=kubernetes_release_date(release),
     )

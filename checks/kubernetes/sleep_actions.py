@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from archlint.checks.assumed_defaults import default_trait_if
+from archlint.checks.kubernetes.naming import name_object
+from archlint.checks.summaries import fitting
 from archlint.plugin import ERROR, Unknown, check, either
 from archlint.production.certainty import is_certain
 from archlint.production.findings import FileFinding
@@ -63,12 +65,17 @@ def sleep_longer_than_grace_period(workload: Workload, production: Production) -
                 yield FileFinding(
                     at=action["sleep"].made_at("seconds"),
                     key=hook,
-                    summary=f"Kubernetes refuses the sleep of {workload.item.name}",
-                    message=f"Kubernetes refuses {workload.item}: its {hook} sleep of {seconds}s is longer than the "
-                    f"{'' if stated else 'default '}grace period of {grace}s",
+                    summary=fitting(
+                        f"{hook} sleep in '{workload.item.name}' exceeds the grace period",
+                        f"{hook} sleep exceeds the grace period",
+                    ),
+                    message=(
+                        f"Kubernetes rejects {name_object(workload.item)} because its {seconds}s {hook} sleep is "
+                        f"longer than the {'' if stated else 'default '}grace period of {grace}s"
+                    ),
                     quoted=(str(seconds), str(grace)),
                     remedy=either("Shorten the sleep", f"Set `terminationGracePeriodSeconds` to {seconds + GRACE}"),
-                    assumes="" if stated else "the default of Kubernetes for terminationGracePeriodSeconds",
+                    assumes="" if stated else "the Kubernetes default for `terminationGracePeriodSeconds`",
                     traits=default_trait_if(not stated),
                     related=((stated.origin, "the grace period"),) if stated else (),
                 )
