@@ -76,18 +76,17 @@ def cost_over_budget(system: System, analyses: Analyses) -> Iterator[Finding]:
             raise Unknown("services.*.publishes.share")
         return
     charged_parts = [part for part in cost.components if part.charges]
-    most_expensive = (
-        f"{charged_parts[0].component.label}, {show(charged_parts[0].least, 'USD/month')}"
-        if charged_parts
-        else "transfer"
-    )
+    most_expensive, largest_item = "transfer", "data transfer"
+    if charged_parts:
+        label, amount = charged_parts[0].component.label, show(charged_parts[0].least, "USD/month")
+        most_expensive, largest_item = f"{label}, {amount}", f"'{label}' at {amount}"
     yield Finding(
         at=system,
         field="budget",
         summary=f"costs {show(cost.least, 'USD/month')}, budget {show(budget, 'USD/month')}",
         message=(
-            f"{system.name} costs {'at least ' if cost.missing else ''}{show(cost.least, 'USD/month')}, and its budget "
-            f"is {show(budget, 'USD/month')}; the most expensive part is {most_expensive}"
+            f"'{system.name}' costs {'at least ' if cost.missing else ''}{show(cost.least, 'USD/month')}, but its "
+            f"budget is {show(budget, 'USD/month')}. The largest item is {largest_item}"
         ),
         exposure=cost.least / budget if budget else None,
         evidence=(
@@ -95,9 +94,9 @@ def cost_over_budget(system: System, analyses: Analyses) -> Iterator[Finding]:
             Evidence("budget", budget, "USD/month"),
             Evidence("most expensive", most_expensive),
         ),
-        formula="sum over components of machines, data, requests and transfer at list prices",
+        formula="compute + storage + requests + data transfer for all components, at list prices",
         also_assumes=cost.assumed[:MAX_ASSUMED],
-        remedy=either("Shrink the part that `archlint cost` lists first", "Raise `budget`"),
+        remedy=either("Reduce the largest item listed by `archlint cost`", "Raise `budget`"),
         related=tuple(
             Related(part.component, f"costs {show(part.least, 'USD/month')}")
             for part in charged_parts[1 : MAX_RELATED + 1]

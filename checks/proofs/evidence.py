@@ -8,6 +8,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import dated_fields, holder_of, of_protection, shown_at, verification_of
 from archlint.analysis.memo import once
 from archlint.analysis.operations.derived_data import has_a_source
+from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
 from archlint.phrases import listed
 from archlint.plugin import (
@@ -88,12 +89,12 @@ def control_failed_its_last_test(system: System, analyses: Analyses) -> Iterator
             at=element,
             field="failed",
             severity=ERROR if analyses.promises.concern(element) else WARNING,
-            message=f"{_join_names([name])} failed its last test, on {failed}; nothing has shown since that it works",
-            summary=f"{name} failed its last test",
+            message=f"{_join_names([name])} failed on {failed} and hasn't passed a test since",
+            summary=fitting(f"{name} failed its last test", f"{name} failed a test"),
             evidence=(Evidence("failed", str(failed)),),
             remedy=manual_step(
-                f"Find out why the test failed, and repair {name}. When a new test passes, "
-                "write its date as `proven: YYYY-MM-DD` in place of `failed`."
+                f"Find out why {name} failed, and fix the cause. When a new test passes, "
+                "replace `failed` with `proven: YYYY-MM-DD`."
             ),
         )
 
@@ -149,11 +150,15 @@ def restore_not_tested_for_a_quarter(store: Datastore, analyses: Analyses, optio
         at=store,
         field="backup.proven",
         severity=WARNING if analyses.promises.concern(store) else INFO,
-        message=f"The last restore of {store.label} was {days} days ago; a backup counts as tested for {options.days}",
-        summary=f"{store.label} was last restored {days} days ago",
+        message=(
+            f"The last restore test of '{store.label}' was {days} days ago, but one is due every {options.days} days"
+        ),
+        summary=f"no restore test of '{store.label}' in {days} days",
         exposure=days / options.days,
         evidence=(Evidence("last restore", str(last)), Evidence("age", days, "days")),
-        remedy=f"Restore the newest backup of {store.label} to an empty server, and set `backup.proven` to that date.",
+        remedy=(
+            f"Restore the latest backup of '{store.label}' to an empty server, and record the date in `backup.proven`."
+        ),
     )
 
 
@@ -208,17 +213,22 @@ def evidence_stale(system: System, analyses: Analyses, options: Age) -> Iterator
         at=holder_of(system, oldest),
         field="proven",
         severity=WARNING if analyses.promises.made_by(system) else INFO,
-        message=f"{_join_names(names)} {'was' if len(names) == 1 else 'were'} last tested over {options.days} days ago",
-        summary=f"{len(names)} proofs are over {options.days} days old" if len(names) > 1 else (
-            f"{names[0]} was last tested {days} days ago"
+        message=(
+            f"{_join_names(names)} {'was' if len(names) == 1 else 'were'} last verified over {options.days} days ago"
         ),
+        summary=f"{len(names)} safeguards not tested in over {options.days} days"
+        if len(names) > 1
+        else fitting(f"{names[0]} was last verified {days} days ago", f"{names[0]} needs retesting"),
         exposure=days / options.days,
         evidence=(Evidence("oldest proof", str(stale[oldest])), Evidence("controls", len(names))),
-        remedy="Repeat the tests, and update each `proven`. `archlint obligations --write DIR` drafts them.",
-        related=tuple(
-            Related(holder_of(system, path), "is old too", "proven") for path in list(stale)[1 : MAX_NAMED + 1]
+        remedy=(
+            "Rerun the tests, and update each `proven` date. `archlint obligations --write DIR` generates draft tests."
         ),
-    )  # fmt: skip
+        related=tuple(
+            Related(holder_of(system, path), "also needs retesting", "proven")
+            for path in list(stale)[1 : MAX_NAMED + 1]
+        ),
+    )
 
 
 def _is_stale_proof(system: System, path: Path, day: datetime.date, analyses: Analyses, days: int) -> bool:
@@ -276,11 +286,11 @@ def _dates_by_control(system: System) -> dict[Path, dict[str, datetime.date]]:
 
 
 def _control_name(system: System, path: Path) -> str:
-    """Return the name of the control at `path`, such as "the failover of ledger". List items have no name."""
+    """Return the name of the control at `path`, such as "the 'ledger' failover". List items have no name."""
     kind = next((str(step) for step in reversed(path) if isinstance(step, str)), "a control").replace("_", " ")
-    kind = {"chaos": "chaos scenario", "restore test": "restore"}.get(kind, kind)
+    kind = {"chaos": "chaos scenario", "restore test": "restore", "dedupe": "deduplication"}.get(kind, kind)
     component = system.components.get(str(path[1])) if len(path) > 1 else None
-    return f"the {kind}" if component is None or kind == component.name else f"the {kind} of {component.label}"
+    return f"the {kind}" if component is None or kind == component.name else f"the '{component.label}' {kind}"
 
 
 def _join_names(names: list[str]) -> str:

@@ -73,13 +73,13 @@ def test_pyramid_inverted(system: System, analyses: Analyses) -> Iterator[Findin
         at=Element(system, "tests", ("verification", "tests"), tests),
         field="unit",
         message=(
-            f"{show(tests.e2e)} tests need the whole system, and {show(tests.unit)} only a unit: each fix waits for "
-            "the slow ones"
+            f"End-to-end tests ({show(tests.e2e)}) outnumber unit tests ({show(tests.unit)}), so every fix has to "
+            "wait for a slow test suite"
         ),
-        summary=f"{show(tests.e2e)} slow tests, {show(tests.unit)} fast ones",
+        summary=f"more end-to-end tests ({show(tests.e2e)}) than unit tests ({show(tests.unit)})",
         exposure=tests.e2e / tests.unit if tests.unit else None,
         evidence=(Evidence("tests of the whole system", tests.e2e), Evidence("unit tests", tests.unit)),
-        remedy="Write a unit test for each bug, and delete the slow test that says the same.",
+        remedy="Write a unit test for each bug, and delete any end-to-end test that it makes redundant.",
     )
 
 
@@ -127,9 +127,9 @@ def cost_per_transaction_untracked(system: System, analyses: Analyses) -> Iterat
         yield Finding(
             at=Element(system, "operations", ("operations",), system.manifest.operations),
             field="cost_per_transaction",
-            message=f"The budget is {show(float(budget))} USD a month, and nobody knows what a request costs",
-            summary="nobody knows what a request costs",
-            remedy="Divide the bill of each day by its requests, and look at it after each release.",
+            message=f"The budget is {show(float(budget))} USD per month, but cost per request isn't tracked",
+            summary="cost per request isn't tracked",
+            remedy="Divide each day's bill by its request count, and review the result after each release.",
         )
         return
     requests = sum(known_rates) * MONTH
@@ -138,13 +138,13 @@ def cost_per_transaction_untracked(system: System, analyses: Analyses) -> Iterat
         at=Element(system, "operations", ("operations",), system.manifest.operations),
         field="cost_per_transaction",
         message=(
-            f"The budget allows {allowed:.3g} USD for 1,000 requests ({show(requests / 1e6)}M a month), and nobody "
-            "knows what they cost"
+            f"The budget allows {allowed:.3g} USD per 1,000 requests (at {show(requests / 1e6)}M requests per month), "
+            "but the actual cost per request isn't tracked"
         ),
-        summary="nobody knows what a request costs",
+        summary="cost per request isn't tracked",
         evidence=(Evidence("USD for 1,000 requests", allowed), Evidence("requests a month", requests)),
-        formula="budget / requests a month",
-        remedy="Divide the bill of each day by its requests, and look at it after each release.",
+        formula="budget / requests per month",
+        remedy="Divide each day's bill by its request count, and review the result after each release.",
     )
 
 
@@ -193,10 +193,14 @@ def formal_spec_missing(store: Datastore, analyses: Analyses) -> Iterator[Findin
         at=store,
         field="consistency",
         message=(
-            f"The {members_of(store)} nodes of {store.label} agree by a protocol of your own, and no model checker has "
-            "looked at it"
+            f"The {members_of(store)} nodes of '{store.label}' use a custom consensus protocol that hasn't been "
+            "model-checked"
         ),
-        summary=f"nobody has checked the protocol of {store.label}",
-        remedy=either("Describe the protocol in TLA+ or Alloy, and check it", "Use a database that has such a proof"),
-        related=tuple(Related(flow, "needs it") for flow in analyses.promises.flows if flow.system is store.system)[:1],
+        summary=f"'{store.label}' protocol isn't model-checked",
+        remedy=either(
+            "Specify the protocol in TLA+ or Alloy, and run a model checker", "Use a database with a verified protocol"
+        ),
+        related=tuple(
+            Related(flow, "depends on it") for flow in analyses.promises.flows if flow.system is store.system
+        )[:1],
     )

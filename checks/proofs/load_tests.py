@@ -12,6 +12,7 @@ from archlint.analysis.load.rate_limits import rate_limit
 from archlint.analysis.requests.slo_scope import flows_of_load_test, own_flow
 from archlint.analysis.technology import runs
 from archlint.fix import manual_step
+from archlint.phrases import listed_names
 from archlint.plugin import (
     NONE,
     WARNING,
@@ -81,11 +82,11 @@ def no_load_test(system: System, analyses: Analyses) -> Iterator[Finding]:
     yield Finding(
         at=Element(system, "verification", ("verification",), system.manifest.verification),
         field="load_test",
-        message=f"{flow.name} must serve {show(rate, '/s')}, and no load test has shown that it can",
-        summary=f"{flow.name} was never tested at {show(rate, '/s')}",
+        message=f"'{flow.name}' must handle {show(rate, '/s')}, but has never been load tested",
+        summary=f"no load test for '{flow.name}' at {show(rate, '/s')}",
         evidence=(Evidence("promised rate", rate, "/s"),),
         remedy=manual_step(
-            f"Send {peak} of recorded traffic for 2h. Then state the test: "
+            f"Replay recorded traffic at {peak} for 2h. Then declare the test with "
             f"`load_test: {{peak: {peak}, profile: recorded-traffic, duration: 2h, proven: YYYY-MM-DD}}`."
         ),
         related=(Related(flow, "has this peak", "peak" if isinstance(flow, Flow) else "load"),),
@@ -167,22 +168,25 @@ def load_test_below_surge(subject: Flow | Service, analyses: Analyses) -> Iterat
     surge = needed / peak
     detail = f" ({show(peak, '/s')} x {surge:g})" if surge != 1 else ""
     if len(flows) > 1:
-        detail = f" together with {', '.join(member.name for member in flows if member is not flow)}"
+        detail = f" combined with {listed_names(member.name for member in flows if member is not flow)}"
     yield Finding(
         at=Element(flow.system, "load test", ("verification", "load_test"), test),
         field="peak",
-        message=f"The load test held {show(tested, '/s')}; {flow.name} must hold {show(needed, '/s')}{detail}",
-        summary=f"{flow.name} was tested at {show(tested, '/s')} of {show(needed, '/s')}",
+        message=(
+            f"The load test only reached {show(tested, '/s')}, but '{flow.name}' must handle "
+            f"{show(needed, '/s')}{detail}"
+        ),
+        summary=f"'{flow.name}' tested at {show(tested, '/s')}, needs {show(needed, '/s')}",
         exposure=needed / tested if tested else None,
         evidence=(Evidence("tested", tested, "/s"), Evidence("needed", needed, "/s")),
         formula="needed = peak x surge",
         clears=(Clear("peak", needed, show(needed, "/s"), WARNING),),
         remedy=(
-            "Repeat the load test at a higher rate. When it holds, set `peak` to "
+            "Rerun the load test at a higher rate. Once it passes, set `peak` to "
             + edit("peak", round_up(max(needed, with_others), "/s").text)
             + "."
         ),
-        related=(Related(flow, "promises more", "peak"),),
+        related=(Related(flow, "must handle more than was tested", "peak"),),
         key=flow.name,
     )
 
@@ -231,14 +235,14 @@ def uniform_load(system: System, analyses: Analyses) -> Iterator[Finding]:
     yield Finding(
         at=Element(system, "load test", ("verification", "load_test"), test),
         field="profile",
-        message=f"The load test sent a {test.profile} load: it cannot show a hot key in {split.name}",
-        summary=f"the load test hid hot keys in {split.name}",
+        message=f"The load test used a {test.profile} traffic profile, so it can't reveal hot keys in '{split.name}'",
+        summary=f"load test misses hot keys in '{split.name}'",
         remedy=(
-            "Repeat the test with recorded traffic, which has the real hot keys ("
+            "Rerun the test with recorded traffic, which includes the real hot keys ("
             + quoted_edit("profile: recorded-traffic")
             + ")."
         ),
-        related=(Related(split, "has keys"),),
+        related=(Related(split, "may have hot keys"),),
     )
 
 

@@ -87,7 +87,7 @@ def slo_not_monitored(system: System, analyses: Analyses) -> Iterator[Finding]:
         field = "monitoring" if monitoring == NONE else "alerts"
         statements = [statement for name, statement in _WATCHED.items() if stated(operations, name) == NONE]
         remedy = "Alert on errors and latency (" + joined(", ", statements) + ")."
-        yield _unwatched_objective_finding(place, field, flows[0], WARNING, "no alert would report it", remedy)
+        yield _unwatched_objective_finding(place, field, flows[0], WARNING, "no alert would report a breach", remedy)
         return
     signals = getattr(monitoring, "signals", None)
     if signals is not None:
@@ -96,17 +96,17 @@ def slo_not_monitored(system: System, analyses: Analyses) -> Iterator[Finding]:
             missing = _unwatched_signal(analyses.promises.objective(flow), [*signals, *burn])
             if missing:
                 element = Element(system, "monitoring", ("operations", "monitoring"), monitoring)
-                text = f"no signal shows {missing} ({', '.join(signals) or 'none'})"
+                text = f"monitoring doesn't cover {missing} (current signals: {', '.join(signals) or 'none'})"
                 watched = implied_edit("signals", f"[{', '.join([*signals, missing])}]")
-                remedy = f"Watch the {missing} of {flow.name}, and add `{missing}` to `signals`." + watched
+                remedy = f"Monitor {missing} for '{flow.name}', and add `{missing}` to `signals`." + watched
                 yield _unwatched_objective_finding(
                     element, "signals", flow, WARNING, text, remedy, of_time=missing != "errors"
                 )
                 return
     if getattr(alerts, "slo_burn", None) is False:
         element = Element(system, "alerts", ("operations", "alerts"), alerts)
-        text = "no alert follows how fast its error budget is used"
-        remedy = "Alert on the burn rate, over an hour and over three days (" + quoted_edit("slo_burn: true") + ")."
+        text = "there is no burn rate alert"
+        remedy = "Add burn rate alerts with one-hour and three-day windows (" + quoted_edit("slo_burn: true") + ")."
         yield _unwatched_objective_finding(element, "slo_burn", flows[0], INFO, text, remedy)
 
 
@@ -128,17 +128,17 @@ def _unwatched_objective_finding(
     objective = flow.spec.slo if flow.spec.slo is not None else flow.system.spec.slo
     budget = None if of_time else Budget.of(objective)
     allowed = budget.in_window if budget is not None else None
-    promise = "an objective" if budget is None else show(budget.availability, "fraction")
-    window = "" if allowed is None else f" ({show(allowed, 's')} of failure per window)"
+    promise = "an SLO" if budget is None else f"an SLO of {show(budget.availability, 'fraction')}"
+    window = "" if allowed is None else f" ({show(allowed, 's')} of error budget per window)"
     return Finding(
         at=element,
         field=field,
         severity=severity,
-        message=f"{flow.name} promises {promise}{window}, and {text}",
-        summary=f"nobody sees when {flow.name} misses its objective",
+        message=f"'{flow.name}' has {promise}{window}, but {text}",
+        summary=f"no alert when '{flow.name}' misses its SLO",
         evidence=() if allowed is None else (Evidence("error budget per window", allowed, "s"),),
         remedy=remedy,
-        related=(Related(flow, "makes the promise", "slo"),),
+        related=(Related(flow, "has this SLO", "slo"),),
     )
 
 
@@ -184,9 +184,12 @@ def invariant_missing_for_the_domain(system: System, analyses: Analyses) -> Iter
         yield Finding(
             at=Element(system, "verification", ("verification",), system.manifest.verification),
             field="invariants",
-            message=f"Nothing checks that the sums of {domain} are right: a bug stays until a customer complains",
-            summary="nothing checks that the sums are right",
-            remedy="State what must always hold, such as debits = credits, and check it every few minutes.",
+            message=(
+                f"Nothing reconciles the totals in this {domain} system, so a bug goes unnoticed until a customer "
+                "complains"
+            ),
+            summary="totals are never reconciled",
+            remedy="Define invariants, such as debits = credits, and check them every few minutes.",
         )
     if not invariants:
         raise NotApplicable
@@ -205,22 +208,22 @@ def invariant_missing_for_the_domain(system: System, analyses: Analyses) -> Iter
             continue
         store = max(rates, key=lambda candidate: rates[candidate], default=stores[0])
         hourly_writes = rates.get(store, 0.0) * 3600
-        count_text = f": up to {show(round(hourly_writes))} writes an hour" if hourly_writes else ""
+        count_text = f" (up to {show(round(hourly_writes))} writes per hour)" if hourly_writes else ""
         yield Finding(
             at=Element(system, invariant.name, ("verification", "invariants", index), invariant),
             field="monitored",
             message=(
-                f'Nothing checks that "{invariant.name}" holds: a bug damages {store.label} until a customer '
-                f"complains{count_text}"
+                f"The invariant '{invariant.name}' isn't monitored, so a bug would keep corrupting "
+                f"'{store.label}'{count_text} until a customer complains"
             ),
-            summary=f"nothing checks the data of {store.label}",
+            summary=f"unmonitored invariant on '{store.label}'",
             evidence=(Evidence("writes an hour", hourly_writes),) if hourly_writes else (),
             remedy=(
-                "Count the records that break the rule every few minutes, and alert on the first one ("
+                "Check for records that violate the invariant every few minutes, and alert if there are any ("
                 + quoted_edit("monitored: true")
                 + ")."
             ),
-            related=(Related(store, "has this data"),),
+            related=(Related(store, "stores this data"),),
             key=invariant.name,
         )
 
@@ -279,17 +282,17 @@ def linearizability_unproven(store: Datastore, analyses: Analyses) -> Iterator[F
     if not is_unchecked(store, "linearizability") or members_of(store) < 2:
         raise NotApplicable
     writes = analyses.load.writes(store)
-    rate = f", at {show(writes.value, '/s')}" if isinstance(writes, Known) and writes.value else ""
+    rate = f" at a write rate of {show(writes.value, '/s')}" if isinstance(writes, Known) and writes.value else ""
     yield Finding(
         at=store,
         field="consistency",
         severity=WARNING if analyses.promises.concern(store) else INFO,
         message=(
-            f"{store.label} promises that each read sees the last write{rate}, and no test has isolated one of its "
-            f"{members_of(store)} nodes to show it"
+            f"'{store.label}' claims linearizability (every read sees the latest write){rate}, but this hasn't been "
+            f"tested with a network partition between its {members_of(store)} nodes"
         ),
-        summary=f"nobody has tested the consistency of {store.label}",
+        summary=f"linearizability of '{store.label}' is untested",
         remedy=either(
-            "Test it with Jepsen or Porcupine while nodes are isolated", "Use a database that has such tests"
+            "Test it under network partitions with Jepsen or Porcupine", "Use a database that has been tested this way"
         ),
     )

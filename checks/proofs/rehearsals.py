@@ -8,8 +8,9 @@ from typing import Any
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.evidence import latest, of_control, of_experiment, of_rehearsals, plays
 from archlint.analysis.operations.survived_zones import spreads_over_unnamed_zones, survived_zones
+from archlint.checks.summaries import fitting
 from archlint.fix import manual_step
-from archlint.phrases import first_few
+from archlint.phrases import first_few, listed_names
 from archlint.plugin import (
     INFO,
     NONE,
@@ -31,7 +32,7 @@ from archlint.plugin import (
 from archlint.records import dataclass
 from archlint.system.elements import DependsOn
 
-CONTROLS = (("circuit_breaker", "the breaker", "dependency-latency"), ("fallback", "the fallback", "dependency-loss"))
+CONTROLS = (("circuit_breaker", "circuit breaker", "dependency-latency"), ("fallback", "fallback", "dependency-loss"))
 """Protections of a call, and the failure that shows whether each works."""
 MAX_NAMED = 3
 
@@ -105,26 +106,22 @@ def control_never_proven(system: System, analyses: Analyses) -> Iterator[Finding
     for call, _, words in _untried_controls(system, analyses):
         by_owner.setdefault(call.owner.spec.owner or "", []).append((call, words))
     for owner, controls in by_owner.items():
-        names = [f"{words} of {call.owner.label} for {_target_label(call)}" for call, words in controls]
-        listed = first_few(names, MAX_NAMED)
-        subject = (
-            f"Flows rely on {show(len(controls))} controls of {owner}"
-            if owner
-            else (f"Flows rely on {show(len(controls))} controls")
-        )
-        if len(controls) == 1:
-            subject = "Flows rely on a control"
+        names = [f"the {words} for '{_target_label(call)}' in '{call.owner.label}'" for call, words in controls]
+        subject = "an untested safeguard" if len(controls) == 1 else f"{show(len(controls))} untested safeguards"
+        if owner and len(controls) > 1:
+            subject += f" owned by '{owner}'"
+        first_call, first_control = controls[0]
         yield Finding(
             at=_verification_element(system),
             field="chaos",
-            message=f"{subject} that nobody has tried: {listed}",
-            summary=f"nobody has tried {names[0]}",
+            message=f"Flows rely on {subject}: {first_few(names, MAX_NAMED)}",
+            summary=fitting(f"{names[0]} is untested", f"untested {first_control} in '{first_call.owner.label}'"),
             evidence=(Evidence("untried controls", len(controls)),),
             remedy=(
-                "Slow down each dependency on purpose, and state the date as `proven` of each control. "
-                "`archlint obligations --write DIR` drafts the experiments."
+                "Inject latency into each dependency, and record the test date in each safeguard's `proven` field. "
+                "`archlint obligations --write DIR` generates draft experiments."
             ),
-            related=tuple(Related(call, "was never tried") for call, _ in controls[:MAX_NAMED]),
+            related=tuple(Related(call, "has never been tested") for call, _ in controls[:MAX_NAMED]),
             key=owner,
         )
 
@@ -205,14 +202,16 @@ def no_chaos(system: System, analyses: Analyses) -> Iterator[Finding]:
     yield Finding(
         at=_verification_element(system),
         field="chaos",
-        message=f"{flow.name} should survive the loss of any of {_all_zones_text(zones)}, and nobody has ever tried it",
-        summary=f"nobody has tried {flow.name} without a zone",
+        message=(
+            f"The '{flow.name}' flow should survive losing {_all_zones_text(zones)}, but this has never been tested"
+        ),
+        summary=f"zone outage never tested for '{flow.name}'",
         evidence=(Evidence("zones", len(zones)),) if zones else (),
         remedy=manual_step(
-            f"Take {_first_zone_text(zones)} out of the balancer for 15 minutes on a quiet day, "
-            "and state it as `chaos: {scenarios: [zone-loss], proven: YYYY-MM-DD}`."
+            f"Remove {_first_zone_text(zones)} from the load balancer for 15 minutes on a quiet day, "
+            "then record the test as `chaos: {scenarios: [zone-loss], proven: YYYY-MM-DD}`."
         ),
-        related=(Related(flow, "has an objective"),),
+        related=(Related(flow, "has an SLO"),),
     )
 
 
@@ -231,11 +230,11 @@ def _flow_surviving_zone_loss(system: System, analyses: Analyses) -> tuple[Flow,
 
 
 def _all_zones_text(zones: list[str]) -> str:
-    return ", ".join(zones) or "its zones"
+    return f"zone {listed_names(zones, 'or')}" if zones else "any one zone"
 
 
 def _first_zone_text(zones: list[str]) -> str:
-    return zones[0] if zones else "one zone"
+    return f"zone '{zones[0]}'" if zones else "one zone"
 
 
 def _zone_loss_was_rehearsed(system: System) -> bool:
@@ -297,18 +296,16 @@ def failure_mode_never_exercised(system: System, analyses: Analyses) -> Iterator
         at=_verification_part(system, "chaos"),
         field="scenarios",
         message=(
-            f"{flow.name} promises {show(objective, 'fraction')} and should survive the loss of any of "
-            f"{_all_zones_text(zones)}; only {', '.join(chaos.scenarios)} "
-            f"{'was' if len(chaos.scenarios) == 1 else 'were'} "
-            "tried"
+            f"The '{flow.name}' flow has an SLO of {show(objective, 'fraction')} and should survive losing "
+            f"{_all_zones_text(zones)}, but chaos tests only cover {listed_names(chaos.scenarios)}"
         ),
-        summary=f"nobody has tried {flow.name} without a zone",
+        summary=f"zone outage never tested for '{flow.name}'",
         evidence=(Evidence("zones", len(zones)),) if zones else (),
         remedy=manual_step(
-            f"Take {_first_zone_text(zones)} out of the balancer for 15 minutes on a quiet day, "
-            "and add `zone-loss` to `scenarios`."
+            f"Remove {_first_zone_text(zones)} from the load balancer for 15 minutes on a quiet day, "
+            "then add `zone-loss` to `scenarios`."
         ),
-        related=(Related(flow, "has this objective", "slo"),),
+        related=(Related(flow, "has this SLO", "slo"),),
     )
 
 
@@ -359,9 +356,12 @@ def game_day_older_than_a_quarter(system: System, analyses: Analyses, options: Q
         yield Finding(
             at=_verification_element(system),
             field="game_day",
-            message="There has been no game day: the on-call engineers have never practised a failure of this system",
-            summary="nobody has practised an incident",
-            remedy="Let the people on call solve an old incident in staging, and set `game_day.proven` to that date.",
+            message=(
+                "There has never been a game day, so the on-call team hasn't practised handling an incident in this "
+                "system"
+            ),
+            summary="no game day has been held",
+            remedy="Replay a past incident in staging with the on-call team, and record the date in `game_day.proven`.",
         )
         return
     day = of_control(stated(system.manifest.verification, "game_day"), "game_day").last  # a failed one is practice too
@@ -374,11 +374,11 @@ def game_day_older_than_a_quarter(system: System, analyses: Analyses, options: Q
         at=_verification_part(system, "game_day"),
         field="proven",
         message=(
-            f"The last game day was {days} days ago: today's on-call team may never have practised a failure of this "
-            "system"
+            f"The last game day was {days} days ago, so the current on-call team may never have practised handling an "
+            "incident in this system"
         ),
         summary=f"the last game day was {days} days ago",
         exposure=days / options.days,
         evidence=(Evidence("last game day", str(day)), Evidence("age", days, "days")),
-        remedy="Let the people on call solve an old incident in staging, and set `game_day.proven` to that date.",
+        remedy="Replay a past incident in staging with the on-call team, and record the date in `game_day.proven`.",
     )

@@ -18,7 +18,7 @@ from archlint.analysis.load.known_load import AssumedLoad, with_defaults
 from archlint.analysis.load.offered_load import Load
 from archlint.analysis.values import Known
 from archlint.knowledge.planning.regions import regions
-from archlint.phrases import listed
+from archlint.phrases import listed_names
 from archlint.records import dataclass
 from archlint.system.elements import Component, Flow, System
 from archlint.time_units import MONTH
@@ -80,7 +80,7 @@ class SystemCost:
         for cost in self.components:
             for text in (text for charge in cost.charges for text in charge.assumes):
                 names.setdefault(text, {})[cost.component.label] = None
-        return (*self.assumed_loads, *(f"{listed(list(labels), most=4)}: {text}" for text, labels in names.items()))
+        return (*self.assumed_loads, *(f"for {listed_names(labels, most=4)}, {text}" for text, labels in names.items()))
 
     @property
     def missing(self) -> tuple[str, ...]:
