@@ -14,6 +14,8 @@ KNOWERS = ("code", "monitoring", "provider", "person")
 EXAMPLE = "{example}"
 """Stands for the example among the values of a question."""
 DEFAULT_WORK = "request"
+YES_OR_NO = "If no, write `{1}`. If yes:"
+"""The explanation that the table abbreviates as `yes/no`."""
 _SAME_AS = "="
 
 
@@ -25,7 +27,7 @@ class FieldQuestion:
     If the usual place needs Kubernetes or Kafka (`found_needs`), other components get `found_elsewhere`.
     `stake` is the sentence that follows the question: what the worst answer would break.
     `harm` and `when` are those of the worst answer, on the scales of `archlint.plugin.check`.
-    `values` are what to type. The `explanation` follows the first on the screen, with `{1}` and `{2}` for the others.
+    `values` are what to type. The screen has the `explanation`, with `{1}` and `{2}` in it, and then the first.
     """
 
     kind: str
@@ -36,7 +38,7 @@ class FieldQuestion:
     harm: int
     when: int
     who: str
-    explanation: str
+    explanation: str = ""
     values: tuple[str, ...] = (EXAMPLE,)
     found_needs: str = ""
     found_elsewhere: str = ""
@@ -148,17 +150,17 @@ def joint_questions() -> dict[str, JointQuestion]:
 
 @cache
 def field_questions() -> dict[str, FieldQuestion]:
-    """Return the question for each field, by route with `*` for names: `datastores.*.backup`.
-
-    Fields without a question are left out.
-    """
-    rows = [row for row in rows_of("questions.tsv") if row[1] != NO_WORDS]
+    """Return the question for each field, by route with `*` for names: `datastores.*.backup`."""
+    rows = list(rows_of("questions.tsv"))
     texts = {row[0]: row[1] for row in rows}
     return {row[0]: _field_question(row, texts) for row in rows}
 
 
 def _field_question(row: Sequence[str], texts: Mapping[str, str]) -> FieldQuestion:
-    route, text, place, example, stake, harm, when, who, explanation, *values = row
+    route, text, place, example, stake, harm, when, who, *optional = row
+    explanation, *values = optional or [""]
+    if explanation == "yes/no":
+        explanation = YES_OR_NO
     kind = text.removeprefix(_SAME_AS) if text.startswith(_SAME_AS) else route
     question = FieldQuestion(
         kind, texts[kind], place, example, stake, int(harm), int(when), who, explanation, tuple(values or [EXAMPLE])

@@ -33,9 +33,9 @@ def _needed_by_store(store: Component, access: str, analyses: Analyses) -> Stake
     rate = analyses.load.access_at_least(store, access)
     if rate < 1:
         return None
-    sentence = f"Below {_rate_text(rate)}, {access} wait or fail at peak."
+    sentence = f"Below {_rate_text(rate)}, {access} queue up or fail at peak."
     if access == "reads" and is_cached(store):
-        sentence += " When its cache is empty, it gets far more."
+        sentence += " With a cold cache, it receives far more reads."
     return Stake(sentence, least=rate)
 
 
@@ -45,16 +45,18 @@ def _needed_by_instance(service: Service, path: Path, analyses: Analyses) -> Sta
     instances = most_runs(service)
     if not instances or rate < instances:
         return None
-    harm = f"{work_at(service.system, path)}s pile up at peak"
-    shared = f"{show(instances)} instances share" if instances > 1 else "its only instance gets"
+    work = work_at(service.system, path)
+    harm = f"{work}s pile up at peak"
+    shared = f"{show(instances)} instances share" if instances > 1 else "its only instance receives"
     load = f"{shared} {_rate_text(rate)}"
     if path[-1] == "per_replica":
-        return Stake(f"Below {_rate_text(rate / instances)}, {harm}: {load}.", least=rate / instances)
+        return Stake(f"Below {_rate_text(rate / instances)}, {harm}, because {load}.", least=rate / instances)
     seconds = usual_time(service) or 0.0
     at_once = math.ceil(rate * seconds / instances)
     if at_once <= 1:
         return None
-    return Stake(f"Below {show(at_once)}, {harm}: {load}, and each takes {show(seconds, 's')}.", least=at_once)
+    time = f"{show(seconds, 's')} per {work}"
+    return Stake(f"Below {show(at_once)}, {harm}, because {load} at {time}.", least=at_once)
 
 
 def _rate_text(rate: float) -> str:

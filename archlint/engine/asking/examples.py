@@ -20,26 +20,31 @@ _MARGIN = 2
 
 @dataclass(frozen=True, slots=True)
 class Stake:
-    """The sentence after a question, and the `least` or `most` that is a safe answer, if it names such a threshold."""
+    """The sentence after a question, and the `least` or `most` that is a safe answer, if it names such a threshold.
+
+    `risk` is a noun for what happens beyond the threshold.
+    """
 
     sentence: str
     least: float | None = None
     most: float | None = None
+    risk: str = "overload"
 
     def applied_to(self, words: FieldQuestion) -> FieldQuestion:
         """Return the words with an example on the safe side of the threshold."""
         return replace(words, example=self._safe_example(words.example))
 
     def in_short(self, example: str) -> str:
-        """Return the threshold in the unit of the example, such as "risk below 120/s"; "" if there is none."""
-        return f"risk {self.threshold_in(unit_of(example))}" if self.least or self.most else ""
+        """Return the threshold in the unit of the example, as in "Under 120/s risks overload."; "" if there is none."""
+        if not self.least and not self.most:
+            return ""
+        return f"{'Under' if self.least else 'Over'} {self.threshold_in(unit_of(example))} risks {self.risk}."
 
     def threshold_in(self, unit: str) -> str:
-        """Return the answers that are not safe, such as "below 120/s"."""
+        """Return the threshold with its unit, such as "120/s"."""
         threshold = self.least or self.most or 0.0
         # The answer is for one second, so a slow rate is not shown for a minute.
-        figure = f"{show(threshold)}/s" if unit == "/s" else show(threshold, unit)
-        return f"{'below' if self.least else 'above'} {figure}"
+        return f"{show(threshold)}/s" if unit == "/s" else show(threshold, unit)
 
     def _safe_example(self, example: str) -> str:
         if self.least and quantity(example) < self.least * _MARGIN:
@@ -49,7 +54,7 @@ class Stake:
         return example
 
 
-def answer_line(system: System, path: Path, words: FieldQuestion, work: str) -> AnswerLine:
+def answer_line(system: System, path: Path, words: FieldQuestion) -> AnswerLine:
     """Return a line that says where to type the answer for the field at the path, and what to type for which answer.
 
     Nothing can be added to a short form. So beside `pool: 5`, the choice for `pool.hold` is `{size: 5, hold: 12ms}`.
@@ -63,17 +68,17 @@ def answer_line(system: System, path: Path, words: FieldQuestion, work: str) -> 
         keys = path[len(holder) :]
         values = [f"{{{written}, {_entry(keys, value)}}}" for value in values]
         path = holder
-    return _line(system, path, values, words, work)
+    return _line(system, path, values, words)
 
 
-def field_line(system: System, path: Path, words: FieldQuestion, work: str) -> AnswerLine:
+def field_line(system: System, path: Path, words: FieldQuestion) -> AnswerLine:
     """Return the answer line for the field alone, to follow a line that has already replaced its short form."""
-    return _line(system, path, _values_at(system, path, words), words, work)
+    return _line(system, path, _values_at(system, path, words), words)
 
 
-def _line(system: System, path: Path, values: Sequence[str], words: FieldQuestion, work: str) -> AnswerLine:
+def _line(system: System, path: Path, values: Sequence[str], words: FieldQuestion) -> AnswerLine:
     route = format_route(path, system.document.data, system.ordinals)
-    return AnswerLine(route, values[0], words.explanation.format(*values, work=work))
+    return AnswerLine(route, values[0], words.explanation.format(*values))
 
 
 def _values_at(system: System, path: Path, words: FieldQuestion) -> list[str]:

@@ -88,6 +88,6 @@ def _start_of(raised: Raised, path: Path, answer: float, stake: Stake) -> float 
 def _moved(stake: Stake, starts: list[tuple[float, str]], unit: str) -> Stake:
     """Return the stake with the start that an answer reaches first."""
     start, code = max(starts) if stake.least else min(starts)
-    moved = Stake("", least=start) if stake.least else Stake("", most=start)
-    threshold = moved.threshold_in(unit)
-    return replace(moved, sentence=f"{threshold[0].upper()}{threshold[1:]}, {code} warns. {stake.sentence}")
+    moved = replace(stake, least=start) if stake.least else replace(stake, most=start)
+    side = "Below" if stake.least else "Above"
+    return replace(moved, sentence=f"{side} {moved.threshold_in(unit)}, you get a warning ({code}). {stake.sentence}")

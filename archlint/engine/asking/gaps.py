@@ -18,7 +18,7 @@ from archlint.engine.asking.open_loads import LOAD_FIELDS, open_loads, publishes
 from archlint.engine.asking.scope import QuestionScope
 from archlint.engine.asking.specific import elements_pointing_to_risk
 from archlint.engine.asking.unlikely import is_typical_at, needs_no_objective
-from archlint.engine.asking.wording import as_clause, question_at, route_pattern, stated_at
+from archlint.engine.asking.wording import question_at, route_pattern, stated_at
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.places import concrete_path
@@ -54,19 +54,19 @@ _MAX_CANDIDATES = 100
 _LIST_FIELDS = ("ceilings", "counters")
 """Lists for which a check names a field of the items, but not the item."""
 _WHERE_TO_FIND_CALLS = "addresses in the configuration, or traces"
-_UNJUDGED = "something that a flow needs, and that no check has seen"
-_OVERLOADED = "more messages than its partitions or consumers take"
-_UNTIL_STATED = "Until the call is stated, no check knows that a flow needs its target."
+_UNJUDGED = "A flow may have a dependency that hasn't been checked."
+_OVERLOADED = "The topic may receive more messages than its partitions or consumers can handle."
+_UNTIL_STATED = "Until the call is declared, archlint can't tell that a flow depends on it."
 _CALLER = FieldQuestion(
     kind="caller",
-    text="who calls {name}?",
+    text="which service calls {name}?",
     found=_WHERE_TO_FIND_CALLS,
     example="",
     stake=_UNJUDGED,
     harm=3,
     when=2,
     who="code",
-    explanation="with the name of its caller for CALLER",
+    explanation="Replace CALLER with its name.",
 )
 _CALLEES = FieldQuestion(
     kind="callees",
@@ -77,9 +77,9 @@ _CALLEES = FieldQuestion(
     harm=5,
     when=4,
     who="code",
-    explanation="all that it calls",
+    explanation="List every dependency.",
 )
-_MAY_WARN_SOONER = "Warnings can start before that."
+_MAY_WARN_SOONER = "You may also get a warning at higher values."
 _SAME = "SAME or "
 _OBJECTIVE = "flows.*.slo.availability"
 
@@ -229,7 +229,7 @@ class GapFinder:
                 continue
             path, importance = concrete_path(load.at, load.field), self._reach(load.at)
             question = question_at(self._system, path, load.words, importance, load.codes)
-            question = replace(question, in_short=as_clause(question.matters_at))
+            question = replace(question, in_short=question.matters_at)
             weight = _weight(load.words, importance)
             yield Missed(route_pattern(path), question, weight, has_threshold=True, is_specific=load.is_specific)
         if callee := self._callee():
@@ -401,13 +401,13 @@ class GapFinder:
         if not users:
             return None
         service, topic = max(users, key=lambda pair: self._analyses.load.at_least(pair[0]))
-        role, verb = ("consumes", "consume") if topic.publishers else ("publishes", "publish to")
-        text = f"does {{name}} {verb} {topic.name}?"
+        role, verb = ("consumes", "consume from") if topic.publishers else ("publishes", "publish to")
+        text = f"does {{name}} {verb} '{topic.name}'?"
         found = "code: producers and consumers"
         kind = f"{role} {topic.name}"
-        words = FieldQuestion(kind, text, found, f"[{topic.name}]", _OVERLOADED, 3, 4, "code", "if it does")
+        words = FieldQuestion(kind, text, found, f"[{topic.name}]", _OVERLOADED, 3, 4, "code", "If yes:")
         question = question_at(self._system, (*service.path, role), words, 2, codes, len(users))
-        return replace(question, at_stake="If so, its load can be compared with the limits of that topic.")
+        return replace(question, at_stake="If so, archlint can check its load against the topic's limits.")
 
     def _questions_on_plans(self) -> tuple[Question, ...]:
         """Return the questions for the plans that a check of limits has missed."""
@@ -434,7 +434,7 @@ class GapFinder:
             return None
         path = (*max(flows, key=self._reach).path, "peak")
         question = question_at(self._system, path, field_questions()[route_pattern(path)], 2, count=len(flows))
-        return replace(question, at_stake="Without a load, no capacity or limit can be compared.")
+        return replace(question, at_stake="Without it, archlint can't check capacity or limits.")
 
     def _question_on_objective(self) -> Question | None:
         """Return the question for an availability objective, or None if a flow already has an objective."""
@@ -449,11 +449,11 @@ class GapFinder:
             words = replace(words, example=f"{{main: {{entry: {self._likely_entry()}, slo: 99.9%}}}}")
         question = question_at(system, path, words, 2, count=max(1, len(system.flows)))
         if present(system.spec.slo) is not None:
-            at_stake = "Until a flow names its entry, archlint cannot tell which components users need."
+            at_stake = "Until a flow sets `entry`, archlint can't tell which components users depend on."
         else:
-            at_stake = "Without an objective, a single point of failure is only information."
+            at_stake = "Without an SLO, single points of failure are only reported as info."
         is_general = needs_no_objective(system)
-        return replace(question, at_stake=at_stake, in_short=as_clause(at_stake), is_general=is_general)
+        return replace(question, at_stake=at_stake, in_short=at_stake, is_general=is_general)
 
     def _likely_entry(self) -> str:
         """Return the name of the service with the most dependencies that no other service calls, or a placeholder."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-from archlint.engine.asking.wording import as_clause, question_at, route_pattern, target_at
+from archlint.engine.asking.wording import question_at, route_pattern, target_at
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.knowledge.questions import FieldQuestion, field_questions
 from archlint.manifest.routes import format_route
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Question
     from archlint.engine.running.outcomes import Raised
 
-_NEED = FieldQuestion("need", "does {name} really need {target}?", "code or traces", "", "", 3, 3, "code", "")
+_NEED = FieldQuestion("need", "does {name} really depend on {target}?", "code or traces", "", "", 3, 3, "code")
 
 
 def question_on_guess(system: System, findings: Iterable[Raised]) -> Question | None:
@@ -29,21 +29,21 @@ def question_on_guess(system: System, findings: Iterable[Raised]) -> Question | 
             return _question_on_edge(system, path, raised)
         if words := field_questions().get(route_pattern(path)):
             question = question_at(system, path, words, raised.reach, [raised.check.code])
-            at_stake = f"By its estimate, {_risk_of(raised.finding)}."
-            return replace(question, at_stake=at_stake, in_short=as_clause(at_stake))
+            at_stake = f"The estimated value suggests a risk: {_risk_of(raised.finding)}."
+            return replace(question, at_stake=at_stake, in_short=at_stake)
     return None
 
 
 def _question_on_edge(system: System, path: Path, raised: Raised) -> Question:
     target = target_at(system, path)
-    words = replace(_NEED, example=f"[{target}]", stake=f"If so, {_risk_of(raised.finding)}.")
+    words = replace(_NEED, example=f"[{target}]", stake=f"If so, this is a real risk: {_risk_of(raised.finding)}.")
     question = question_at(system, path, words, raised.reach, [raised.check.code])
     route = format_route(path[:-1], system.document.data, system.ordinals)
     if system.drafted:
-        line = AnswerLine(route, words.example, f"if it really needs {target}")
+        line = AnswerLine(route, words.example, "To confirm the dependency, write:")
     else:
-        line = AnswerLine(route, instruction=f"remove its `origins` entry if it really needs {target}")
-    return replace(question, answer_lines=(line,), field_lines=(line,), in_short=f"then {_risk_of(raised.finding)}")
+        line = AnswerLine(route, explanation="To confirm the dependency, remove its `origins` entry.")
+    return replace(question, answer_lines=(line,), field_lines=(line,), in_short=words.stake)
 
 
 def _risk_of(finding: Finding) -> str:

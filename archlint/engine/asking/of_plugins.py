@@ -23,7 +23,7 @@ def questions_of_plugins(asked: Iterable[Raised]) -> Iterator[Question]:
     for (code, field), (first, *others) in groups.items():
         finding = first.finding
         route = route_of(finding.at, field)
-        answer = read_answer(route, without_credentials(str(finding.remedy)) or "state it")
+        answer = read_answer(route, without_credentials(str(finding.remedy)) or "Set this field:")
         yield Question(
             file=finding.at.system.document.name,
             line=place_of_field(finding.at, field).line,
@@ -39,5 +39,4 @@ def questions_of_plugins(asked: Iterable[Raised]) -> Iterator[Question]:
             other_paths=tuple(route_of(other.finding.at, field) for other in others),
             answer_lines=(answer,),
             field_lines=(answer,),
-            in_short=without_credentials(finding.message),
         )

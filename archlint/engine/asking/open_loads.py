@@ -76,7 +76,8 @@ def _calls_without_access(system: System, analyses: Analyses, codes: Sequence[st
 
         writes = open_writes(store, analyses.measures)
         if writes is not None and writes.rate > writes.most and writes.at.system is system:
-            stake = f"If over {show(writes.most, '/s')} of {show(writes.rate, '/s')} are writes, {store.label} is full."
+            most, rate = show(writes.most, "/s"), show(writes.rate, "/s")
+            stake = f"If over {most} of the {rate} are writes, '{store.label}' is saturated."
             route = "datastores.*.load.writes" if writes.at is store else "services.*.calls.*.access"
             words = replace(field_questions()[route], stake=stake)
             yield OpenLoad(writes.at, writes.field, words, codes, is_specific=True)
@@ -87,6 +88,7 @@ def _unread_schedules(system: System, codes: Sequence[str]) -> Iterator[OpenLoad
         if job.spec.at is not None and schedule_of(job) is None:
             words = field_questions()["jobs.*.every"]
             if job.spec.duration_max:
-                stake = f"Its `at` is not understood. Below {show(job.spec.duration_max, 's')}, its runs overlap."
+                duration = show(job.spec.duration_max, "s")
+                stake = f"Below {duration}, runs overlap. archlint can't parse its `at` schedule."
                 words = replace(words, stake=stake)
             yield OpenLoad(job, "every", words, codes, is_specific=bool(job.spec.duration_max))

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from archlint.analysis.technology import may_have_limits, tier_in
-from archlint.engine.asking.wording import as_clause, question_at
+from archlint.engine.asking.wording import question_at
 from archlint.knowledge.questions import FieldQuestion
 from archlint.plugin import Check, show
 from archlint.records import replace
@@ -41,14 +41,13 @@ def _question(component: Component, breach: Breach, checks: Sequence[Check]) -> 
     technology = breach.subject.technology
     plans, stake = technology.plans, _stake(breach)
     example = _usual_plan(breach)
-    text = f"which {plans.key.replace('_', ' ')} of {technology.name} does {{name}} have?"
-    explanation = f"which {plans.key.replace('_', ' ')} you have"
+    text = f"which {technology.name} {plans.key.replace('_', ' ')} does {{name}} use?"
     kind = f"plan {technology.slug}"
-    found = "console or invoice of the provider"
-    words = FieldQuestion(kind, text, found, example, stake, 3, 4, "provider", explanation)
+    found = "provider console or invoice"
+    words = FieldQuestion(kind, text, found, example, stake, 3, 4, "provider")
     path = (*component.path, "settings", plans.key)
     codes = [check.code for check in checks if check.limit_kind == _KIND_OF_LEVEL[breach.level]]
-    return replace(question_at(component.system, path, words, 2, codes), at_stake=stake, in_short=as_clause(stake))
+    return replace(question_at(component.system, path, words, 2, codes), at_stake=stake, in_short=stake)
 
 
 def _usual_plan(breach: Breach) -> str:
@@ -64,7 +63,7 @@ def _stake(breach: Breach) -> str:
     """Return a sentence with the figure, and the limit of the largest plan that is too small for it."""
     limit = breach.bound.limit
     unit = _SYMBOLS.get(limit.bounds.dimension, "") if limit.bounds else ""
-    allowed = "lower, and not published" if limit.is_set_by_account else show(breach.bound.usable, unit)
+    allowed = "lower (and unpublished)" if limit.is_set_by_account else show(breach.bound.usable, unit)
     needed = show(breach.measured.value, unit)
     what, name = limit.id.replace("_", " "), breach.subject.component.label
-    return f"With {limit.condition.tier}, the limit on {what} is {allowed}; {name} needs {needed}."
+    return f"'{name}' needs {needed}, but on '{limit.condition.tier}' the {what} limit is {allowed}."

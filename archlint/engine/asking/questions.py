@@ -13,7 +13,7 @@ from archlint.engine.findings.lazy_rows import LazyRows
 from archlint.engine.findings.results import Question
 from archlint.engine.running.trial_budget import FOR_QUESTIONS, TrialBudget
 from archlint.knowledge.questions import RISKS, joint_questions, ordinary_answers
-from archlint.phrases import listed
+from archlint.phrases import listed, listed_names
 from archlint.plugin import INFO
 from archlint.records import replace
 
@@ -212,10 +212,10 @@ def _is_for_screen(candidate: CandidateAnswer) -> bool:
 
 def _for_screen(confirmed: Confirmed) -> Confirmed:
     """Return a once-per-system question as one line that lists its other candidates, and any other unchanged."""
-    names = [f"'{place.name}'" for place in confirmed.places[1:]]
+    names = [place.name for place in confirmed.places[1:]]
     if not confirmed.answer.is_asked_once or not names:
         return confirmed
-    note = f"asked only once, so also check {listed(names, most=_MAX_CANDIDATES_NAMED)}"
+    note = f"Check {listed_names(names, most=_MAX_CANDIDATES_NAMED)} too, as this is asked only once."
     return replace(confirmed, question=replace(confirmed.question, in_short=note), elsewhere=())
 
 
@@ -359,13 +359,14 @@ def _joint_question(worst: Confirmed, places: Sequence[Place]) -> Question:
     if worst.answer.group is None or len(places) == 1:
         return worst.question
     words = joint_questions()[worst.answer.group]
-    names = [place.name for place in places[:_MAX_PLACES]]
+    names = [f"'{place.name}'" for place in places[:_MAX_PLACES]]
     if unnamed := len(places) - len(names):
         names.append(f"{unnamed:,} more")
     text = words.text.format(names=listed(names, words.conjunction))
     return replace(
         worst.question,
         question=text,
+        single_question=worst.question.question,
         other_paths=tuple(place.route for place in places[1:_MAX_PLACES]),
         answer_lines=tuple(place.answer_line for place in places[:_MAX_PLACES]),
         field_lines=tuple(place.field_line for place in places[:_MAX_PLACES]),

@@ -6,47 +6,48 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.asking.example_values import unit_of
 from archlint.engine.asking.examples import Stake
-from archlint.engine.asking.wording import is_about_a_row, label_at, name_at, target_at, work_at
-from archlint.phrases import listed
+from archlint.engine.asking.wording import is_about_a_row, label_at, name_at, target_at, target_in_words, work_at
 from archlint.plugin import quantity, show
 from archlint.system.elements import Call, Element, Path
+from archlint.system.naming import name_flows
 
 if TYPE_CHECKING:
     from archlint.analysis.analyses import Analyses
     from archlint.knowledge.questions import OrdinaryAnswer
     from archlint.plugin import Finding
 
-ONE_KEY = Stake("One key stays in one partition, so more partitions do not help a busy key.")
+ONE_KEY = Stake("Each key maps to one partition, so adding partitions doesn't help a hot key.")
 """What is at stake where no limit of a partition is known."""
-ONE_PERIOD = Stake("If it has new values with each period, a partition holds only the data of one period.")
-_ONE_ROW = "Above {threshold}, its writes wait for each other, however large {name} is."
+ONE_PERIOD = Stake("If the key changes every period, each partition holds only one period's data.")
+_ONE_ROW = "Above {threshold}, writes queue up for the row lock, no matter how large {name} is."
+_RISK_BY_TOPIC = {"duplicates": "duplicate processing", "partition": "a hot partition", "pools": "connection errors"}
 _MAX_NAMED_FLOWS = 3
 
 
 def stake_of(answer: OrdinaryAnswer, finding: Finding, path: Path, analyses: Analyses) -> Stake:
     """Return the answer's sentence with names and figures; the sentence is "" if its threshold is not known."""
     system = finding.at.system
-    name = label_at(system, path)
-    target = target_at(system, path)
     threshold = threshold_of(answer, finding) if answer.risky_side else None
     if answer.risky_side and threshold is None:
         return Stake("")
     words = {
-        "name": name,
-        "target": target,
+        "name": f"'{label_at(system, path)}'",
+        "target": target_in_words(system, path),
         "work": work_at(system, path),
-        "subject": _subject_label(finding.at),
+        "subject": f"'{_subject_label(finding.at)}'",
         "threshold": "" if threshold is None else show(threshold, unit_of(answer.value)),
         "flows": _stopped_flows(finding, path, analyses) if "{flows}" in answer.stake else "",
     }
-    template = _ONE_ROW if answer.risky_side and is_about_a_row(system, path) else answer.stake
+    template, risk = answer.stake, _RISK_BY_TOPIC.get(answer.topic, "overload")
+    if answer.risky_side and is_about_a_row(system, path):
+        template, risk = _ONE_ROW, "lock contention"
     sentence = template.format_map(words)
     if finding.unstated == "idempotency" != answer.field:
         # Else a true answer alone would give a warning for a write that is safe.
-        sentence += " If that write is safe to repeat, state its `idempotency` too."
+        sentence += " If that write is safe to repeat, set its `idempotency` too."
     if answer.risky_side == "below":
-        return Stake(sentence, least=threshold)
-    return Stake(sentence, most=threshold)
+        return Stake(sentence, least=threshold, risk=risk)
+    return Stake(sentence, most=threshold, risk=risk)
 
 
 def threshold_of(answer: OrdinaryAnswer, finding: Finding) -> float | None:
@@ -80,5 +81,5 @@ def _stopped_flows(finding: Finding, path: Path, analyses: Analyses) -> str:
     lost = [component for component in system.components.values() if component.name == name]
     flows = [flow.name for flow in analyses.requests.stopped_flows(system.flows.values(), lost)]
     if not flows:
-        return "all that needs it"
-    return listed(flows) if len(flows) <= _MAX_NAMED_FLOWS else f"{len(flows):,} flows"
+        return "everything that depends on it"
+    return name_flows(flows) if len(flows) <= _MAX_NAMED_FLOWS else f"{len(flows):,} flows"

@@ -66,29 +66,31 @@ def thresholds_in(analyses: Analyses) -> dict[Path, Stake | None]:
 
 def _threshold_sentence(ceiling: OpenCeiling) -> Stake | None:
     """Return a sentence with the threshold in the unit of the missing field, or None if no answer reaches it."""
-    name = ceiling.component.label
+    name = f"'{ceiling.component.label}'"
     load = show(ceiling.load, ceiling.unit)
     limit = show(ceiling.limit, ceiling.unit)
     has_room = ceiling.missing == "key" and ceiling.threshold >= 1
     if (has_room or ceiling.missing == "key alone") and _has_consumer_of_unknown_pace(ceiling.component):
-        return Stake("All messages of one key go to one consumer, so more consumers do not help a busy key.")
+        return Stake("Messages with the same key go to one consumer, so adding consumers doesn't help a hot key.")
     if has_room:
         return None
     if ceiling.missing in ("key", "key alone"):
         return _key_sentence(ceiling)
     if ceiling.missing == "largest":
-        too_large = f"Above {show(ceiling.threshold, 'B')}, its partition is too large"
-        return Stake(f"{too_large}. Its share of the data decides, not that of the reads.", most=ceiling.threshold)
+        sentence = f"Above {show(ceiling.threshold, 'B')}, its partition is too large, regardless of read traffic."
+        return Stake(sentence, most=ceiling.threshold, risk="an oversized partition")
     if ceiling.missing == "share":
-        return Stake(f"Above {limit} from all publishers, {name} is full.", most=ceiling.limit)
+        return Stake(f"Above {limit} across all publishers, {name} is saturated.", most=ceiling.limit)
     if ceiling.missing == "writes":
-        return Stake(f"Above {limit} of writes, {name} is full.")
+        return Stake(f"Above {limit} of writes, {name} is saturated.")
     if ceiling.missing == "size":
-        return Stake(f"Above {show(ceiling.threshold, 'B')}, {name} is over its limit.", most=ceiling.threshold)
+        return Stake(f"Above {show(ceiling.threshold, 'B')}, {name} exceeds its limit.", most=ceiling.threshold)
     if isinstance(ceiling.at, Consume):
         return _pace_sentence(ceiling, ceiling.at)
-    reason = f"it gets {load}, and handles {show(ceiling.limit)} at once"
-    return Stake(f"Above {show(ceiling.threshold, 's')}, {name} is full: {reason}.", most=ceiling.threshold)
+    reason = f"it receives {load} with a concurrency of {show(ceiling.limit)}"
+    return Stake(
+        f"Above {show(ceiling.threshold, 's')}, {name} is saturated, because {reason}.", most=ceiling.threshold
+    )
 
 
 def _key_sentence(ceiling: OpenCeiling) -> Stake:
@@ -96,10 +98,11 @@ def _key_sentence(ceiling: OpenCeiling) -> Stake:
     load = show(ceiling.load, ceiling.unit)
     limit = show(ceiling.limit, ceiling.unit)
     if ceiling.missing == "key alone":
-        return Stake(f"One key is limited to {limit} of {ceiling.what}, however many partitions there are.")
-    figures = f"{ceiling.what}: {load} in total, {limit} for a {ceiling.part}"
+        return Stake(f"A single key is limited to {limit} of {ceiling.what}, no matter how many partitions there are.")
+    figures = f"{ceiling.what}: {load} in total, limit {limit} per {ceiling.part}"
     share = show(ceiling.threshold, "fraction")
-    return Stake(f"Above {share}, one {ceiling.part} is full ({figures}).", most=ceiling.threshold)
+    sentence = f"Above {share}, one {ceiling.part} is saturated ({figures})."
+    return Stake(sentence, most=ceiling.threshold, risk=f"a hot {ceiling.part}")
 
 
 def _has_consumer_of_unknown_pace(topic: Component) -> bool:
@@ -114,5 +117,5 @@ def _pace_sentence(ceiling: OpenCeiling, consume: Consume) -> Stake:
         consumers /= slots_of_consumer(consume) or 1
     pace = ceiling.load / consumers
     shared = f"{show(consumers)} consumers share {show(ceiling.load)}/s"
-    reason = "one consumer gets them all" if consumers == 1 else shared
-    return Stake(f"Below {show(pace)}/s, messages pile up: {reason}.", least=pace)
+    reason = "a single consumer receives them all" if consumers == 1 else shared
+    return Stake(f"Below {show(pace)}/s, messages pile up, because {reason}.", least=pace, risk="a backlog")

@@ -19,7 +19,7 @@ from archlint.engine.asking.examples import Stake, answer_line, field_line
 from archlint.engine.asking.first_warnings import first_warnings, may_warn_sooner
 from archlint.engine.asking.stakes import ONE_KEY, ONE_PERIOD, stake_of, threshold_of
 from archlint.engine.asking.unlikely import is_unlikely
-from archlint.engine.asking.wording import key_name_at, label_at, question_at, route_pattern, stated_at, work_at
+from archlint.engine.asking.wording import key_name_at, label_at, question_at, route_pattern, stated_at
 from archlint.engine.findings.answer_line import AnswerLine
 from archlint.engine.findings.results import Question, ReportedFinding
 from archlint.engine.reporting.building import code_system_and_route
@@ -331,8 +331,7 @@ def _places(causes: Iterable[tuple[Raised, Path]]) -> tuple[Place, ...]:
         if path not in places:
             system = raised.finding.at.system
             words = field_questions()[route_pattern(path)]
-            work = work_at(system, path)
-            lines = answer_line(system, path, words, work), field_line(system, path, words, work)
+            lines = answer_line(system, path, words), field_line(system, path, words)
             places[path] = Place(_route(system, path), label_at(system, path), raised.finding.at.path, *lines)
     return tuple(places.values())
 

@@ -19,8 +19,15 @@ from archlint.manifest.text.reader import Document
 from archlint.manifest.text.tree import ABSENT, value_at
 from archlint.system.elements import Element, Path, Service, System, stated
 
-_ANY_KEY = "key, such as one tenant or today's date"
-_ANY_ROW = "row, such as a counter or a balance"
+_ANY_KEY = "key (such as a tenant or a date)"
+_ANY_ROW = "row (such as a counter or a balance)"
+_NAME_BY_SECTION = {
+    "changes": "a '{}' change",
+    "flows": "the '{}' flow",
+    "locks": "the '{}' lock",
+    "teams": "the '{}' team",
+    "transactions": "the '{}' transaction",
+}
 _NAMED_SECTIONS = frozenset(name for name, section in SECTIONS.items() if section.shape == "named")
 
 
@@ -47,13 +54,13 @@ def question_at(
 ) -> Question:
     """Return the question for the field at `path`, with the names of its component and target in the wording."""
     document = system.document
-    work = work_at(system, path)
+    name, target, work = _name_in_words(system, path), target_in_words(system, path), work_at(system, path)
     return Question(
         file=document.name,
         line=document.spans.nearest(path)[1].line,
         system=system.name,
         path=format_route(path, document.data, system.ordinals),
-        question=words.about(label_at(system, path), target_at(system, path), _key_in_words(system, path), work),
+        question=words.about(name, target, _key_in_words(system, path), work),
         example=example_at(system, path, words.example),
         codes=tuple(sorted(codes)),
         count=count,
@@ -62,14 +69,20 @@ def question_at(
         who=words.who,
         found_in=_where_to_look(words, system, path),
         matters_at=words.at_stake(work),
-        answer_lines=(answer_line(system, path, words, work),),
-        field_lines=(field_line(system, path, words, work),),
+        answer_lines=(answer_line(system, path, words),),
+        field_lines=(field_line(system, path, words),),
     )
 
 
-def as_clause(sentence: str) -> str:
-    """Return the sentence as it follows a semicolon."""
-    return sentence[:1].lower() + sentence[1:].removesuffix(".")
+def _name_in_words(system: System, path: Path) -> str:
+    """Return the phrase for `{name}`: `'db'`, or `the 'buy' flow`."""
+    return _NAME_BY_SECTION.get(str(path[0]), "'{}'").format(label_at(system, path))
+
+
+def target_in_words(system: System, path: Path) -> str:
+    """Return the phrase for `{target}`: its name in quotes, if it has one."""
+    target = target_at(system, path)
+    return f"'{target}'" if target else "its target"
 
 
 def _where_to_look(words: FieldQuestion, system: System, path: Path) -> str:
@@ -86,7 +99,9 @@ def _where_to_look(words: FieldQuestion, system: System, path: Path) -> str:
 
 def _key_in_words(system: System, path: Path) -> str:
     """Return the name of the partition key that the path leads into, or else words for any key or row."""
-    return key_name_at(system, path) or (_ANY_ROW if is_about_a_row(system, path) else _ANY_KEY)
+    if name := key_name_at(system, path):
+        return f"'{name}' value"
+    return _ANY_ROW if is_about_a_row(system, path) else _ANY_KEY
 
 
 def is_about_a_row(system: System, path: Path) -> bool:
@@ -123,10 +138,10 @@ def label_at(system: System, path: Path) -> str:
 
 
 def target_at(system: System, path: Path) -> str:
-    """Return the name of the list item that the path leads into, such as the target of a call."""
+    """Return the name of the list item that the path leads into, such as the target of a call, or ""."""
     indexes = [position for position, step in enumerate(path) if isinstance(step, int)]
     item = stated_at(system.document, path[: indexes[0] + 1]) if indexes else None
-    return item_name(item) or "its target"
+    return item_name(item) or ""
 
 
 def key_name_at(system: System, path: Path) -> str | None:

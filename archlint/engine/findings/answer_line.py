@@ -7,12 +7,11 @@ from archlint.records import dataclass
 
 @dataclass(frozen=True, slots=True)
 class AnswerLine:
-    """A `value` to type at a `route`, as YAML. The `explanation` says what it means, or when to type another.
+    """A `value` to type at a `route`, as YAML. An answer in free text has no value.
 
-    An answer in free text has an `instruction`, which is printed instead of both. It may have no value.
+    The `explanation` is printed before the line. It says which answer the value stands for, or when to type another.
     """
 
     route: str
     value: str = ""
     explanation: str = ""
-    instruction: str = ""

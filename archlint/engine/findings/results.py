@@ -379,7 +379,8 @@ class Question:
     one `kind` ask the same thing. `who` knows the answer: code, monitoring, provider or person. `at_stake` is a
     sentence on what an ordinary answer would break, if it breaks anything. `matters_at` is the answer that would be a
     finding. `other_paths` are further places that the question asks about. `answer_lines` say for each place where
-    to type what. `in_short` follows the first of them on the screen: a threshold, or what is at stake in a few words.
+    to type what. `in_short` follows the question on the screen: a short sentence on a threshold or what is at stake.
+    `single_question` asks about `path` alone, if `question` also names the other places.
     `is_general` means that nothing in this system raises the question. `turn` is its round and position among the
     questions that the screen may show, and empty for all others.
     `risk` is set if the answer decides one of the three risks: "duplicates", "single point" or "partition".
@@ -409,6 +410,13 @@ class Question:
     turn: tuple[int, ...] = ()
     field_lines: tuple[AnswerLine, ...] = ()
     is_of_partial_list: bool = False
+    single_question: str = ""
+
+    @property
+    def on_screen(self) -> str:
+        """Return the question about `path` alone and its `in_short`, as sentences."""
+        question = self.single_question or self.question
+        return f"{question[:1].upper()}{question[1:]} {self.in_short}".rstrip()
 
     @property
     def in_full(self) -> str:

@@ -147,8 +147,8 @@ class Relocation:
         if self._is_written:
             return question
         if question.path.startswith("flows") and not question.codes and not self._imported.objective:
-            at_stake = f"{question.at_stake} You can also pass --objective 99.9%."
-            question = replace(question, at_stake=at_stake, in_short=f"{question.in_short}; or pass --objective 99.9%")
+            hint = " You can also pass `--objective 99.9%`."
+            question = replace(question, at_stake=question.at_stake + hint, in_short=question.in_short + hint)
         if (origin := self._origin_at(path)) is None:
             return replace(question, file=min(self._drawn_from, default=question.file), line=1)
         return replace(question, file=origin.file.name, line=origin.place.line)

@@ -17,7 +17,7 @@ from archlint.report.style import wrapped
 if TYPE_CHECKING:
     from archlint.engine.findings.results import MissingFields, Report
 
-HEADING = "Not checked, because these fields are not known"
+HEADING = "Not checked, because these fields are missing"
 _SUBJECTS_NAMED = 3
 _LINES_ON_SCREEN = 2
 _NAMES_OF_LIMITS = 2
@@ -27,11 +27,11 @@ _ITEM = re.compile(r'(calls|publishes|consumes)\["?([^]"#]++)[^]]*+\]\.(.+)')
 
 
 def not_checked_line(report: Report) -> str:
-    """Return `Not checked: the backups of db; the capacity of web (--show-unknown lists all).`, or ""."""
+    """Return a line that starts like "Not checked: backups ('db'), capacity ('web').", or ""."""
     if not report.not_evaluated or report.summary.no_verdict:
         return ""
     if not report.missing_fields:
-        return f"Not checked: {_undecided_codes(report)}, because what is stated does not decide it."
+        return f"Not checked: {_undecided_codes(report)} (not enough information)."
     return _sentence(_unstated_subjects(report))
 
 
@@ -51,7 +51,7 @@ def not_checked_in_short(report: Report, columns: int) -> list[str]:
 
 
 def _sentence(parts: Sequence[str]) -> str:
-    return f"Not checked: {'; '.join(parts)} (--show-unknown lists all)."
+    return f"Not checked: {', '.join(parts)}. `--show-unknown` lists all."
 
 
 def _unstated_subjects(report: Report) -> list[str]:
@@ -59,9 +59,9 @@ def _unstated_subjects(report: Report) -> list[str]:
     if not report.not_evaluated:
         return []
     if not report.missing_fields:
-        return [f"{_undecided_codes(report)}, because facts are missing"]
+        return [f"{_undecided_codes(report)} (not enough information)"]
     that_matter = _fields_by_owner(list(map(_without_managed_sizes, report.missing_fields)))
-    return list(islice(_subject_phrases(that_matter), _SUBJECTS_NAMED)) or ["some details that are not stated"]
+    return list(islice(_subject_phrases(that_matter), _SUBJECTS_NAMED)) or ["some details that aren't declared"]
 
 
 def _undecided_codes(report: Report) -> str:
@@ -76,7 +76,7 @@ def _open_limits(report: Report) -> Iterator[str]:
     if report.uncompared_ceilings:
         yield listed(report.uncompared_ceilings, most=_NAMES_OF_LIMITS)
     if report.without_limits:
-        yield f"the limits of {listed(report.without_limits, most=_NAMES_OF_LIMITS)}"
+        yield f"limits of {listed(report.without_limits, most=_NAMES_OF_LIMITS)}"
 
 
 def _without_managed_sizes(entry: MissingFields) -> MissingFields:
@@ -87,14 +87,14 @@ def _without_managed_sizes(entry: MissingFields) -> MissingFields:
 
 
 def _subject_phrases(entries: Iterable[tuple[str, tuple[str, ...]]]) -> Iterator[str]:
-    """Yield a phrase such as `the capacity of web and api` for each subject, the most important first."""
+    """Yield a phrase such as `capacity ('web', 'api')` for each subject, the most important first."""
     named: set[str] = set()
     for subject, names in _group_by_subject(entries):
         # Each name stands once: the read and the write capacity of one store would take both places.
         shown = [name for name in dict.fromkeys(names) if name not in named][:_NAMES_OF_A_SUBJECT]
         named.update(shown)
         if shown:
-            yield f"the {subject} of {listed(shown)}"
+            yield f"{subject} ({', '.join(shown)})"
 
 
 def missing_field_lines(report: Report) -> list[str]:
@@ -117,6 +117,12 @@ def _fields_by_owner(missing: Sequence[MissingFields]) -> Iterator[tuple[str, tu
         name = f"{system}/{owner}" if has_several_systems and owner != f"system {system}" else owner
         # Each text is searched alone: in a sentence, a component named `auth` would hide the words after it.
         yield without_credentials(name), outermost(map(without_credentials, fields[system, owner]))
+
+
+def name_owner(owner: str) -> str:
+    """Return the owner of missing fields with its name in quotes: `'web'`, or `flow 'buy'`."""
+    kind, space, name = owner.rpartition(" ")
+    return f"{kind}{space}'{name}'"
 
 
 def outermost(fields: Iterable[str]) -> tuple[str, ...]:
@@ -147,5 +153,5 @@ def _holder_and_field(owner: str, route: str) -> tuple[str, str]:
     """Return the component or call that has a field, such as `api -> db`, and the name of the field."""
     match = _ITEM.fullmatch(route)
     if match is None:
-        return owner, route
-    return owner if match[1] == "consumes" else f"{owner} -> {match[2]}", match[3]
+        return name_owner(owner), route
+    return name_owner(owner) if match[1] == "consumes" else f"{owner} -> {match[2]}", match[3]

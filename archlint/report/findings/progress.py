@@ -11,7 +11,7 @@ from archlint.knowledge.questions import checks_of_risks
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report
 
-CLOSING_LINE = "No more questions. archlint checks only what is declared; --show-unknown lists the remaining gaps."
+CLOSING_LINE = "No more questions. archlint checks only what is declared; `--show-unknown` lists the gaps."
 ONLY_FINDINGS_LEFT = "No more questions for now. Fixing the findings above may raise new ones."
 AFTER_FINDINGS = "Questions may follow once these findings are fixed or suppressed."
 
@@ -21,7 +21,7 @@ def line_after_questions(left: int) -> str:
     if not left:
         return "Your answers may raise more questions."
     noun = "question" if left == 1 else "questions"
-    return f"At least {left:,} more {noun} will follow (--show-unknown lists them all)."
+    return f"At least {left:,} more {noun} will follow (`--show-unknown` lists all)."
 
 
 def line_without_questions(report: Report, *, waits_for_fix: bool) -> str:
@@ -29,13 +29,13 @@ def line_without_questions(report: Report, *, waits_for_fix: bool) -> str:
     if waits_for_fix or any(finding.code in MANIFEST_ERRORS for finding in report.unsuppressed):
         return AFTER_FINDINGS
     if not _has_read_everything(report):
-        return "Questions may be missing, because not everything was read."
+        return "Questions may be missing, because some input wasn't read."
     if report.faults:
         return "Questions may be missing, because not all checks could run."
     if is_partial(report.questions):
-        return "Questions may be missing, because the run is too large to try every answer (see --show-unknown)."
+        return "Questions may be missing, because the system is too large to analyse fully (see `--show-unknown`)."
     if not checks_of_risks() <= {rule.definition.code for rule in report.rules}:
-        return "The selected checks raise no further question. Disabled checks may have some."
+        return "The selected checks raise no more questions, but disabled checks might."
     return ONLY_FINDINGS_LEFT if report.summary.error or report.summary.warning else CLOSING_LINE
 
 

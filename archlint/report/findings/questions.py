@@ -1,8 +1,9 @@
-"""The questions of the text format: which are shown, with one line each, and their long form for `--show-unknown`."""
+"""The questions of the text format: which are shown, their layout, and their long form for `--show-unknown`."""
 
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Iterator, Sequence
+from itertools import groupby
 from typing import TYPE_CHECKING
 
 from archlint.engine.asking.questions import only_fills_room, rounds_of
@@ -17,13 +18,14 @@ if TYPE_CHECKING:
     from archlint.engine.findings.results import Question, Report, ReportedFinding
     from archlint.report import RenderOptions
 
-LINES = 52
+LINES = 55
 """The lines that a screen aims at."""
-_MOST_LINES = 58
+_MOST_LINES = 62
 """The usual questions on the three risks may make it so long."""
 MOST_QUESTIONS = 10
 _FEWEST_QUESTIONS = 3
 """So many are asked, however long the screen is."""
+_HEADING = "Missing information (replace the example values with your own)"
 _INDENT = "  "
 
 
@@ -74,7 +76,7 @@ def _has_room(questions: Sequence[Question], other_lines: int, report: Report, o
 
 
 def question_lines(report: Report, asked: Asked, options: RenderOptions) -> list[str]:
-    """Return the section "Worth stating next". With `--show-unknown` it is long, and all other questions follow."""
+    """Return the section "Missing information". With `--show-unknown` it is long, and all other questions follow."""
     if not options.show_unknown:
         return list(asked.lines)
     shown = {(question.system, question.path) for question in asked.questions}
@@ -83,29 +85,27 @@ def question_lines(report: Report, asked: Asked, options: RenderOptions) -> list
     others.sort(key=lambda question: not question.risk)
     rewritten: set[tuple[str, str]] = set()
     lines = _long_section(_heading(report, options), first, rewritten, options)
-    return lines + _long_section("Other questions", others, rewritten, options)
+    return lines + _long_section([paint("Other questions", "strong", options.color)], others, rewritten, options)
 
 
-def _heading(report: Report, options: RenderOptions) -> str:
-    if not report.drafted:
-        return "Worth stating next"
-    objective = f" --objective {options.objective}" if options.objective else ""
-    return f"Worth stating next, in a manifest (archlint init --live{objective})"
+def _heading(report: Report, options: RenderOptions) -> list[str]:
+    """Return the heading, and how to get a manifest if there is none to write the answers in."""
+    lines = [paint(line, "strong", options.color) for line in wrapped(_HEADING, options.columns)]
+    if report.drafted:
+        objective = f" --objective {options.objective}" if options.objective else ""
+        lines += _paragraph(f"To answer, create a manifest with `archlint init --live{objective}`.", options)
+    return lines
 
 
 def _short_section(
     report: Report, shown: Sequence[Question], left: Sequence[Question], options: RenderOptions
 ) -> list[str]:
-    """Return the heading, how to answer, a line for each question, and whether more will follow."""
-    task = "" if report.drafted else ": add what is true, with your own figures (--show-unknown says why)"
-    heading = wrapped(_heading(report, options) + task, options.columns)
-    lines = [paint(line, "strong", options.color) for line in heading]
+    """Return the heading, each question with its line, how to write those lines, and whether more will follow."""
     rewritten: set[tuple[str, str]] = set()
     shown = [_without_overwriting(question, rewritten, 1) for question in shown]
-    if example := how_to_write(shown):
-        lines += [paint(line, "faint", options.color) for line in wrapped(example, options.columns)]
-    lines += _answer_lines(map(_short_answer, shown), options)
-    return [*lines, *wrapped(line_after_questions(len(left)), options.columns), ""]
+    entries = [line for question in shown for line in _short_entry(question, options)]
+    notes = [*_paragraph(how_to_write(shown), options), *_paragraph(line_after_questions(len(left)), options)]
+    return [*_heading(report, options), *entries, *(paint(line, "faint", options.color) for line in notes), ""]
 
 
 def _without_overwriting(question: Question, rewritten: set[tuple[str, str]], most: int | None = None) -> Question:
@@ -122,49 +122,48 @@ def _without_overwriting(question: Question, rewritten: set[tuple[str, str]], mo
     return replace(question, answer_lines=tuple(lines))
 
 
-def _short_answer(question: Question) -> AnswerLine:
-    """Return the first answer line, followed by what is at stake in a few words."""
+def _paragraph(text: str, options: RenderOptions) -> list[str]:
+    return wrapped(text, options.columns, _INDENT, _INDENT) if text else []
+
+
+def _short_entry(question: Question, options: RenderOptions) -> list[str]:
+    """Return the question about its first place, then the line to write there."""
     answer = question.answer_lines[0]
-    if not question.in_short:
-        return answer
-    # A plugin's text is a remedy, so it ends with a period.
-    text = (answer.instruction or answer.explanation).removesuffix(".")
-    if answer.instruction:
-        return replace(answer, instruction=f"{text}; {question.in_short}")
-    return replace(answer, explanation=f"{text}; {question.in_short}")
+    apart = _paragraph(question.on_screen, options) + _paragraph(answer.explanation, options)
+    joined = _paragraph(f"{question.on_screen} {answer.explanation}", options)
+    # The explanation starts its own line, unless that makes the entry longer.
+    return [*min(apart, joined, key=len), *_line_to_write(answer, options)]
 
 
-def _line_and_comment(answer: AnswerLine) -> tuple[str, str]:
-    if answer.instruction:
-        return f"{answer.route}: {answer.instruction}", ""
-    return f"{answer.route}: `{answer.value}`", f"# {answer.explanation}"
+def _long_entry(question: Question, options: RenderOptions) -> Iterator[str]:
+    """Yield the question with what is at stake, then the line to write at each place that it asks about."""
+    yield from _paragraph(question.in_full, options)
+    for explanation, answers in groupby(question.answer_lines, key=lambda answer: answer.explanation):
+        yield from _paragraph(explanation, options)
+        for answer in answers:
+            yield from _line_to_write(answer, options)
 
 
-def _answer_lines(answers: Iterable[AnswerLine], options: RenderOptions) -> Iterator[str]:
-    """Yield each line to write. When it is true, or what its figure means, follows as a comment."""
-    for line, comment in map(_line_and_comment, answers):
-        *first, last = wrapped(line, options.columns, _INDENT, _INDENT * 2)
-        yield from (paint(part, "help", options.color) for part in first)
-        if len(f"{last}  {comment}") <= options.columns or not comment:
-            yield f"{paint(last, 'help', options.color)}  {visible(comment)}".rstrip()
-        else:
-            yield paint(last, "help", options.color)
-            yield from wrapped(comment, options.columns, _INDENT * 3, _INDENT * 4)
+def _line_to_write(answer: AnswerLine, options: RenderOptions) -> list[str]:
+    """Return `path: value`. If that is too wide, the value moves to the next line whole, which is still valid YAML."""
+    route, value = _INDENT * 2 + visible(answer.route), visible(answer.value)
+    lines = [f"{route}: {value}" if value else route]
+    if value and len(lines[0]) > options.columns:
+        lines = [f"{route}:", _INDENT * 3 + value]
+    return [paint(line, "help", options.color) for line in lines]
 
 
 def _long_section(
-    heading: str, questions: Iterable[Question], rewritten: set[tuple[str, str]], options: RenderOptions
+    heading: Sequence[str], questions: Iterable[Question], rewritten: set[tuple[str, str]], options: RenderOptions
 ) -> list[str]:
-    """Return each question with what is at stake, then what to write at each place that it asks about."""
+    """Return the questions in a paragraph for each kind. Only the first of a kind says what is at stake."""
     lines: list[str] = []
     for first, *same in _same_questions(questions):
-        lines += wrapped(first.in_full, options.columns, "-", _INDENT)
-        lines += _answer_lines(_without_overwriting(first, rewritten).answer_lines, options)
-        if same:
-            lines.append("  The same question for:")
-            others = [_without_overwriting(question, rewritten, 1) for question in same]
-            lines += _answer_lines(map(_short_answer, others), options)
-    return [paint(heading, "strong", options.color), *lines, ""] if lines else []
+        lines += _long_entry(_without_overwriting(first, rewritten), options)
+        for question in same:
+            lines += _short_entry(_without_overwriting(question, rewritten, 1), options)
+        lines.append("")
+    return [*heading, *lines] if lines else []
 
 
 def _same_questions(questions: Iterable[Question]) -> Iterable[list[Question]]:

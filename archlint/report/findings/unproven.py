@@ -8,8 +8,9 @@ from typing import TYPE_CHECKING
 
 from archlint.engine.findings.needed_ignores import merge_ignores
 from archlint.engine.findings.results import MissingFields
+from archlint.phrases import listed
 from archlint.records import replace
-from archlint.report.findings.not_checked import outermost
+from archlint.report.findings.not_checked import name_owner, outermost
 
 if TYPE_CHECKING:
     from archlint.engine.findings.results import Report, ReportedFinding
@@ -51,16 +52,16 @@ def _join_findings(system: str, owner: str, findings: list[ReportedFinding]) -> 
         field for missing in entries if (missing.system, missing.owner) == (system, owner) for field in missing.fields
     )
     codes = ", ".join(sorted({finding.code for finding in findings}))
-    reason = "without " + ", ".join(f"`{field}`" for field in fields) if fields else f"by what it states ({codes})"
+    reason = "without " + listed([f"`{field}`" for field in fields]) if fields else f"from what it declares ({codes})"
     if fields and first.address is None:
-        first = replace(first, hint="State these fields.", alternatives=(), rollback="")
+        first = replace(first, hint="Set these fields.", alternatives=(), rollback="")
     return replace(
         first,
         name=NAME,
         severity=max(finding.severity for finding in findings),
-        message=f"{owner} cannot be shown safe {reason}",
+        message=f"Can't verify {name_owner(owner)} {reason}",
         remarks=(f"Needed by {codes}",) if fields else (),
-        summary=f"{owner} cannot be shown safe",
+        summary=f"can't verify {name_owner(owner)}",
         missing_fields=(MissingFields(system, owner, fields),),
         needed_ignores=merge_ignores([ignore for finding in findings for ignore in finding.needed_ignores]),
         cause="",

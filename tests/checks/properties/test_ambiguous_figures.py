@@ -132,7 +132,7 @@ def test_access_is_asked_for_with_its_threshold():
 def test_a_flow_into_a_store_may_write():
     text = "flows: {f: {entry: db, peak: 900/s}}\ndatastores: {db: {capacity: {writes: 300/s}}}"
     shown = [question for question in report(text, "LAW130").questions if not question.is_general]
-    assert "If over 300/s of 900/s are writes, db is full." in [question.matters_at for question in shown]
+    assert "If over 300/s of the 900/s are writes, 'db' is saturated." in [question.matters_at for question in shown]
 
 
 def debit(at, fields="duration_max: 45m"):

@@ -62,7 +62,7 @@ def test_quiet_prints_findings_only(format: str, systems: Path, capsys: pytest.C
     said = capsys.readouterr().out
     assert "PRM070" in said
     assert "could be judged" not in said
-    assert "Worth stating" not in said
+    assert "Missing information" not in said
     assert "--show-unknown" not in said
 
 

@@ -23,19 +23,20 @@ def printed(remedy, **options):
 
 
 @pytest.mark.parametrize(
-    ("remedy", "line", "has_value"),
+    ("remedy", "explanation", "value"),
     [
-        ("`{rota: a}` its rota: one (or `none`).", "`{rota: a}`  # its rota: one (or `none`)", True),
-        ("`{rota: a}`", "`{rota: a}`", True),
-        ("`{rota: a}`, or `none`.", "`{rota: a}`, or `none`", True),
-        ("Set `rota` to a team.", "Set `rota` to a team", False),
+        ("`{rota: a}` its rota: one (or `none`).", " `{rota: a}` its rota: one (or `none`).", ": {rota: a}"),
+        ("`{rota: a}`", "", ": {rota: a}"),
+        ("`{rota: a}`, or `none`.", " `{rota: a}`, or `none`.", ": {rota: a}"),
+        ("Set `rota` to a team.", " Set `rota` to a team.", ""),
     ],
 )
-def test_a_value_is_read_only_from_the_start_of_the_remedy(remedy, line, has_value):
+def test_a_value_is_read_only_from_the_start_of_the_remedy(remedy, explanation, value):
     lines = printed(remedy)
-    assert f"  services.web.x-pager: {line}; who is paged?" in lines
-    assert any("`x-pager: {rota: a}`" in line for line in lines) == has_value
+    assert lines[1:3] == [f"  Who is paged?{explanation}", f"    services.web.x-pager{value}"]
+    assert any("nested YAML" in line for line in lines) == bool(value)
 
 
 def test_the_full_list_has_a_question_about_several_services():
-    assert "  services.web.x-pager: Set its rota." in printed("Set its rota.", show_unknown=True)
+    lines = printed("Set its rota.", show_unknown=True)
+    assert lines[1:4] == ["  Who is paged?", "  Set its rota.", "    services.web.x-pager"]

@@ -69,12 +69,12 @@ def test_each_explanation_names_its_other_values_by_placeholder():
     for route, words in field_questions().items():
         placeholders = [f"{{{number}}}" for number in range(1, len(words.values))]
         assert sorted(re.findall("`([^`]*)`", words.explanation)) == placeholders, route
-        assert words.explanation.format(*words.values, work="request"), route
+        explanation = words.explanation.format(*words.values)
+        assert all(f"`{value}`" in explanation for value in words.values[1:]), route
 
 
 def asks_yes_or_no(text):
-    offers_a_choice = re.search(", or | or (KRaft|a (quorum|64))", text)
-    return re.match("(does|do|can|is|are|must|may|if) ", text) and not offers_a_choice
+    return re.match("(does|do|can|could|is|are|must|may|if) ", text)
 
 
 def test_a_question_for_yes_or_no_says_what_to_type_for_both():
@@ -82,12 +82,13 @@ def test_a_question_for_yes_or_no_says_what_to_type_for_both():
     assert questions
     for route, words in questions.items():
         assert len(set(words.values)) > 1, route
-        assert re.fullmatch("if .+, (else `.+`|`.+` if .+)|how many tries; .+", words.explanation), route
+        assert re.fullmatch(r"If no, write `.+\. (If yes|For a).*:", words.explanation), route
 
 
-def test_each_line_starts_with_a_value_and_says_what_it_means():
+def test_an_explanation_is_a_sentence_and_speaks_of_yes_only_where_that_is_an_answer():
     for route, words in field_questions().items():
-        assert re.fullmatch(r"[a-z]+ .+", words.explanation), route
+        assert re.fullmatch(r"([A-Z`].+[.:])?", words.explanation), route
+        assert asks_yes_or_no(words.text) or "If yes" not in words.explanation, route
         assert "for example" not in words.explanation, route
 
 
@@ -127,7 +128,7 @@ def test_no_sentence_quotes_the_answer_of_a_trial():
             web("{to: db, access: read, retries: 3}"),
             "retries.backoff",
             "3",
-            "services.web.calls[db].retries: `{attempts: 4, backoff: exponential}` if it waits",
+            "services.web.calls[db].retries: `{attempts: 4, backoff: exponential}` If no, write `{attempts: 4,",
         ),
         (
             store("technology: dynamodb, partition_key: tenant"),
@@ -179,7 +180,7 @@ def test_the_key_of_a_topic_is_repeated_in_its_partition_key():
         (
             store("technology: cassandra, size: 900GB, partition_key: {name: day}"),
             "largest",
-            "of db is under the largest day? Above 100MB",
+            "'db' stores for a single 'day' value? Above 100MB",
             "20MB",
         ),
     ],

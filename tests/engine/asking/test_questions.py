@@ -37,7 +37,11 @@ def questions(text, **more):
 
 def test_the_first_question_of_a_manifest_without_an_objective_is_the_objective():
     first = questions(SHOP)[0]
-    assert (first.path, first.line, first.question) == ("flows", 1, "which requests must always work for customers?")
+    assert (first.path, first.line, first.question) == (
+        "flows",
+        1,
+        "which user flows matter most, and what are their entry points and SLOs?",
+    )
     with_flow = questions(SHOP + "flows:\n  buy: {entry: shop}\n")[0]
     assert (with_flow.path, with_flow.line) == ("flows.buy.slo.availability", 9)
 
@@ -121,46 +125,51 @@ def strict(text):
 HOT = "partition_key: {hottest: 80%}"
 JOB = "jobs: {sync: {every: 1m, calls: [{to: db, access: write}]}}"
 CASES = [
-    (writing(), "flows.buy.retries", "{attempts: 2}", "If so, the write to db happens twice."),
-    (writing(), "calls[db].retries.attempts", "3", "the write to db can happen twice"),
+    (writing(), "flows.buy.retries", "{attempts: 2}", "If so, the write to 'db' is applied twice."),
+    (writing(), "calls[db].retries.attempts", "3", "the write to 'db' can be applied twice"),
     (system(call=", retries: 2").replace(", access: read", ""), "calls[db].access", "write", "twice"),
-    (system(call=", retries: 2").replace(", access: read", ""), "calls[db].idempotency", "none", "db does that write"),
-    (queue(), "consumes[bus/a].dedupe", "none", "does the work of that message twice"),
-    (mailing("{technology: ses}"), "mail.duplicates", "harmful", "harm"),
+    (
+        system(call=", retries: 2").replace(", access: read", ""),
+        "calls[db].idempotency",
+        "none",
+        "'db' applies a repeated write",
+    ),
+    (queue(), "consumes[bus/a].dedupe", "none", "processes a redelivered message twice"),
+    (mailing("{technology: ses}"), "mail.duplicates", "harmful", "nothing detects a duplicate write"),
     (queue(", dedupe: none", broker="our-own"), "topics.a.delivery", "at-least-once", "twice"),
     (queue(), "consumes[bus/a].processing.mean", "1m", "Above 30s"),
     (queue(worker=", technology: celery", broker="redis"), "consumes[bus/a].retry_delay", "2h", "Above 1h"),
     (system(more=JOB), "sync.duration_max", "2h", "Above 1m, the next run starts"),
     (system(more=JOB.replace("write}", "write, idempotency: none}")), "sync.replicas", "2", "in every run"),
-    (system().replace(", nodes: 2, failover: {automatic: true}", ""), "db.nodes", "1", "stops buy"),
-    (system().replace(", failover: {automatic: true}", ""), "db.failover", "none", "stops buy"),
-    (system().replace("replicas: 6, ", ""), "web.replicas", "1", "stops buy"),
+    (system().replace(", nodes: 2, failover: {automatic: true}", ""), "db.nodes", "1", "takes down the 'buy' flow"),
+    (system().replace(", failover: {automatic: true}", ""), "db.failover", "none", "takes down the 'buy' flow"),
+    (system().replace("replicas: 6, ", ""), "web.replicas", "1", "takes down the 'buy' flow"),
     (
         strict(system(more="networks: {dns: {kind: resolver}}", flow=", through: [dns]")),
         "dns.failover",
         "none",
-        "stops buy",
+        "takes down the 'buy' flow",
     ),
     (
         strict(system(", depends_on: [dns]", more="externals: {dns: {}}")),
         "[dns].fallback",
         "none",
-        "dns is a single point",
+        "'dns' is a single point",
     ),
-    (strict(mailing("{}")), "calls[mail].fallback", "none", "an outage of mail stops buy"),
-    (system(), ".zones", "[a]", "an outage of that zone stops buy"),
-    (queue(broker="kinesis"), "a.partitions", "1", "cannot take its load"),
+    (strict(mailing("{}")), "calls[mail].fallback", "none", "an outage of 'mail' takes down the 'buy' flow"),
+    (system(), ".zones", "[a]", "an outage of that zone takes down the 'buy' flow"),
+    (queue(broker="kinesis"), "a.partitions", "1", "can't handle the load"),
     (
         queue(topic=f"partitions: 8, {HOT}", broker="kinesis", sent="size: 100B"),
         "publishes[bus/a].rate",
         "5000/s",
-        "bus/a is overloaded",
+        "overloads 'bus/a'",
     ),
     (system(call=", pool: {size: 20}").replace("postgresql@16", "our-own"), "db.connections.max", "100", "Below 1"),
-    (system(db=", connections: {max: 100}"), "calls[db].pool.size", "20", "db refuses connections"),
+    (system(db=", connections: {max: 100}"), "calls[db].pool.size", "20", "'db' refuses connections"),
     (system().replace("every: 1d", "every: 1d, restore_time: 9h"), "db.rto", "4h", "too slow"),
-    (system().replace(", backup: {every: 1d}", ""), "db.backup", "none", "loses that data"),
-    (system(call=", retries: {attempts: 4}"), "calls[db].retries.backoff", "none", "the retries hit db"),
+    (system().replace(", backup: {every: 1d}", ""), "db.backup", "none", "loses the data"),
+    (system(call=", retries: {attempts: 4}"), "calls[db].retries.backoff", "none", "the retries hit 'db'"),
     (system(more="changes: {rules: {per: 9/day}}"), "changes.rules.steps", "none", "all users"),
 ]
 
@@ -248,7 +257,7 @@ def test_one_question_covers_the_retries_of_all_flows_that_write():
     text = writing(", in: [buy, refund]").replace("flows: {", "flows: {refund: {entry: web}, look: {entry: web}, ")
     (question,) = (question for question in raised_questions(report(text)) if question.path.startswith("flows."))
     assert {question.path, *question.other_paths} == {"flows.buy.retries", "flows.refund.retries"}
-    assert "refund or buy" in question.question
+    assert "'refund' or 'buy'" in question.question
     assert {question.path, *question.other_paths} <= {other.path for other in first_questions(report(text))}
 
 
@@ -341,14 +350,15 @@ THREE_TABLES = (
 
 
 def routes_in(text):
-    return re.findall(r"(?m)^  (\S+): `", text)
+    return re.findall(r"(?m)^    (\S+):\s", text)
 
 
 def test_the_long_form_has_the_questions_of_the_screen_and_then_each_other_once():
     text = THREE_TABLES
     first, _, others = text_of(text, show_unknown=True).partition("Other questions")
+    assert routes_in(first)
     assert sorted(routes_in(first)) == sorted(routes_in(text_of(text)))
-    assert "What share of the load of a goes to the busiest player?" in first
+    assert "What share of traffic to 'a' goes to the busiest 'player' value?" in first
     assert set(routes_in(first)).isdisjoint(routes_in(others))
     assert others.index("datastores.c.indexes.keys") < others.index("services.game.calls[a].timeout")
     assert "At least" not in first + others
@@ -356,7 +366,7 @@ def test_the_long_form_has_the_questions_of_the_screen_and_then_each_other_once(
 
 def test_the_screen_counts_no_more_questions_than_are_left():
     text = THREE_TABLES
-    count = int(re.search(r"^At least (\d+) more questions? will follow", text_of(text), re.MULTILINE)[1])
+    count = int(re.search(r"^  At least (\d+) more questions? will follow", text_of(text), re.MULTILINE)[1])
     on_screen = {question.path for question in first_questions(report(text))}
     assert 0 < count <= sum(bool(question.turn) and question.path not in on_screen for question in questions(text))
 
@@ -423,7 +433,10 @@ services:
   web: {replicas: 3, calls: [pdf], origins: {"calls[pdf].to": estimated}}
   pdf: {replicas: 1}
 """
-    assert questions(text)[0].in_full == "Does web really need pdf? If so, one failure in pdf stops the flow buy."
+    assert (
+        questions(text)[0].in_full
+        == "Does 'web' really depend on 'pdf'? If so, this is a real risk: 'pdf' has only 1 replica."
+    )
     assert "really" not in questions(text.replace("replicas: 1", "replicas: 2"))[0].question
 
 
@@ -439,14 +452,14 @@ def test_each_ordinary_answer_has_words_and_checks():
 
 def test_a_tool_that_applies_changes_is_in_use():
     text = system().replace("services: {", "services: {chef: {replicas: 2}, ")
-    assert "who calls chef?" in [one.question for one in questions(text)]
+    assert "which service calls 'chef'?" in [one.question for one in questions(text)]
     applied = text + "changes: {config: {description: Chef runs each hour}}"
-    assert "who calls chef?" not in [one.question for one in questions(applied)]
+    assert "which service calls 'chef'?" not in [one.question for one in questions(applied)]
 
 
 def test_the_line_to_write_for_an_unused_service_is_at_its_caller():
     text = system().replace("services: {", "services: {chef: {replicas: 2}, ")
-    question = next(question for question in questions(text) if question.question == "who calls chef?")
+    question = next(question for question in questions(text) if question.question == "which service calls 'chef'?")
     assert (question.path, question.example) == ("services.chef", "[chef]")
     line = question.answer_lines[0]
     assert (line.route, line.value) == ("services.CALLER.calls", "[chef]")
@@ -468,7 +481,8 @@ def test_one_question_asks_for_all_that_may_run_as_one_instance():
         question for question in questions(text) if question.other_paths and "instances" in question.question
     )
     assert (question.path, question.other_paths) == ("networks.edge.nodes", ("services.web.replicas",))
-    assert question.question == "how many instances of edge and web are running?"
+    assert question.question == "how many instances do 'edge' and 'web' each have?"
+    assert "  How many instances does 'edge' have?" in text_of(text)  # the screen has one line to write per question
 
 
 def test_a_question_names_five_fields_at_most():
@@ -476,7 +490,7 @@ def test_a_question_names_five_fields_at_most():
     text = system().replace("calls: [", f"calls: [{', '.join(names)}, ")
     text = text.replace("services: {", "services: {" + "".join(f"{name}: {{}}, " for name in names))
     question = next(question for question in questions(text) if question.path.endswith(".replicas"))
-    assert question.question == "how many instances of s0, s1, s2, s3, s4 and 3 more are running?"
+    assert question.question == "how many instances do 's0', 's1', 's2', 's3', 's4' and 3 more each have?"
     assert len(question.other_paths) == 4
 
 
@@ -561,14 +575,14 @@ def tried(monkeypatch):
 @pytest.mark.tier("ci")
 def test_no_answer_is_tried_where_errors_fill_the_screen(tried):
     found = report((SYSTEMS / "payments-risky.archlint.yaml").read_text("utf-8"))
-    assert "Worth stating next" not in render(found, "text", RenderOptions())
+    assert "Missing information" not in render(found, "text", RenderOptions())
     assert tried == []
     assert any(question.at_stake for question in found.questions)
 
 
 def test_the_text_tries_no_answer_that_would_fit_any_system(tried):
     found = report(writing())
-    assert "Worth stating next" in render(found, "text", RenderOptions())
+    assert "Missing information" in render(found, "text", RenderOptions())
     assert "waiting" not in tried
     assert "services.web.calls[db].timeout" in [question.path for question in found.questions if question.at_stake]
 
@@ -579,6 +593,6 @@ def test_a_question_with_a_threshold_comes_before_one_that_fits_any_system():
     assert paths.index("datastores.db.capacity.reads") < paths.index("services.web.calls[db].timeout")
 
 
-@pytest.mark.parametrize(("given", "words"), [("", "Without an objective"), (", slo: 99.9%", "Until a flow names")])
+@pytest.mark.parametrize(("given", "words"), [("", "Without an SLO"), (", slo: 99.9%", "Until a flow sets")])
 def test_the_question_for_flows_denies_no_objective_that_is_stated(given, words):
     assert questions(SHOP.replace("name: shop", f"name: shop{given}"))[0].at_stake.startswith(words)

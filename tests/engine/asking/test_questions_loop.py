@@ -48,9 +48,14 @@ def after_next_fix(text, report):
 
 def answers_to(screen, choice):
     """Return the path of each question on the screen, with the value at index `choice` of those it offers."""
-    section = screen.partition("Worth stating next")[2].partition("\n\n")[0]
-    lines = re.findall(r"(?m)^  (\S+):\s+(`.*(?:\n   .*)*)", section)
-    return [(path, re.findall("`([^`]*)`", " ".join(offer.split()))[choice]) for path, offer in lines]
+    section = screen.partition("Missing information")[2].partition("\n\n")[0]
+    entries = re.findall(r"(?m)((?:^  \S.*\n)+)    (\S+):\s+(.+)", section)
+    return [(path, [value, *other_values(question)][choice]) for question, path, value in entries]
+
+
+def other_values(question):
+    """Return the values that the question's text offers. The one for "no" is printed first, and returned last."""
+    return re.findall("`([^`]*)`", " ".join(question.split()))[::-1]
 
 
 def rounds_until_closed(manifest, choice):

@@ -57,7 +57,9 @@ def reworded(reword):
         rows = [list(row) for row in rows_of(name)]
         for number, row in enumerate(rows):
             for column in TEXT_COLUMNS[name]:
-                if column < len(row) and not row[column].startswith(("-", "=")):
+                if column == len(row):  # the explanation is optional
+                    row.append("")
+                if not row[column].startswith("="):
                     row[column] = reword(f"{column} {number}")
         return rows
 
@@ -90,6 +92,7 @@ def without_wording(question):
     return replace(
         question,
         question="",
+        single_question="",
         at_stake="",
         matters_at="",
         in_short=bool(question.in_short),
@@ -99,7 +102,7 @@ def without_wording(question):
 
 
 def printed_answers(lines):
-    return re.findall(r"^  (\S+): `([^`]*)`  # ", "\n".join(lines), re.MULTILINE)
+    return re.findall(r"^    (\S+): (.+)", "\n".join(lines), re.MULTILINE)
 
 
 def decisions(report):

@@ -125,48 +125,55 @@ def questions(count):
         path = f"datastores.db{number}.nodes"
         asked = Question("a.yaml", 3, "shop", path, "how many?", "3", (), 1, 9, "nodes", risk="single point")
         return replace(
-            asked, answer_lines=(AnswerLine(path, "3", "how many"),), in_short="risk below 2", turn=(1, number)
+            asked, answer_lines=(AnswerLine(path, "3"),), in_short="Under 2 risks overload.", turn=(1, number)
         )
 
     return [question(number) for number in range(count)]
 
 
-def test_ten_questions_get_one_line_each_and_the_rest_is_counted(make_report):
-    assert text(make_report(questions=questions(12)))[:14] == [
-        "Worth stating next: add what is true, with your own figures (--show-unknown says why)",
-        "Dots mean nesting: put `nodes: 3` under `db0:`.",
-        *(f"  datastores.db{number}.nodes: `3`  # how many; risk below 2" for number in range(10)),
-        "At least 2 more questions will follow (--show-unknown lists them all).",
+def test_ten_questions_get_a_line_to_write_and_the_rest_is_counted(make_report):
+    entries = [("  How many? Under 2 risks overload.", f"    datastores.db{number}.nodes: 3") for number in range(10)]
+    assert text(make_report(questions=questions(12)))[:24] == [
+        "Missing information (replace the example values with your own)",
+        *(line for entry in entries for line in entry),
+        "  Write paths as nested YAML, one level per dot.",
+        "  At least 2 more questions will follow (`--show-unknown` lists all).",
         "",
     ]
 
 
 @pytest.mark.parametrize(
-    ("route", "value", "example"),
+    ("route", "value", "note"),
     [
-        ("services.web.calls[db].retries.attempts", "2", "`retries: {attempts: 2}` in the item db of `calls` of web"),
-        ("brokers.bus.topics.a.partition_key.hottest", "1%", "`partition_key: {hottest: 1%}` under `a:`"),
-        ('brokers.bus.settings["min.isr"]', "2", "`settings: {min.isr: 2}` under `bus:`"),
+        ("services.web.calls[db].retries.attempts", "2", "; `calls[db]` is the call to 'db'"),
+        ("services.web.consumes[bus/a].batch", "2", "; `consumes[bus/a]` is an entry in that list"),
+        ("services.web.calls[db]", "{to: db, timeout: 1s}", "; the `calls[db]` value replaces that list entry"),
+        ("brokers.bus.topics.a.partition_key.hottest", "1%", ", one level per dot"),
+        ('brokers.bus.settings["min.isr"]', "2", '; `["min.isr"]` is a single key'),
         ("flows", "{buy: {entry: shop}}", None),
     ],
 )
-def test_one_answer_shows_how_a_line_goes_into_the_file(make_report, route, value, example):
-    asked = replace(questions(1)[0], answer_lines=(AnswerLine(route, value, "if so"),))
-    shown = [line for line in text(make_report(questions=[asked])) if line.startswith("Dots")]
-    assert shown == ([f"Dots mean nesting: put {example}."] if example else [])
+def test_one_answer_shows_how_a_line_goes_into_the_file(make_report, route, value, note):
+    asked = replace(questions(1)[0], answer_lines=(AnswerLine(route, value),))
+    shown = [line for line in text(make_report(questions=[asked])) if line.startswith("  Write")]
+    assert shown == ([f"  Write paths as nested YAML{note}."] if note else [])
 
 
-def test_the_line_of_a_whole_item_says_that_it_replaces_the_old_one(make_report):
-    asked = replace(
-        questions(1)[0], answer_lines=(AnswerLine("services.web.calls[db]", "{to: db, timeout: 1s}", "how long"),)
-    )
-    assert text(make_report(questions=[asked]))[1] == "A value after `]:` replaces that item of the list."
+def test_a_narrow_screen_breaks_neither_the_explanation_nor_the_value(make_report):
+    answer = AnswerLine("datastores.orders.backup", "{every: 1d, point_in_time: 5m}", "If no, write `none`. If yes:")
+    asked = replace(questions(1)[0], question="is 'orders' backed up?", in_short="", answer_lines=(answer,))
+    assert text(make_report(questions=[asked]), columns=50)[2:6] == [
+        "  Is 'orders' backed up?",
+        "  If no, write `none`. If yes:",
+        "    datastores.orders.backup:",
+        "      {every: 1d, point_in_time: 5m}",
+    ]
 
 
 @pytest.mark.parametrize(("warnings", "is_asked"), [(20, True), (21, False)])
 def test_nothing_is_asked_above_twenty_errors_and_warnings(make_finding, make_report, warnings, is_asked):
     findings = [make_finding(severity=WARNING, harm=3, at=(line, 1, 2)) for line in range(1, warnings + 1)]
-    assert ("Worth stating next" in flat(text(make_report(*findings, questions=questions(3))))) == is_asked
+    assert ("Missing information" in flat(text(make_report(*findings, questions=questions(3))))) == is_asked
 
 
 def test_a_change_is_asked_no_questions(make_report):

@@ -94,7 +94,9 @@ def test_an_example_is_not_the_answer_that_gives_the_finding(text, has_example):
     def risks(*overrides):
         return {(one.code, one.path) for one in report(text, *overrides).findings if one.severity > INFO}
 
-    with_example = [question for question in shown(text) if question.question.startswith(("how", "wh", "in which"))]
+    # The number of attempts also says whether there are retries, so it has no neutral example.
+    asked = [question for question in shown(text) if not question.path.endswith(YES_OR_NO)]
+    with_example = [question for question in asked if question.question.startswith(("how", "wh"))]
     assert bool(with_example) == has_example
     for question in with_example:
         assert risks(f"{question.path}={question.example}") <= risks()
@@ -102,7 +104,7 @@ def test_an_example_is_not_the_answer_that_gives_the_finding(text, has_example):
 
 def test_not_checked_names_what_matters_and_counts_nothing():
     (line,) = (line for line in screen(web()).splitlines() if line.startswith("Not checked:"))
-    assert line.startswith("Not checked: the backups of db; the capacity of web")
+    assert line.startswith("Not checked: backups ('db'), capacity ('web')")
     assert not re.search(r"\d", line)
 
 
@@ -185,4 +187,5 @@ datastores: {db: {}}"""
 
 def test_not_checked_leaves_out_what_a_provider_sizes():
     text = web("{to: files, access: write}", rest="datastores: {files: {technology: s3, backup: none}}")
-    assert "capacity of files" not in screen(text)
+    assert "capacity ('files')" not in screen(text)
+    assert "capacity ('files')" in screen(text.replace("s3", "postgresql"))

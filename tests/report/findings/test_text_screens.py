@@ -137,7 +137,8 @@ def test_strict_shows_each_component_once_and_machine_formats_keep_each_warning(
     report = report_of(name, "strict")
     unproven = [finding for finding in report.findings if finding.unproven]
     for format in ("text", "concise"):
-        owners = re.findall(r"not-shown-safe\]?\s+(.+) cannot be shown safe", render(report, format, RenderOptions()))
+        text = render(report, format, RenderOptions())
+        owners = [kind + name for kind, name in re.findall(r"not-shown-safe\]?\s+Can't verify (\w+ )?'(\S+)'", text)]
         assert len(owners) == len(set(owners)) < len(unproven)
         assert {entry.owner for finding in unproven for entry in finding.missing_fields} <= set(owners)
     assert render(report, "json", RenderOptions()).count('"unproven": true') == len(unproven)
@@ -198,7 +199,7 @@ def test_what_fails_the_run_is_not_left_out_for_a_question_or_information(name, 
         assert all(f": {finding.severity.label} {finding.selector}" in text for finding in failing)
         if name == "crowded":
             assert first_questions(report)
-            assert "Worth stating next" not in text
+            assert "Missing information" not in text
 
 
 @pytest.mark.parametrize("name", NAMES)
