@@ -22,6 +22,7 @@ from archlint.checks.primitives.retries import (
 )
 from archlint.checks.summaries import fitting
 from archlint.fix import joined
+from archlint.phrases import listed
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -46,6 +47,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import present
+from archlint.system.naming import name_element, name_targets
 
 SEVERITY = {"trapped": ERROR, "by chance": WARNING, "many tries": WARNING, None: WARNING}
 
@@ -189,50 +191,54 @@ def _amplification_finding(subject: Call | Flow, call: Call, hit: Hit, analyses:
     factors = amplification.factors(storm)
     factors_text = " x ".join("unlimited" if tries == math.inf else show(tries) for tries in factors)
     is_endless = _has_no_end(storm, amplification)
-    multiple_text = "any multiple of" if is_endless else f"up to {show(storm.tries)} times"
+    multiple_text = "without limit" if is_endless else f"up to {show(storm.tries)}x"
     tries = storm.tries if overload is None else overload.tries
     other_layers = tuple(layer for layer in storm.layers if layer is not call and is_retried(layer))
     balancers = _retrying_balancers(storm)
     multiplying: list[Call | Component] = [*other_layers, *balancers]
-    remedy = (
-        f"Let the retries of {call.label} add at most a tenth to the load ("
-        + quoted_edit("retries.budget: 10%", call)
-        + ")."
-    )
+    remedy = f"Add a retry budget to {name_element(call)} (" + quoted_edit("retries.budget: 10%", call) + ")."
     if not is_retried(call):
         remedy = (
-            f"Let {next(iter(balancers)).label} try only twice"
+            f"Limit '{next(iter(balancers)).label}' to two attempts per request"
             + implied_edit("retries.attempts", "2", next(iter(balancers)))
             + " (`retries.attempts`)."
         )
     elif other_layers:
-        names = " and ".join(layer.label for layer in other_layers)
+        names = listed([name_element(layer) for layer in other_layers])
         budgets = [implied_edit("retries.budget", "10%", layer) for layer in other_layers]
         remedy += f" Do the same for {names}." + joined("", budgets)
     if is_retried(call) and not can_be_set(call, "retries.budget"):
-        remedy = f"Let {call.label} try only twice (" + quoted_edit("retries.attempts: 2", call) + ")."
+        remedy = f"Limit {name_element(call)} to two attempts (" + quoted_edit("retries.attempts: 2", call) + ")."
     if overload is not None and isinstance(hit.target, Service):
-        remedy += f" Let {hit.target.label} drop requests whose callers have given up (`queue.timeout`)."
+        remedy += f" In '{hit.target.label}', drop queued requests whose callers have timed out (`queue.timeout`)."
     assumed_count = _instance_count_assumption(storm)
     assumed_retries = _balancer_retry_assumption(balancers, overload)
     return Finding(
         at=subject,
         field="retries.budget" if is_retried(call) else "through" if call.through else "retries",
         severity=INFO if hit.verdict == "many tries" and _is_gentle(storm, analyses) else SEVERITY[hit.verdict],
-        message=f"{call.label}: with all retries ({factors_text}), "
-        f"{_consequence(hit, overload, is_endless=is_endless)}",
-        summary=f"retries send {hit.target.label} {multiple_text} its load",
+        message=(
+            f"Retries multiply the load from '{call.caller.label}' to {name_targets(call)} ({factors_text} attempts). "
+            f"{_consequence(hit, overload, is_endless=is_endless)}"
+        ),
+        summary=fitting(
+            f"retries multiply load on '{hit.target.label}' {multiple_text}",
+            f"retries multiply load on '{hit.target.label}'",
+        ),
         exposure=hit.exposure,
         evidence=(
             _tries_evidence(tries, is_endless=is_endless),
             *(_overload_evidence(overload) if overload is not None else ()),
         ),
-        formula="tries = product of min(attempts, 1 + budget); no recovery: peak x tries >= capacity, wait > timeout",
+        formula=(
+            "amplification = product of min(attempts, "
+            "1 + budget); no recovery if peak x amplification >= capacity and wait > timeout"
+        ),
         clears=tuple(_clears(call, hit, overload, amplification)),
         remedy=remedy,
         related=(
             *(Related(layer, "this call is retried too", "retries.attempts") for layer in other_layers),
-            *(Related(balancer, "sends failed requests again", "retries") for balancer in balancers),
+            *(Related(balancer, "retries failed requests", "retries") for balancer in balancers),
         ),
         concerns=(subject, *other_layers),
         shares=tuple(f"retries of {layer.label}" for layer in multiplying),
@@ -259,7 +265,7 @@ def _retrying_balancers(storm: Storm) -> dict[Component, int]:
 def _instance_count_assumption(storm: Storm) -> str:
     """Return the assumption "many instances of X" if a balancer tries all instances of unknown number, or else ""."""
     endless = (layer for layer in storm.layers if tries_on_the_path(layer, REPORTED) == ENDLESS)
-    return next((f"many instances of {layer.called}" for layer in endless if most_behind(layer) is None), "")
+    return next((f"many instances of {name_targets(layer)}" for layer in endless if most_behind(layer) is None), "")
 
 
 def _balancer_retry_assumption(balancers: dict[Component, int], overload: Overload | None) -> str:
@@ -325,15 +331,15 @@ def _consequence(hit: Hit, overload: Overload | None, *, is_endless: bool) -> st
     """Return the part of the message that says what the retries do to the target."""
     target = hit.target.label
     if overload is None:
-        when = "its writes conflict" if _retries_only_conflicts(hit.storm) else f"{target} fails"
-        tries = "any number of tries" if is_endless else f"up to {show(hit.storm.tries, 'tries')}"
-        return f"one request becomes {tries} at {target} when {when}"
-    outcome = "does not recover" if hit.verdict == "trapped" else "recovers only by chance"
+        when = f"writes to '{target}' conflict" if _retries_only_conflicts(hit.storm) else f"'{target}' fails"
+        tries = "an unlimited number of calls" if is_endless else f"up to {show(hit.storm.tries, 'calls')}"
+        return f"When {when}, it receives {tries} for each original request"
+    outcome = "can't recover" if hit.verdict == "trapped" else "recovers only by chance"
     wait = "forever" if overload.longest_wait == math.inf else f"up to {show(overload.longest_wait, 's')}"
     return (
-        f"{target} gets {show(overload.demand, '/s')}{' or more' * is_endless} "
-        f"but serves {show(overload.capacity, '/s')}; "
-        f"requests wait {wait} while callers give up after {show(overload.timeout, 's')}, so {target} {outcome}"
+        f"In a retry storm, '{target}' receives {show(overload.demand, '/s')}{' or more' * is_endless} "
+        f"but can serve only {show(overload.capacity, '/s')}. "
+        f"Requests wait {wait} while callers time out after {show(overload.timeout, 's')}, so '{target}' {outcome}"
     )
 
 
@@ -388,19 +394,19 @@ def _flow_findings(flow: Flow) -> Iterator[Finding]:
         return
     if not is_quick and tries <= TRIES_OF_WEBHOOKS:
         return
-    times = "any number of times" if tries == math.inf else f"up to {show(tries, 'times')}"
+    times = "indefinitely" if tries == math.inf else f"up to {show(tries, 'times')}"
     yield Finding(
         at=flow,
         field="retries.backoff",
         severity=WARNING if is_quick else INFO,
         message=(
-            f"The sender of {flow.label} tries each request {times}, and states no growing wait: "
-            f"while {flow.entry.label} fails, it gets that multiple of its load"
+            f"Clients of the '{flow.label}' flow try each request {times}, and no exponential backoff is declared. "
+            f"While '{flow.entry.label}' is failing, these attempts multiply its load"
         ),
-        summary=fitting(f"the sender of {flow.label} tries {times}", "the sender of a flow tries many times"),
+        summary=fitting(f"'{flow.label}' clients try a request {times}", f"clients try a request {times}"),
         exposure=None if tries == math.inf else tries / MUCH,
         evidence=(_tries_evidence(tries, is_endless=tries == math.inf),),
-        remedy="Let the sender wait longer after each try (" + quoted_edit("retries.backoff: exponential") + ").",
+        remedy="Use exponential backoff in the client (" + quoted_edit("retries.backoff: exponential") + ").",
     )
 
 
@@ -472,22 +478,22 @@ def no_retry_budget(call: Call | Flow, analyses: Analyses) -> Iterator[Finding]:
         return
     tries = analyses.amplification.most_through(call)
     is_endless = any(_has_no_end(storm, analyses.amplification) for storm in storms)
-    tries_text = "any number of tries" if is_endless else show(tries, "tries")
-    times_text = "any number of times" if is_endless else f"up to {show(tries, 'times')}"
+    tries_text = "an unlimited number of attempts" if is_endless else show(tries, "attempts")
+    times_text = "indefinitely" if is_endless else f"up to {show(tries, 'times')}"
     budget = stated(call.spec, "retries.budget")
-    caller, target = call.caller.label, call.called
-    budget_text = "without a budget" if budget else "and states no budget for retries"
+    caller, target = call.caller.label, name_targets(call)
+    budget_text = "with no retry budget" if budget else "and declares no retry budget"
     layers = dict.fromkeys(layer for storm in storms for layer in storm.layers)
     yield Finding(
         at=call,
         field="retries.budget",
-        message=f"{caller} retries {target} {budget_text}; one request can become {tries_text}",
-        summary=f"{caller} retries {target} {times_text}",
+        message=f"'{caller}' retries calls to {target} {budget_text}, so one request can turn into {tries_text}",
+        summary=fitting(f"'{caller}' tries {target} {times_text}", f"{target} is tried {times_text}"),
         severity=INFO if all(_is_gentle(storm, analyses) for storm in storms) else None,
         unstated="" if budget else "retries.budget",
         exposure=tries / MUCH,
         evidence=(_tries_evidence(tries, is_endless=is_endless),),
-        formula="tries = product of min(attempts, 1 + budget) over the layers of the path",
-        remedy="Let retries add at most a tenth to the load (" + quoted_edit("retries.budget: 10%") + ").",
+        formula="amplification = product of min(attempts, 1 + budget) over all layers",
+        remedy="Add a retry budget to cap the extra load (" + quoted_edit("retries.budget: 10%") + ").",
         shares=tuple(dict.fromkeys(f"retries of {layer.label}" for layer in layers)),
     )

@@ -30,6 +30,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.naming import name_targets
 from archlint.system.sections import Filter
 
 
@@ -75,10 +76,10 @@ def cache_memory_below_working_set(cache: Cache, analyses: Analyses) -> Iterator
         at=cache,
         field="memory.size",
         message=(
-            f"{cache.label} holds {show(size, 'B')} of the {show(used, 'B')} in use: at most "
-            f"{show(size / used, 'fraction')} of the reads find their entry, not {show(hit_ratio, 'fraction')}"
+            f"'{cache.label}' holds only {show(size, 'B')} of its {show(used, 'B')} working set, so its hit ratio is "
+            f"at most {show(size / used, 'fraction')}, not the declared {show(hit_ratio, 'fraction')}"
         ),
-        summary=fitted(f"{cache.label} cannot answer {show(hit_ratio, 'fraction')} of its reads"),
+        summary=fitted(f"'{cache.label}' is too small for {show(hit_ratio, 'fraction')} cache hits"),
         exposure=hit_ratio * used / size if size else None,
         evidence=(
             Evidence("memory", size, "B"),
@@ -89,7 +90,7 @@ def cache_memory_below_working_set(cache: Cache, analyses: Analyses) -> Iterator
         remedy=(
             "Raise `memory.size` to "
             + edit("memory.size", round_up(used / NEAR, "B").text)
-            + ", so that all data in use fits."
+            + ", so the whole working set fits."
         ),
     )
 
@@ -153,20 +154,19 @@ def stale_without_bound(cache: Cache | Call, analyses: Analyses) -> Iterator[Fin
     max_stale = need(cache, "max_stale")
     if max_stale != "none" and max_stale <= limit:
         return
-    age_text = "of any age" if bound == "none" else f"that is up to {show(max_stale, 's')} old"
+    age_text = "of any age" if bound == "none" else f"up to {show(max_stale, 's')} old"
     yield Finding(
         at=cache,
         field="max_stale",
         message=(
-            f"while its store is down, {cache.label} serves data {age_text}; "
-            f"{call.caller.label} accepts {show(limit, 's')} "
-            "(`max_staleness`)"
+            f"While its datastore is down, '{cache.label}' serves data {age_text}, "
+            f"but '{call.caller.label}' tolerates only {show(limit, 's')} (`max_staleness`)"
         ),
-        summary=fitted(f"{cache.label} serves data older than {show(limit, 's')}"),
+        summary=fitted(f"'{cache.label}' can serve data older than {show(limit, 's')}"),
         remedy="Set `max_stale` to " + edit("max_stale", show(limit, "s")) + ".",
         exposure=None if bound == "none" or not limit else max_stale / limit,
         evidence=(Evidence("accepted", limit, "s"),),
-        related=(Related(call, "accepts less", "max_staleness"),),
+        related=(Related(call, "needs fresher data", "max_staleness"),),
     )
 
 
@@ -181,18 +181,17 @@ def _stale_fallback_findings(reader: Call) -> Iterator[Finding]:
         field=field,
         key="" if call is reader else reader.label,
         message=(
-            f"while {call.called} is down, {call.caller.label} uses cached data "
-            f"that is up to {show(max_age, 's')} old, "
-            f"but {'it' if call is reader else reader.caller.label} accepts {show(limit, 's')} (`max_staleness`)"
+            f"While {name_targets(call)} is down, '{call.caller.label}' uses cached data up to "
+            f"{show(max_age, 's')} old, but '{reader.caller.label}' tolerates only {show(limit, 's')} (`max_staleness`)"
         ),
-        summary=fitted(f"{call.caller.label} uses data older than {show(limit, 's')}"),
+        summary=fitted(f"'{call.caller.label}' can use data older than {show(limit, 's')}"),
         remedy=either(
             "Set `max_age` to " + edit(field, show(limit, "s")),
-            "Raise `max_staleness`, if old data is better than none",
+            "Raise `max_staleness` if stale data is better than none",
         ),
         exposure=max_age / limit if limit else None,
         evidence=(Evidence("accepted", limit, "s"),),
-        related=(Related(reader, "accepts less", "max_staleness"),),
+        related=(Related(reader, "needs fresher data", "max_staleness"),),
     )
 
 
@@ -255,11 +254,10 @@ def bloom_filter_undersized(system: System, analyses: Analyses) -> Iterator[Find
             at=bloom,
             field="bits" if spec.memory is None else "memory",
             message=(
-                f"{bloom.name} has {show(bits / keys)} bits for each key: {show(false_positives, 'fraction')} of the "
-                "look-ups of "
-                f"unknown keys pass it, but the target is {show(spec.false_positives, 'fraction')}"
+                f"Bloom filter '{bloom.name}' has {show(bits / keys)} bits per key, so its false positive rate is "
+                f"{show(false_positives, 'fraction')}, above the {show(spec.false_positives, 'fraction')} target"
             ),
-            summary=fitted(f"{bloom.name} lets {show(false_positives, 'fraction')} of unknown keys pass"),
+            summary=fitted(f"'{bloom.name}' has {show(false_positives, 'fraction')} false positives"),
             exposure=false_positives / spec.false_positives if spec.false_positives else None,
             evidence=(
                 Evidence("keys", keys),

@@ -21,7 +21,7 @@ from archlint.analysis.requests.units import causes_of, is_always_made, request_
 from archlint.analysis.technology import served_at
 from archlint.analysis.timing.retry_policy import try_limit
 from archlint.analysis.timing.slow_targets import time_waited
-from archlint.checks.summaries import fitted
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -50,6 +50,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import works
+from archlint.system.naming import name_element, name_targets
 
 SHORT = 1.0
 """Seconds that a request may wait in vain without harm, if a bulkhead limits how many wait."""
@@ -123,26 +124,27 @@ def no_circuit_breaker(call: Call, analyses: Analyses) -> Iterator[Finding]:
     is_needed = _needs_a_breaker(call, analyses)
     if not is_needed and (spec.circuit_breaker is None or not call.is_hard or _is_limited_otherwise(call)):
         return
-    caller, target = call.caller.label, call.called
+    caller, target = call.caller.label, name_targets(call)
     if spec.circuit_breaker:
         message = (
-            f"{caller} has no circuit breaker for {target}: while {target} fails, each request still calls it and waits"
+            f"'{caller}' has no circuit breaker for {target}. While {target} is failing, "
+            "every request still calls it and waits"
         )
     else:
         message = (
-            f"{caller} states no circuit breaker for {target}: while {target} fails, "
-            "each request may still call it and wait"
+            f"'{caller}' declares no circuit breaker for {target}. While {target} is failing, "
+            "every request may still call it and wait"
         )
     yield Finding(
         at=call,
         field="circuit_breaker",
         severity=None if is_needed and _shows_harm(call, analyses) else INFO,
         message=message,
-        summary=f"{caller} may keep calling {target} while it fails",
+        summary=f"no circuit breaker {'for' if spec.circuit_breaker else 'set for'} {target}",
         unstated="" if spec.circuit_breaker else "circuit_breaker",
         question=not spec.circuit_breaker and not _holds_all_slots(call, analyses),
         remedy=(
-            f"Stop calling {call.called} while half of the calls fail ("
+            f"Add a circuit breaker for {target} that trips at a 50% error rate ("
             + quoted_edit("circuit_breaker: {error_rate: 50%}")
             + ")."
         ),
@@ -280,10 +282,12 @@ def breaker_cannot_trip(call: Call, analyses: Analyses) -> Iterator[Finding]:
         field="circuit_breaker.min_calls",
         severity=severity,
         message=(
-            f"The circuit breaker of {call.label} never opens: it needs {show(min_calls, 'calls')} in "
-            f"{show(window, 's')}, but one {unit} makes only {show(calls_in_window)} at peak ({show(rate, '/s')})"
+            f"The circuit breaker on {name_element(call)} never trips. It needs {show(min_calls, 'calls')} in "
+            f"{show(window, 's')}, but each {unit} makes only {show(calls_in_window)} at peak ({show(rate, '/s')})"
         ),
-        summary=f"the breaker of {call.caller.label} misses {call.called} failures",
+        summary=fitting(
+            f"circuit breaker for {name_targets(call)} never trips", "too few calls to trip a circuit breaker"
+        ),
         exposure=min_calls / calls_in_window if calls_in_window else None,
         evidence=(
             Evidence("calls of one instance", rate, "/s"),
@@ -291,7 +295,7 @@ def breaker_cannot_trip(call: Call, analyses: Analyses) -> Iterator[Finding]:
             Evidence("calls in the window", calls_in_window),
             Evidence("calls needed", min_calls),
         ),
-        formula="calls in the window = calls of one instance, retries included, x window",
+        formula="calls in the window = call rate per instance (including retries) x window",
         clears=(
             Clear("circuit_breaker.min_calls", lower_min_calls.value, lower_min_calls.text, severity),
             *(
@@ -323,18 +327,20 @@ def _shard_loss_findings(call: Call, severity: Severity) -> Iterator[Finding]:
         field="circuit_breaker.per",
         severity=severity,
         message=(
-            f"The circuit breaker of {call.label} opens when {show(breaker.error_rate, 'fraction')} of the calls fail, "
-            f"but the loss of the fullest shard fails only {show(share, 'fraction')}"
+            f"The circuit breaker on {name_element(call)} trips at a {show(breaker.error_rate, 'fraction')} error "
+            f"rate, but losing the busiest shard fails only {show(share, 'fraction')} of calls"
         ),
-        summary=f"the breaker of {call.caller.label} misses {call.called} failures",
+        summary=fitting(
+            f"circuit breaker misses a failed {name_targets(call)} shard", "circuit breaker misses a failed shard"
+        ),
         exposure=breaker.error_rate / share,
         evidence=(
             Evidence("error rate that opens it", breaker.error_rate, "fraction"),
             Evidence("calls to the fullest shard", share, "fraction"),
         ),
-        formula="share of failures of one lost shard = max(1 / shards, hottest)",
+        formula="error rate with one shard down = max(1 / shards, hottest)",
         clears=(Clear("circuit_breaker.per", "partition", "partition", severity),),
-        remedy="Set " + quoted_edit("circuit_breaker.per: partition") + ", so that each shard has its own breaker.",
+        remedy="Use a separate circuit breaker for each shard (" + quoted_edit("circuit_breaker.per: partition") + ").",
         key="shard",
     )
 
@@ -424,31 +430,35 @@ def breaker_without_fallback(call: Call, analyses: Analyses) -> Iterator[Finding
     downtime = open_time * share
     if not exceeds(downtime, allowed):
         return
-    share_text = "" if share == 1 else f" for {show(share, 'fraction')} of its requests"
-    lack = "`fallback: none`" if call.spec.fallback else "it states no `fallback`"
+    share_text = "" if share == 1 else f"{show(share, 'fraction')} of "
+    lack = "has no fallback (`fallback: none`)" if call.spec.fallback else "declares no `fallback`"
     shorter = at_most(allowed / share, "s")
     yield Finding(
         at=call,
         field="circuit_breaker.half_open_after",
         message=(
-            f"when the breaker of {call.label} opens, {flow.name} fails for {show(open_time, 's')}{share_text} "
-            f"({lack}), even if {call.called} is back after a second; "
-            f"it may be down for {show(allowed, 's')} in {show(window, 's')}"
+            f"'{call.caller.label}' {lack} for {name_targets(call)}. Once the circuit breaker trips, "
+            f"{share_text}'{flow.name}' requests fail for {show(open_time, 's')}, "
+            f"even if {name_targets(call)} recovers after a second. "
+            f"The error budget is only {show(allowed, 's')} per {show(window, 's')}"
         ),
-        summary=fitted(f"one open breaker spends the budget of {flow.name}"),
+        summary=fitting(
+            f"one breaker trip uses up the '{flow.name}' error budget",
+            "one circuit breaker trip uses up the error budget",
+        ),
         unstated="" if call.spec.fallback else "fallback",
         exposure=downtime / allowed if allowed else None,
         evidence=(Evidence("breaker stays open", open_time, "s"), Evidence("downtime allowed", allowed, "s")),
         formula="half_open_after x share <= (1 - availability) x window",
         clears=(Clear("circuit_breaker.half_open_after", shorter.value, shorter.text, WARNING),) if allowed else (),
         remedy=either(
-            "Try one call again after some seconds ("
+            "Send a trial call after a few seconds ("
             + quoted_edit("half_open_after: 10s", under="circuit_breaker")
             + ")",
-            "Answer without it (" + quoted_edit("fallback: {use: degrade}") + ")",
+            "Return a degraded response while the breaker is open (" + quoted_edit("fallback: {use: degrade}") + ")",
         ),
         related=(
             Related(call, "has no fallback", "fallback"),
-            Related(flow, "promises", "slo.availability" if objective else "sla"),
+            Related(flow, "sets the availability target", "slo.availability" if objective else "sla"),
         ),
     )

@@ -13,7 +13,7 @@ from archlint.analysis.load.mitigations import limits_calls
 from archlint.analysis.load.waiting import requests_making
 from archlint.analysis.timing.slow_targets import time_waited
 from archlint.checks.counts import show_all
-from archlint.checks.summaries import fitted
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -34,6 +34,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.naming import name_targets
 
 
 def _names_a_pool(call: Call) -> bool:
@@ -119,21 +120,23 @@ def shared_pool_across_dependencies(call: Call, analyses: Analyses) -> Iterator[
         at=call,
         field="pool.name",
         message=(
-            f"while {call.called} is slow, it takes {show_all(size, 'connections')} of pool {given(spec.pool).name} "
-            f"in each instance ({show(requests_making(call, rate) / count, '/s')} "
-            f"x {show(longest_wait, 's')}): calls to "
-            f"{others[0].called} find none"
+            f"When {name_targets(call)} is slow, it ties up {show_all(size, 'connections')} in each instance's "
+            f"'{given(spec.pool).name}' pool ({show(requests_making(call, rate) / count, '/s')} "
+            f"x {show(longest_wait, 's')}), leaving none for calls to {name_targets(others[0])}"
         ),
-        summary=fitted(f"a slow {call.called} blocks calls to {others[0].called}"),
+        summary=fitting(
+            f"a slow {name_targets(call)} blocks calls to {name_targets(others[0])}",
+            f"{name_targets(call)} can exhaust a shared pool",
+        ),
         exposure=waiting / size if size else None,
         evidence=(
             Evidence("calls of one instance", requests_making(call, rate) / count, "/s"),
             Evidence("longest wait", longest_wait, "s"),
             Evidence("connections", size),
         ),
-        formula="calls of one instance x longest wait <= connections",
+        formula="call rate per instance x longest wait <= connections",
         remedy=either(
-            f"Give {call.called} a pool of its own (`pool.name`)", "Add a `bulkhead` that is smaller than the pool"
+            f"Use a separate pool for {name_targets(call)} (`pool.name`)", "Add a `bulkhead` smaller than the pool"
         ),
         related=tuple(Related(other, "uses the same pool", "pool.name") for other in others),
     )
@@ -204,13 +207,11 @@ def bulkhead_below_normal_load(call: Call, analyses: Analyses) -> Iterator[Findi
         field="bulkhead.max_concurrent",
         severity=severity,
         message=(
-            f"an instance of {call.caller.label} needs {show(round(needed, 1), 'calls')} to {call.called} in flight "
-            "at peak "
-            f"({show(rate / count, '/s')} x {show(hold_time, 's')}), "
-            f"and its bulkhead allows {show(max_concurrent)}: it refuses "
-            "calls to a healthy target"
+            f"At peak, each '{call.caller.label}' instance needs {show(round(needed, 1), 'calls')} in flight to "
+            f"{name_targets(call)} ({show(rate / count, '/s')} x {show(hold_time, 's')}). "
+            f"Its bulkhead allows only {show(max_concurrent)}, so it rejects calls even when the target is healthy"
         ),
-        summary=fitted(f"the bulkhead of {call.called} is below normal load"),
+        summary=fitting(f"bulkhead for {name_targets(call)} rejects normal load", "a bulkhead rejects normal load"),
         exposure=needed / max_concurrent if max_concurrent else None,
         evidence=(
             Evidence("calls of one instance", rate / count, "/s"),
@@ -218,7 +219,7 @@ def bulkhead_below_normal_load(call: Call, analyses: Analyses) -> Iterator[Findi
             Evidence("calls in flight", needed),
             Evidence("calls allowed", max_concurrent),
         ),
-        formula="calls in flight = calls of one instance x latency",
+        formula="calls in flight = call rate per instance x latency",
         clears=(Clear("bulkhead.max_concurrent", enough, str(enough), severity),),
         remedy=(
             "Raise `bulkhead.max_concurrent` to "

@@ -23,6 +23,7 @@ from archlint.analysis.primitives.cold_caches import (
 from archlint.analysis.primitives.joint_writes import keeps_objects
 from archlint.checks.primitives.cold_pools import full_pools
 from archlint.checks.primitives.cold_remedies import cold_cache_remedy
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -119,20 +120,20 @@ def cache_without_invalidation_or_ttl(cache: Cache, analyses: Analyses) -> Itera
     )
     unstated = "ttl" if spec.ttl is None else "invalidation" if spec.invalidation is None else ""
     problem = (
-        "states no TTL and no invalidation: an entry may stay in the cache after its source changes"
+        "declares no TTL or invalidation, so entries may stay cached after the source data changes"
         if unstated
-        else "has no TTL and no invalidation: an entry stays in the cache after its source changes"
+        else "has no TTL or invalidation, so entries stay cached after the source data changes"
     )
     yield Finding(
         at=cache,
         field="ttl",
-        message=f"{cache.label} {problem}",
-        summary=f"{cache.label} may serve outdated entries forever",
+        message=f"'{cache.label}' {problem}",
+        summary=f"'{cache.label}' may serve stale data forever",
         unstated=unstated,
         question=bool(unstated) and not (spec.ttl is not None and source_changes and not writes_to(cache)),
         remedy=either(
-            "Let entries expire after the longest time that users may see old data, such as " + quoted_edit("ttl: 5m"),
-            "Remove an entry when its data changes (" + quoted_edit("invalidation: explicit") + ")",
+            "Set a TTL based on how long users can tolerate stale data, such as " + quoted_edit("ttl: 5m"),
+            "Invalidate entries when their data changes (" + quoted_edit("invalidation: explicit") + ")",
         ),
     )
 
@@ -244,12 +245,14 @@ def _findings_without_hit_ratio(
             at=store,
             field=field,
             severity=WARNING,
-            message=f"{store.label} can serve {show(capacity, '/s')} of reads, but {FLUSH} of {cache.label} sends it "
-            f"at least {show(reads, '/s')}",
+            message=(
+                f"'{store.label}' can serve reads at {show(capacity, '/s')}, "
+                f"but {FLUSH} of '{cache.label}' raises the load to at least {show(reads, '/s')}"
+            ),
             summary=_overload_summary(store, reads, capacity),
             exposure=reads / capacity if capacity else None,
             evidence=(Evidence("cache reads at peak", reads, "/s"), Evidence("capacity", capacity, "/s")),
-            formula="store reads after >= cache reads at peak",
+            formula="datastore reads after >= cache reads at peak",
             remedy=cold_cache_remedy(cache, store, capacity, reads, analyses),
             related=(Related(cache, "this cache loses entries", field="nodes"),),
             key=cache.name,
@@ -268,19 +271,24 @@ def _findings_without_capacity(cache: Cache, store: Component, analyses: Analyse
         at=store,
         field="capacity.reads",
         severity=INFO,
-        message=f"{store.label} gets {show(base, '/s')} of reads, and {cold} when {cache.label} is empty; "
-        "it does not state how many it can serve",
-        summary=f"{store.label} gets {cold} if {cache.label} is empty",
+        message=(
+            f"Reads on '{store.label}' rise from {show(base, '/s')} to {cold} when '{cache.label}' is empty, "
+            f"and '{store.label}' doesn't declare its read capacity"
+        ),
+        summary=fitting(
+            f"'{store.label}' gets {cold} if '{cache.label}' is empty", f"a cold cache sends {cold} to '{store.label}'"
+        ),
         evidence=(Evidence("store reads before", base, "/s"), Evidence("hits at peak", hits, "/s")),
-        formula="store reads after = store reads before + hits at peak",
-        remedy=f"Find out in a load test how many reads {store.label} can serve, and state that as `capacity.reads`.",
+        formula="datastore reads after = reads before + cache hits at peak",
+        remedy=f"Load-test '{store.label}' to find its read capacity, and record the result in `capacity.reads`.",
         related=(Related(cache, "this cache loses entries", field="hit_ratio"),),
         key=cache.name,
     )
 
 
 def _overload_summary(store: Component, reads: float, capacity: float) -> str:
-    return f"{store.label} may get {show(reads, '/s')}, can serve {show(capacity, '/s')}"
+    problem = f"a cold cache overloads '{store.label}'"
+    return fitting(f"{problem} ({show(reads, '/s')} > {show(capacity, '/s')})", problem)
 
 
 def _overload_finding(
@@ -296,22 +304,22 @@ def _overload_finding(
     """Return the finding for a store that gets more reads than it can serve when the cache loses entries."""
     store, base, hits = cold.store, cold.warm, cold.hits
     left = left_for_reads(store, analyses.load)
-    next_to_writes = " next to its writes" if left < 1 else ""
+    next_to_writes = " alongside its writes" if left < 1 else ""
     reads, keys = base + hits * loss.share, cache.spec.keys
-    entries = "all entries" if loss.share == 1 else f"{show(loss.share, 'fraction')} of the entries"
+    entries = "all cache entries" if loss.share == 1 else f"{show(loss.share, 'fraction')} of cache entries"
     is_certain = loss.certain or loss.event == FLUSH
     warming = max(keys * loss.share / capacity if keys and capacity else 0.0, cache.spec.warmup or 0.0)
-    refill = f"; refilling takes at least {show(warming, 's')}" if warming else ""
+    refill = f". Warming the cache takes at least {show(warming, 's')}" if warming else ""
     is_brief = cache.spec.warmup is not None and _is_brief_overload(reads, capacity, warming)
     return Finding(
         at=store,
         field=field,
         severity=INFO if is_brief else ERROR if loss.is_usual and not is_throttled else WARNING,
         message=(
-            f"{store.label} can serve {show(capacity, '/s')} of reads{next_to_writes}, but {loss.event} of "
-            f"{cache.label} sends it {show(reads, '/s')} ({entries} lost){refill}"
+            f"'{store.label}' can serve reads at {show(capacity, '/s')}{next_to_writes}, but {loss.event} of "
+            f"'{cache.label}' raises the load to {show(reads, '/s')} ({entries} lost){refill}"
         ),
-        also_assumes=() if is_certain else (f"{cache.label} keeps no copies of its entries, as it states none",),
+        also_assumes=() if is_certain else (f"'{cache.label}' isn't replicated, since it declares no replication",),
         summary=_overload_summary(store, reads, capacity),
         exposure=reads / capacity if capacity else None,
         evidence=(
@@ -321,7 +329,7 @@ def _overload_finding(
             Evidence("store reads after", reads, "/s"),
             Evidence("capacity", capacity, "/s"),
         ),
-        formula="store reads after = store reads before + hits at peak x entries lost",
+        formula="datastore reads after = reads before + cache hits at peak x share of entries lost",
         clears=() if is_brief else tuple(_clears(field, loss, reads / left, cold.cold / left)),
         related=(Related(cache, "this cache loses entries", field="nodes"),),
         key=cache.name,

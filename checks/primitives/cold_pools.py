@@ -7,7 +7,9 @@ from collections.abc import Iterator
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.cascades.occupancy import FullPool
 from archlint.analysis.primitives.cold_caches import FLUSH, EntryLoss, entry_losses, pools_of_misses, readers_hold_back
+from archlint.checks.summaries import fitting
 from archlint.plugin import ERROR, WARNING, Cache, Call, Evidence, Finding, Related, given, show
+from archlint.system.naming import name_targets
 
 
 def full_pools(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
@@ -26,16 +28,19 @@ def full_pools(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
 
 def _full_pool_finding(cache: Cache, loss: EntryLoss, pool: FullPool, *, is_certain: bool) -> Finding:
     call, throughput, keys = pool.call, pool.rate * pool.size / pool.demand, cache.spec.keys
-    refill = f"; refilling takes at least {show(keys * loss.share / throughput, 's')}" if keys else ""
+    refill = f". Warming the cache takes at least {show(keys * loss.share / throughput, 's')}" if keys else ""
     return Finding(
         at=call,
         field="pool.size",
         severity=ERROR if is_certain else WARNING,
-        summary=f"cold {cache.label} fills the pool of {call.caller.label}",
+        summary=fitting(
+            f"a cold '{cache.label}' exhausts the '{call.caller.label}' pool", "a cold cache exhausts a connection pool"
+        ),
         message=(
-            f"The pools of {call.caller.label} pass {show(throughput, '/s')} to {call.called}, but {loss.event} of "
-            f"{cache.label} sends them {show(pool.rate, '/s')}, which need {show(pool.demand, 'connections')} of "
-            f"{show(pool.size)}{refill}"
+            f"The connection pools from '{call.caller.label}' to {name_targets(call)} can handle "
+            f"{show(throughput, '/s')}, but {loss.event} of '{cache.label}' raises the load to "
+            f"{show(pool.rate, '/s')}. That needs {show(pool.demand, 'connections')}, "
+            f"and the pools have {show(pool.size)}{refill}"
         ),
         exposure=pool.demand / pool.size,
         evidence=(
@@ -46,8 +51,9 @@ def _full_pool_finding(cache: Cache, loss: EntryLoss, pool: FullPool, *, is_cert
         ),
         formula="connections needed = (calls before + hits at peak x entries lost) x hold",
         remedy=(
-            f"Replicate {cache.label}, or give the pools {show(pool.demand, 'connections')} in total if {call.called} "
-            "can serve them. Set a short `pool.acquire_timeout`, so that other requests keep their slots."
+            f"Replicate '{cache.label}', or grow the pools to {show(pool.demand, 'connections')} in total if "
+            f"{name_targets(call)} can handle them. "
+            "Set a short `pool.acquire_timeout`, so workers stay free for other requests."
         ),
         related=(Related(cache, "this cache loses entries", field="nodes"),),
         key=cache.name,

@@ -15,8 +15,9 @@ from archlint.checks.alternatives import quoted_on_each, with_edits_of
 from archlint.checks.bulkhead_sizes import places_for_bursts
 from archlint.checks.replica_counts import edit_instances
 from archlint.fix import manual_step, quoted_item
-from archlint.phrases import listed
+from archlint.phrases import listed, listed_names
 from archlint.plugin import Cache, Component, External, Known, Remedy, Service, edit, either, show, stated
+from archlint.system.naming import name_element
 
 _USUAL_READ_TIME = 0.01
 """The seconds that a read is assumed to take, if the store states no latency."""
@@ -26,24 +27,24 @@ _MAX_NAMED = 3
 def cold_cache_remedy(cache: Cache, store: Component, capacity: float, cold_reads: float, analyses: Analyses) -> Remedy:
     """Return the advice to limit the misses, or to give the store the capacity for an empty cache."""
     enough = _edit_capacity(store, capacity, cold_reads / left_for_reads(store, analyses.load))
-    more_capacity = f"Raise the capacity of {store.label} to " + enough + ", enough for an empty cache"
+    more_capacity = f"Raise the capacity of '{store.label}' to " + enough + ", enough to handle an empty cache"
     limit = (
-        f"Let each instance send only a few reads at once to {store.label}, and reject the rest, "
-        f"so that {store.label} stays up until {cache.label} is full again"
+        f"Limit each instance's concurrent reads from '{store.label}' and reject the excess, "
+        f"so '{store.label}' stays up while '{cache.label}' warms up"
     )
     if calls := calls_of_misses(cache, store):
-        names = listed([call.label for call in calls], most=_MAX_NAMED)
+        names = listed([name_element(call) for call in calls], most=_MAX_NAMED)
         bulkhead = _bulkhead([call.caller for call in calls], store, capacity, analyses)
-        return either(f"{limit} (" + quoted_on_each(bulkhead, calls) + f" on the call {names})", more_capacity)
+        return either(f"{limit} (" + quoted_on_each(bulkhead, calls) + f" on {names})", more_capacity)
     reads = [call for call in calls_to(cache) if call.may_read and isinstance(call.caller, Service)]
     if not reads or store is not cache.backed_by or cache.spec.hit_ratio is None:
         return either(more_capacity)
     readers = list(dict.fromkeys(call.caller for call in reads))
     misses = show(1 - cache.spec.hit_ratio, "fraction")
     call = f"{{to: {store.name}, access: read, share: {misses}, {_bulkhead(readers, store, capacity, analyses)}}}"
-    names = listed([reader.label for reader in readers], most=_MAX_NAMED)
+    names = listed_names((reader.label for reader in readers), most=_MAX_NAMED)
     addition = with_edits_of(f"`{call}`", (quoted_item("calls", call, reader) for reader in readers))
-    return either(f"{limit}: add " + addition + f" to the calls of {names}", more_capacity)
+    return either(f"{limit}. To declare this, add " + addition + f" to the calls of {names}", more_capacity)
 
 
 def _edit_capacity(store: Component, capacity: float, needed: float) -> Remedy:

@@ -93,9 +93,9 @@ def _voting_regions(store: Component, geography: Geography) -> set[str]:
 
 
 _EXPIRE_AND_FENCE = (
-    "Let the lock expire unless its holder renews it ("
+    "Add a TTL that the lock holder must renew ("
     + quoted_edit("ttl: 1m")
-    + "), and let the store refuse the writes of a former holder ("
+    + "), and use fencing tokens to reject writes from a previous holder ("
     + quoted_edit("fencing: true")
     + ")."
 )
@@ -162,10 +162,10 @@ def election_timeout_against_rtt(store: Datastore | Broker, analyses: Analyses) 
         at=store,
         field="consensus.election_timeout",
         message=(
-            f"{store.label} replaces a leader that has not answered for {show(timeout, 's')}, and a round trip "
-            f"between its nodes takes {show(max(known_trips), 's')}: a busy network looks like a dead leader"
+            f"'{store.label}' has an election timeout of {show(timeout, 's')}, but a round trip between its nodes "
+            f"takes {show(max(known_trips), 's')}, so network congestion can be mistaken for a dead leader"
         ),
-        summary=fitted(f"{store.label} may replace a leader that is alive"),
+        summary=fitted(f"'{store.label}' may replace a healthy leader"),
         exposure=needed / timeout if timeout else None,
         evidence=(Evidence("election timeout", timeout, "s"), Evidence("round trip", max(known_trips), "s")),
         formula="election timeout >= 10 x round trip",
@@ -173,7 +173,7 @@ def election_timeout_against_rtt(store: Datastore | Broker, analyses: Analyses) 
         remedy=(
             "Set `election_timeout` to "
             + edit("consensus.election_timeout", show(needed, "s"))
-            + " or more, on all nodes."
+            + " or more on all nodes."
         ),
     )
 
@@ -224,39 +224,41 @@ def lock_without_timeout_or_fencing(lock: Lock, analyses: Analyses) -> Iterator[
         yield Finding(
             at=lock,
             field="ttl",
-            message=f"{lock.name} stays in {lock.spec.store} when its holder crashes (`ttl: none`): all others fail",
-            summary=f"a crash blocks {lock.name} forever",
+            message=(
+                f"The '{lock.name}' lock never expires (`ttl: none`). If its holder crashes, "
+                f"it stays locked in '{lock.spec.store}' and nobody else can acquire it"
+            ),
+            summary=f"a crash leaves '{lock.name}' locked forever",
             severity=WARNING,
             remedy=_EXPIRE_AND_FENCE,
-            related=(Related(lock, "does not notice a crash", "store"),),
+            related=(Related(lock, "its datastore doesn't detect a crashed holder", "store"),),
         )
     elif ttl == "none" and timeout == "none" and not ends_with_session:
         yield Finding(
             at=lock,
             field="ttl",
-            message=f"{lock.name} is never free again when its holder crashes, and all others wait forever",
-            summary=fitted(f"a crash blocks {lock.name} forever"),
+            message=f"The '{lock.name}' lock is never released if its holder crashes, so everyone else waits forever",
+            summary=fitted(f"a crash leaves '{lock.name}' locked forever"),
             severity=WARNING,
             remedy=_EXPIRE_AND_FENCE,
-            related=(Related(lock, "waits without a limit", "timeout"),),
+            related=(Related(lock, "has no acquire timeout", "timeout"),),
         )
     elif isinstance(ttl, int | float) and fencing is False and not _writes_on_condition(lock):
         yield Finding(
             at=lock,
             field="fencing",
             message=(
-                f"{lock.name} is free again after {show(ttl, 's')}, even if its holder is only paused: it continues "
-                "to write, and so does the next one"
+                f"The '{lock.name}' lock expires after {show(ttl, 's')} even if its holder is only paused. "
+                "When that holder resumes, it keeps writing alongside the new one"
             ),
-            summary=fitted(f"{lock.name} can have two holders"),
+            summary=fitted(f"'{lock.name}' lock can have two holders"),
             severity=WARNING if _only_saves_work(lock) else None,
             remedy=(
-                "Give each holder a higher number, and let the store refuse a write with an older one ("
-                + quoted_edit("fencing: true")
-                + ")."
+                "Issue an increasing fencing token to each holder, "
+                "and reject writes with an older one in the datastore (" + quoted_edit("fencing: true") + ")."
             ),
             evidence=(Evidence("ttl", ttl, "s"),),
-            related=(Related(lock, "ends the lock", "ttl"),),
+            related=(Related(lock, "expires after this time", "ttl"),),
         )
 
 
@@ -320,29 +322,31 @@ def order_claimed_not_provided(topic: Topic, analyses: Analyses) -> Iterator[Fin
     if ordering not in ("total", "per-key"):
         raise NotApplicable
     if ordering == "total" and partitions is not None and partitions > 1:
-        yield _broken_order_finding(topic, f"each of its {partitions} partitions has an order of its own", "partitions")
+        yield _broken_order_finding(
+            topic, f"messages are only ordered within each of its {partitions} partitions", "partitions"
+        )
     elif ordering == "per-key" and is_spread_at_random(topic):
-        yield _broken_order_finding(topic, "nothing decides which messages belong together (`key: none`)", "key")
+        yield _broken_order_finding(topic, "messages have no key to order them by (`key: none`)", "key")
     else:
         one_consumer = len(topic.consumers) < 2 and has_one_consumer(topic, unstated=True)
         capability: Capability = "TotalOrder" if ordering == "total" else "PerKeyOrder"
         gap = missing(topic, capability, "messages", analyses, *clients_of(topic), alone=one_consumer)
         if gap is not None:
             cause_text = f" ({gap.cause})" if gap.cause else ""
-            finding = _broken_order_finding(topic, f"in {gap.technology} {gap.otherwise}{cause_text}", "", gap)
-            assumes = f"the default of {gap.technology}" if gap.is_default else ""
+            finding = _broken_order_finding(topic, f"in {gap.technology}, {gap.otherwise}{cause_text}", "", gap)
+            assumes = f"the {gap.technology} default" if gap.is_default else ""
             yield replace(finding, assumes=assumes, traits=default_trait_if(gap.is_default))
 
 
 def _advise_order(topic: Topic, field: str) -> Remedy:
     """Return the advice to keep the order that `field` of the topic breaks, without a period."""
     if field == "partitions":
-        return "Give messages that must stay in order one key, and claim " + quoted_edit("ordering: per-key")
+        return "Use the same key for messages that must stay in order, and declare " + quoted_edit("ordering: per-key")
     if field != "key":
-        return "Use a topic that keeps the order, such as a FIFO queue"
+        return "Use a topic that preserves order, such as a FIFO queue"
     senders: list[Publish | Topic] = [topic, *topic.publishers]
     key = quoted_on_each("key: record_id", (sender for sender in senders if sender.spec.key == NONE))
-    return "Give messages that must stay in order the same key, such as the ID of their record (" + key + ")"
+    return "Use the same key, such as the record ID, for messages that must stay in order (" + key + ")"
 
 
 def _broken_order_finding(topic: Topic, reason: str, field: str, gap: Missing | None = None) -> Finding:
@@ -351,11 +355,11 @@ def _broken_order_finding(topic: Topic, reason: str, field: str, gap: Missing | 
     return Finding(
         at=topic,
         field="ordering",
-        message=f"{topic.label} claims an order (`ordering: {ordering}`), and {reason}",
-        summary=fitted(f"{topic.label} does not keep the order it claims"),
+        message=f"'{topic.label}' declares `ordering: {ordering}`, but {reason}",
+        summary=fitted(f"'{topic.label}' can deliver out of order"),
         remedy=with_alternative(
             keep_order,
-            "Promise no order, if no consumer needs one (" + quoted_edit("ordering: none") + ")",
+            "Drop the ordering guarantee if no consumer needs it (" + quoted_edit("ordering: none") + ")",
         ),
-        related=(Related(topic, "breaks the order", field),) if field else (),
+        related=(Related(topic, "breaks ordering", field),) if field else (),
     )

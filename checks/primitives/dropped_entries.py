@@ -6,6 +6,7 @@ from archlint.analysis.analyses import Analyses
 from archlint.analysis.load.mitigations import refuses_excess
 from archlint.analysis.primitives.cache_entries import reads_of
 from archlint.analysis.primitives.cold_caches import read_limit, readers_hold_back, serving_misses
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -87,17 +88,20 @@ def cache_drops_entries_on_error(cache: Cache, analyses: Analyses) -> Iterator[F
         field="on_error",
         severity=WARNING if refuses_excess(store) or readers_hold_back(cache, store) else ERROR,
         message=(
-            f"When {store.label} fails, {cache.label} drops entries and sends it up to {show(reads, '/s')}; "
-            f"{store.label} can serve {show(capacity, '/s')}, so it stays overloaded"
+            f"When '{store.label}' fails, '{cache.label}' drops its entries and passes on up to {show(reads, '/s')}. "
+            f"'{store.label}' can serve only {show(capacity, '/s')}, so it stays overloaded"
         ),
-        summary=f"{cache.label} keeps {store.label} overloaded",
+        summary=fitting(
+            f"misses in '{cache.label}' keep '{store.label}' overloaded",
+            f"cache misses keep '{store.label}' overloaded",
+        ),
         exposure=reads / capacity if capacity else None,
         evidence=(Evidence("reads at peak", reads, "/s"), Evidence("capacity", capacity, "/s")),
         formula="reads at peak <= capacity",
         remedy=(
             "Set "
             + quoted_edit("on_error: serve-stale")
-            + f", so that {cache.label} keeps its entries while {store.label} fails."
+            + f", so '{cache.label}' keeps its entries while '{store.label}' is failing."
         ),
         related=(Related(store, "is overloaded", "capacity.reads"),),
     )

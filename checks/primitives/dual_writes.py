@@ -32,8 +32,10 @@ from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.assumed_harm import assume_data_matters, assume_messages_matter, traits_for
 from archlint.checks.outbox_advice import change_log_of, place_of_outbox
 from archlint.checks.primitives.leases import advise_lease_for_late_commit
+from archlint.checks.summaries import fitting
 from archlint.checks.wal_limits import limit_new_slot
 from archlint.fix import manual_step
+from archlint.phrases import listed_names
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -61,6 +63,7 @@ from archlint.plugin import (
     stated,
 )
 from archlint.system.elements import patterns_of
+from archlint.system.naming import name_targets
 
 
 def _may_be_half_done(edge: Call | Publish) -> bool:
@@ -168,36 +171,50 @@ def _two_store_findings(call: Call) -> Iterator[Finding]:
     if not others:
         return
     service, store = call.caller.label, reached_by(call)[0].label
-    other_stores = " and ".join(reached_by(other)[0].label for other in others)
+    other_stores = [reached_by(other)[0].label for other in others]
+    all_stores = listed_names([*other_stores, store])
     change_log = change_log_of(reached_by(others[0])[0])
     pattern = next((name for name in patterns_of(call.caller) if name in LOG_BASED or name == "saga"), None)
-    problem = "nothing joins the writes" if pattern is None else f"no field shows that its {pattern} joins the writes"
+    problem = (
+        "with no shared transaction"
+        if pattern is None
+        else f"and nothing shows that its `{pattern}` pattern covers these writes"
+    )
     is_conditional = call.spec.idempotency == "compare-and-set"
     are_derived = all(behaves(reached_by(write)[0], "holds-derived-data") for write in (call, *others))
     is_mild = is_conditional or (are_derived and not must_be_kept(call.caller))
     # A write with a key of its own needs no record of keys before it.
     follows_claim = call.spec.idempotency in (None, NONE) and all(map(may_keep_only_keys, others))
-    claim = f"{other_stores} holds only idempotency keys (if it holds records, state its `backup`)"
+    claim = f"only idempotency keys are stored in {listed_names(other_stores)}. If records are too, set `backup` there"
     assumed_harm = () if is_mild else assume_data_matters(reached_by(call)[0])
-    from_log = f"Remove this write from the request, and let a consumer update {store} from {change_log}"
+    from_log = f"Move this write out of the request, into a consumer that updates '{store}' from {change_log}"
     yield Finding(
         at=call,
         severity=INFO if is_mild or follows_claim else WARNING,
         also_assumes=(claim,) if follows_claim else (*_assumed_apart([call, *others]), *assumed_harm),
         message=(
-            f"{service} writes to {other_stores} and {store} in one request, and {problem}: "
-            "a crash between them leaves one without the other"
+            f"'{service}' writes to {all_stores} in one request, {problem}. "
+            "A crash between the writes leaves them out of sync"
         ),
-        summary=f"{other_stores} and {store} can differ after a crash",
+        summary=_dual_write_summary(all_stores, call.caller),
         related=tuple(Related(other, "this is the other write", field="to") for other in others),
         remedy=either(
             from_log if change_log else "",
-            f"Run a job that finds and repairs differences, and state it on {store} ("
+            "Run a reconciliation job that finds and fixes differences ("
             + quoted_edit("reconciliation: {every: 1h}", reached_by(call)[0])
-            + ")",
+            + f" on '{store}')",
         ),
         key="store",
         shares=(f"joint writes to {sorted(reached_by(write)[0].label for write in (call, *others))}",),
+    )
+
+
+def _dual_write_summary(targets: str, writer: Component) -> str:
+    """Return the most specific summary that fits. The names in `targets` are already quoted."""
+    return fitting(
+        f"a crash can leave {targets} out of sync",
+        f"dual write to {targets}",
+        f"non-atomic dual write in '{writer.label}'",
     )
 
 
@@ -205,7 +222,7 @@ def _assumed_apart(writes: list[Call]) -> tuple[str, ...]:
     """Return how to state one transaction, if the stores of the writes can have one."""
     if not can_commit_together([reached_by(write)[0] for write in writes]):
         return ()
-    return ("they commit apart (else list them as `steps` under `transactions`, with `protocol: local`)",)
+    return ("the writes commit separately. If not, list them as `steps` under `transactions`, with `protocol: local`",)
 
 
 def _only_refreshes(topic: Topic | None) -> bool:
@@ -249,14 +266,14 @@ def _indirect_write_findings(publish: Publish) -> Iterator[Finding]:
         field="via",
         severity=INFO,
         message=(
-            f"{publish.publisher.label} writes through {call.called} and publishes to {publish.name}: "
-            "a crash between the two can leave one without the other"
+            f"'{publish.publisher.label}' writes through {name_targets(call)} and publishes to '{publish.name}', "
+            "so a crash between the two steps can leave the data and the messages out of sync"
         ),
-        summary=f"{call.called} and {publish.name} can differ after a crash",
+        summary=_dual_write_summary(f"{name_targets(call)} and '{publish.name}'", publish.publisher),
         unstated="" if publish.spec.via else "via",
         related=(Related(call, "this is the write", field="to"),),
         remedy=(
-            f"Move this publish to {call.called}, and send it from an outbox there ("
+            f"Publish this message from {name_targets(call)} instead, through a transactional outbox ("
             + quoted_edit("via: outbox")
             + ")."
         ),
@@ -275,11 +292,11 @@ def _publish_remedy(publish: Publish, stores: list[Component], severity: Severit
     if store := next(filter(has_transactions, stores), None):
         return _outbox_remedy(publish, store)
     label = stores[0].label
-    reconcile = f"Run a job that finds the records of {label} without a message, and publishes them"
+    reconcile = f"Run a reconciliation job that finds unpublished records in '{label}' and publishes them"
     return either(
         # A reconciliation makes the finding information, and does not end it.
         "" if severity == INFO else reconcile + " (" + quoted_edit("reconciliation: {every: 1h}") + ")",
-        manual_step(f"Only publish, and let a consumer of {publish.name} write to {label}"),
+        manual_step(f"Publish the message only, and write to '{label}' from a consumer of '{publish.name}'"),
     )
 
 
@@ -290,7 +307,7 @@ def _outbox_remedy(publish: Publish, store: Component) -> Remedy:
     from_log = f"Publish from {change_log} (" + quoted_edit("via: cdc") + acks + ")" + limit_new_slot(store)
     if behaves(store, "stores-events"):  # each record is already a message
         return from_log + "."
-    save = f"Save the message {place_of_outbox(store)}, and let a relay publish it"
+    save = f"Store the message {place_of_outbox(store)}, and publish it from there with a relay"
     return either(save + " (" + quoted_edit("via: outbox") + acks + ")", from_log if change_log else "")
 
 
@@ -308,22 +325,22 @@ def _write_and_publish_findings(publish: Publish, analyses: Analyses) -> Iterato
         return
     unnoticed = [(call, together) for call, together in writes if not is_reconciled(publish, reached_by(call)[0])]
     certain = any(together and not is_caused_by_messages(call) for call, together in unnoticed)
-    stores = " and ".join(dict.fromkeys(reached_by(call)[0].label for call, _ in writes))
+    stores = list(dict.fromkeys(reached_by(call)[0].label for call, _ in writes))
     service, topic = publish.publisher.label, publish.name
     if publish.spec.via:
         message = (
-            f"{service} writes to {stores} and publishes to {topic} directly: "
-            "a crash between the two leaves one without the other"
+            f"'{service}' writes to {listed_names(stores)} and publishes directly to '{topic}', "
+            "so a crash between the two steps leaves the data and the messages out of sync"
         )
     else:
         message = (
-            f"{service} writes to {stores} and publishes to {topic}, and states no outbox (`via`): "
-            "a crash between the two can leave one without the other"
+            f"'{service}' writes to {listed_names(stores)} and publishes to '{topic}', but declares no outbox (`via`). "
+            "A crash between the two steps can leave the data and the messages out of sync"
         )
     if is_called_relay(publish):
-        message += ", unless it is a relay that marks a message only after it has sent it"
+        message += f". This is safe if '{service}' is a relay that marks messages as sent only after publishing them"
     if is_replayed := all(_is_replayed(call, publish) for call, _ in writes):
-        message += "; the next delivery completes both, unless it is skipped as a duplicate"
+        message += ". Redelivery completes both steps, unless the message is skipped as a duplicate"
     may_be_lost = is_disposable(publish.topic, publish.publisher) or is_of_best_effort_flows(publish)
     broker = topic if publish.topic is None else publish.topic.broker.label
     is_mild = may_be_lost or is_replayed or not unnoticed
@@ -334,7 +351,7 @@ def _write_and_publish_findings(publish: Publish, analyses: Analyses) -> Iterato
         severity=severity,
         also_assumes=assumptions,
         message=message,
-        summary=f"{stores} and {topic} can differ after a crash",
+        summary=_dual_write_summary(listed_names([*stores, topic]), publish.publisher),
         unstated="" if publish.spec.via else "via",
         related=tuple(Related(call, "this is the write", field="to") for call, _ in writes),
         remedy=_publish_remedy(publish, [reached_by(call)[0] for call, _ in writes], severity),
@@ -347,7 +364,10 @@ def _grade_lost_message(publish: Publish, analyses: Analyses, *, is_certain: boo
     if _is_promised(publish):
         return ERROR if is_certain and not _only_refreshes(publish.topic) else WARNING, ()
     if starts_only_side_work(publish, analyses.objectives):
-        return INFO, ("a missed notice, file or update does little harm (else state `tier: critical` on the consumer)",)
+        assumption = (
+            "a missed notification, file or update is mostly harmless. If not, set `tier: critical` on the consumer"
+        )
+        return INFO, (assumption,)
     return WARNING, assume_messages_matter(publish.topic)
 
 
@@ -426,8 +446,11 @@ def commit_before_work(consume: Consume, analyses: Analyses) -> Iterator[Finding
             at=consume,
             field="commit",
             severity=INFO if delivery is None and may_be_lost else None,
-            summary=f"a crash of {name} loses messages",
-            message=f"{name} may commit a message of {consume.name} before its work is done: a crash then loses it",
+            summary=f"'{name}' loses messages if it crashes",
+            message=(
+                f"'{name}' may commit a message from '{consume.name}' before processing it, "
+                "so a crash loses that message"
+            ),
             remedy=_commit_later_remedy(consume, analyses),
             also_assumes=() if may_be_lost else assume_messages_matter(consume.topic),
             traits=traits_for(assume_messages_matter(consume.topic)),
@@ -445,18 +468,25 @@ def _lost_job_finding(consume: Consume, early: LibraryDefault, analyses: Analyse
         at=consume,
         field="commit",
         severity=WARNING if is_harmful else INFO,
-        summary=f"a crash of {name} loses jobs",
-        message=f"{library} takes a job from {consume.name} before its work is done: if {name} is killed, it is lost",
-        remedy=f"Turn on `{key}` in {library}. " + _commit_later_remedy(consume, analyses),
+        summary=f"'{name}' loses jobs if it crashes",
+        message=(
+            f"{library} removes a job from '{consume.name}' before it finishes, "
+            f"so the job is lost if '{name}' is killed"
+        ),
+        remedy=f"Enable `{key}` in {library}. " + _commit_later_remedy(consume, analyses),
         also_assumes=assume_messages_matter(consume.topic) if is_harmful else (),
         traits=traits_for(assume_messages_matter(consume.topic)) + default_trait_if(is_default),
-        assumes=f"the default of {library} for `{key}` (off)" if is_default else "",
+        assumes=f"`{key}` is off, the {library} default" if is_default else "",
     )
 
 
 def _commit_later_remedy(consume: Consume, analyses: Analyses) -> Remedy:
-    remedy = "Commit after the work (" + quoted_edit("commit: after-work") + ")."
+    remedy = "Commit only after processing (" + quoted_edit("commit: after-work") + ")."
     if consume.spec.dedupe in (None, NONE):
         dedupe = quoted_edit("dedupe: {by: event_id}")
-        remedy += " A crash then repeats a message, so skip known IDs (" + dedupe + f"). {ID_FROM_SENDER}."
+        remedy += (
+            " A crash then causes redelivery, so skip message IDs you have already seen ("
+            + dedupe
+            + f"). {ID_FROM_SENDER}."
+        )
     return remedy + advise_lease_for_late_commit(consume, analyses)

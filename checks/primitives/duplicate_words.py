@@ -49,7 +49,7 @@ from archlint.checks.assumed_harm import assume_duplicate_matters
 from archlint.checks.scheduler_advice import advise_leader_lock, serves_requests
 from archlint.checks.summaries import fitting
 from archlint.fix import joined
-from archlint.phrases import listed
+from archlint.phrases import listed, listed_names
 from archlint.plugin import (
     NONE,
     Call,
@@ -68,16 +68,18 @@ from archlint.plugin import (
     stated,
 )
 from archlint.records import replace
+from archlint.system.naming import name_element, name_targets
 
 _RESUME = (
-    "record each write before you send it, let a new run skip the recorded ones, "
-    "and alert on a record without an answer (" + quoted_edit("idempotency: natural") + ")"
+    "record each write before sending it, skip recorded writes on a rerun, "
+    "and alert on any that got no response (" + quoted_edit("idempotency: natural") + ")"
 )
-_SAME_FOR_EVERY_TRY = "an ID that is the same for every try"
+_EVERY_ATTEMPT = "on every attempt"
 _KEEP_THE_PROVIDER = (
-    "Record which provider a write goes to before you send it, and send each repeat to the same one: "
-    "state one call for each, with its `share`."
+    "Record the chosen provider before each write, and send every retry to that provider. "
+    "Declare one call per provider, each with its `share`."
 )
+_RESEND_NOUNS: dict[type[Resend], str] = {Retry: "retries", Hedge: "hedging", Restart: "restarts"}
 _OF_A_WRITE_BEHIND = (
     gaps.UNSAFE_WRITE_BEHIND,
     gaps.KEY_NOT_SAVED,
@@ -130,22 +132,25 @@ def _assumed_cause_of_write(duplicate: Duplicate) -> tuple[str, ...]:
     if write is None or restriction_of(write) or not write.caller.consumes or not write.caller.incoming_calls:
         return ()
     service = write.caller.label
-    return (f"{service} writes to {write.called} for requests, not only for messages (else name the topic under `in`)",)
+    return (
+        f"'{service}' writes to {name_targets(write)} when handling requests, not only messages. If not, "
+        "list the topic under `in`",
+    )
 
 
 def _assumptions(duplicate: Duplicate) -> tuple[str, ...]:
     """Return what is assumed of the harm of the duplicate, where the manifest does not state it."""
     if duplicate.coverage is Coverage.DOWNSTREAM and isinstance(duplicate, RepeatedCall):
-        return (f"both copies have the same {' and '.join(keys_downstream(duplicate.at))}, so consumers skip one",)
+        return (f"a duplicate has the same {listed_names(keys_downstream(duplicate.at))}, so consumers skip it",)
     if duplicate.harm is Harm.DISPOSABLE_DATA:
-        return ("a second copy of this data does little harm (else state `duplicates: harmful`)",)
+        return ("duplicates in this data are mostly harmless. If not, set `duplicates: harmful`",)
     if duplicate.harm is Harm.NOTICE and not isinstance(duplicate.cause, Timer):
-        return ("a second notice does little harm (else state `duplicates: harmful`)",)
+        return ("a duplicate notification is mostly harmless. If not, set `duplicates: harmful`",)
     if duplicate.harm in (Harm.HARMLESS, Harm.HARMFUL):
         return ()
     if isinstance(duplicate, RepeatedMessage):
-        return ("work that is done twice does harm (else state `duplicates: harmless` in this item of `consumes`)",)
-    return assume_duplicate_matters(duplicate.at.called)
+        return ("duplicate processing is harmful. If not, set `duplicates: harmless` on this `consumes` entry",)
+    return assume_duplicate_matters(name_targets(duplicate.at))
 
 
 def _unstated_protections(duplicate: Duplicate) -> tuple[str, ...]:
@@ -156,15 +161,16 @@ def _unstated_protections(duplicate: Duplicate) -> tuple[str, ...]:
     write = writes[0]
     if keyed := keyed_write_nearby(write):
         return (
-            f"it commits apart from the keyed write to {keyed.called} "
-            "(else list both as `steps` under `transactions`, with `protocol: local`)",
+            f"this write and the idempotent write to {name_targets(keyed)} commit separately. "
+            "If not, list both as `steps` under `transactions`, with `protocol: local`",
         )
     is_repeated_work = isinstance(duplicate, RepeatedMessage) or isinstance(duplicate.cause, Restart | Timer)
     guard = suggested_guard(write) if is_repeated_work and duplicate.shortfall is None else None
     if guard is None:
         return ()
     return (
-        f"{write.caller.label} continues when {guard.called} knows the key (else state `guard: true` on that call)",
+        f"'{write.caller.label}' continues when {name_targets(guard)} reports a duplicate key. If it stops, "
+        "set `guard: true` on that call",
     )
 
 
@@ -175,30 +181,30 @@ def _shared_fix(call: Call) -> str:
 
 def _repeated_call_finding(duplicate: RepeatedCall) -> Finding:
     call = duplicate.at
-    lack = _missing_protection(duplicate)
+    shortfall = duplicate.shortfall
     match duplicate.cause:
         case Retry() | Hedge() | Restart() as resend:
-            finding = _resent_call_finding(call, resend, lack)
+            finding = _resent_call_finding(call, resend, shortfall)
         case Fallback() as fallback:
-            finding = _fallback_finding(call, fallback, duplicate.shortfall)
+            finding = _fallback_finding(call, fallback, shortfall)
         case ProviderSwitch(repeat=repeat):
-            finding = _provider_switch_finding(call, repeat, lack)
+            finding = _provider_switch_finding(call, repeat, shortfall)
         case Conflict() as conflict:
             finding = _conflict_finding(call, conflict)
         case ResentRequest() as request:
-            finding = replace(_resent_request_finding(call, request, lack), harm=_rank_of_outside_repeat(duplicate))
-        case Timer(in_deploys=True) as timer:
-            finding = _deploy_finding(call, timer, lack)
-        case SecondStart():
-            finding = _second_start_finding(call, lack)
-        case Timer() as timer:
             finding = replace(
-                _timer_finding(call, timer, duplicate.shortfall, lack), harm=_rank_of_outside_repeat(duplicate)
+                _resent_request_finding(call, request, shortfall), harm=_rank_of_outside_repeat(duplicate)
             )
+        case Timer(in_deploys=True) as timer:
+            finding = _deploy_finding(call, timer, shortfall)
+        case SecondStart():
+            finding = _second_start_finding(call, shortfall)
+        case Timer() as timer:
+            finding = replace(_timer_finding(call, timer, shortfall), harm=_rank_of_outside_repeat(duplicate))
         case JobRetry() as retry:
             return _retried_job_finding(call, retry)  # each job is fixed at its own line
     unstated = "idempotency" if duplicate.coverage is Coverage.NOT_STATED else ""
-    remedy = _fix_of_shortfall(call, duplicate.shortfall) or finding.remedy
+    remedy = _fix_of_shortfall(call, shortfall) or finding.remedy
     return replace(finding, remedy=remedy, unstated=unstated, shares=(_shared_fix(call),))
 
 
@@ -207,11 +213,15 @@ def _rank_of_outside_repeat(duplicate: RepeatedCall) -> int | None:
     return None if duplicate.harm is Harm.HARMFUL or isinstance(duplicate.at.target, External) else 4
 
 
-def _missing_protection(duplicate: RepeatedCall) -> str:
-    """Return the phrase which says why the stated protection falls short, or that there is none."""
-    if duplicate.shortfall is not None:
-        return duplicate.shortfall.reason
-    return "nothing detects the duplicate" if duplicate.at.spec.idempotency else "the call states no `idempotency`"
+def _repeated_call_message(
+    call: Call, event: str, shortfall: Shortfall | None, outcome: str = "may be applied twice"
+) -> str:
+    """Return the `event` that repeats a write, why nothing stops the duplicate, and the `outcome` for the write."""
+    if shortfall is not None:
+        return f"{event}. A write {outcome} because {shortfall.reason}"
+    if call.spec.idempotency:
+        return f"{event} with no idempotency key, so a write {outcome}"
+    return f"{event}. The call doesn't set `idempotency`, so a write {outcome}"
 
 
 def _fix_of_shortfall(call: Call, shortfall: Shortfall | None) -> Remedy:
@@ -219,26 +229,27 @@ def _fix_of_shortfall(call: Call, shortfall: Shortfall | None) -> Remedy:
     gap = None if shortfall is None else shortfall.gap
     if gap is gaps.SEVERAL_LEADERS:
         return either(
-            f"Let one leader of {call.called} take all writes of a record (`replication.mode`)",
-            "Make the write repeatable, as an upsert is (" + quoted_edit("idempotency: natural") + ")",
+            f"Route all writes for a record to one leader of {name_targets(call)} (`replication.mode`)",
+            "Make the write idempotent, for example with an upsert (" + quoted_edit("idempotency: natural") + ")",
         )
     if gap in _OF_A_WRITE_BEHIND and (write := unsafe_write_behind(call)):
         return (
-            f"Protect the write {write.label}. "
-            + _use_a_key(write, _SAME_FOR_EVERY_TRY, "request_id")
+            f"Make {name_element(write)} idempotent. "
+            + _use_a_key(write, _EVERY_ATTEMPT, "request_id")
             + f" {ID_FROM_SENDER}."
         )
     if gap is gaps.OTHER_PROVIDER and len(call.targets) > 1 and not resend_of(call) and not call.has_fallback:
         return _KEEP_THE_PROVIDER
     if gap is gaps.GUARD_IS_NOT_STATED and (guard := suggested_guard(call)):
         return (
-            f"Let {call.caller.label} stop when {guard.called} knows the key, and state that on its call to "
-            f"{guard.called} (" + quoted_edit("guard: true", guard) + ")."
+            f"Return early from '{call.caller.label}' when {name_targets(guard)} reports a duplicate key ("
+            + quoted_edit("guard: true", guard)
+            + f" on the call to {name_targets(guard)})."
         )
     if gap is gaps.LOCK_IS_LOST:
-        return "Keep the lock in a `store` that evicts nothing and loses no acknowledged write, such as etcd."
+        return "Move the lock to a `store` that never evicts keys or loses acknowledged writes, such as etcd."
     if gap is gaps.HAS_FAILED:
-        return "Repair it, test it, and state the date of that test as `proven`."
+        return "Fix the failed safeguard, test it, and record the test date in `proven`."
     return ""
 
 
@@ -251,53 +262,54 @@ def _may_ignore_keys(call: Call) -> bool:
     return _is_provider_without_known_key(call) and not takes_no_key(call)
 
 
-def _use_a_key(call: Call, key: str, name: str) -> Remedy:
-    """Return the Fix for a write: `key` says in words what identifies it, `name` is an example for the manifest."""
+def _use_a_key(call: Call, when: str, name: str) -> Remedy:
+    """Return the Fix for a write: `when` says when its key is reused, `name` is an example for the manifest."""
     field = quoted_edit(f"idempotency: {{key: {name}}}", call)
+    natural = quoted_edit("idempotency: natural", call)
+    target = name_targets(call)
     if takes_no_key(call):
         return (
-            f"Record {key} before the write, and send none that is recorded ("
-            + quoted_edit("idempotency: natural", call)
-            + ")."
+            f"Reuse the same ID {when}. Mark it as sent before calling {target}, and skip marked IDs ("
+            + natural
+            + "). A crash between marking and sending loses that write."
         )
     if call.targets and all(map(keeps_objects, call.targets)):
-        natural = quoted_edit("idempotency: natural", call)
-        return f"Name the object by {key}, so that a second write only overwrites it (" + natural + ")."
+        return f"Name the object with the same ID {when}, so a duplicate only overwrites it (" + natural + ")."
     if _has_no_transactions(call):
-        return f"Give the record or batch {key}, and let {call.called} keep only one with that ID (" + field + ")."
+        return f"Send the same record or batch ID {when}, and deduplicate on it in {target} (" + field + ")."
     if stays_in_a_store(call):
         return (
-            f"Save {key} in the same write, and let {call.called} refuse that ID a second time, "
-            "by a unique key or a conditional write (" + field + ")."
+            f"Use the same idempotency key {when} and store it with the data. Reject repeated keys in {target} "
+            "with a unique constraint or conditional write (" + field + ")."
         )
     if _may_ignore_keys(call):
-        return f"If {call.called} honours idempotency keys, send {key} as the key (" + field + ")."
+        return f"If {target} supports idempotency keys, send the same key {when} (" + field + ")."
     if isinstance(call.target, External):
-        return f"Send {call.called} {key} as an idempotency key (" + field + ")."
-    return f"Send {key} with the write, and let {call.called} skip an ID that it has seen (" + field + ")."
+        return f"Send {target} the same idempotency key {when} (" + field + ")."
+    return f"Send the same idempotency key {when}, and skip repeated keys in {target} (" + field + ")."
 
 
 def _has_no_transactions(write: Call) -> bool:
     return stays_in_a_store(write) and not any(map(has_transactions, write.targets))
 
 
-def _key_or_else(call: Call, key: str, name: str, other_way: Remedy, *, has_sender: bool = True) -> Remedy:
+def _key_or_else(call: Call, when: str, name: str, other_way: Remedy, *, has_sender: bool = True) -> Remedy:
     """Return the Fix that uses a key, followed by another way, which starts in lower case and has no period."""
-    use_key = _use_a_key(call, key, name)
+    use_key = _use_a_key(call, when, name)
     note = f" {ID_FROM_SENDER}." if has_sender else ""
     if _may_ignore_keys(call):
         # One alternative: whether a key helps is not a choice.
-        return use_key + " If not, " + other_way + "." + note
+        return use_key + note + " If keys aren't supported, " + other_way + "."
     return with_alternative(use_key + note, other_way)
 
 
 def _fix_of_second_run(call: Call) -> Remedy:
-    return _key_or_else(call, "an ID that is the same in every run", "record_id", _RESUME, has_sender=False)
+    return _key_or_else(call, "on every run", "record_id", _RESUME, has_sender=False)
 
 
 def _look_up_first(target: str) -> str:
     """Return the way to write only once to a provider that takes no key."""
-    return f"first ask {target} whether the write is already done (`idempotency: natural` on the call)"
+    return f"query {target} first to see if the write already happened (`idempotency: natural` on the call)"
 
 
 def _saved_id(consumes: Iterable[Consume]) -> str | None:
@@ -306,14 +318,12 @@ def _saved_id(consumes: Iterable[Consume]) -> str | None:
     return next((field for field in fields if field not in (None, NONE)), None)
 
 
-def _resent_call_finding(call: Call, resend: Resend, lack: str) -> Finding:
-    caller = call.caller.label
-    target = call.called
+def _resent_call_finding(call: Call, resend: Resend, shortfall: Shortfall | None) -> Finding:
     return Finding(
         at=call,
         field="idempotency",
-        message=f"{_resend_phrase(call, resend)}, and {lack}: {target} may do it twice",
-        summary=f"{target} may do the same write of {caller} twice",
+        message=_repeated_call_message(call, _resend_phrase(call, resend), shortfall),
+        summary=_duplicate_summary(_RESEND_NOUNS[type(resend)], call),
         remedy=_fix_of_resend(call, resend),
         assumes="" if isinstance(resend, Hedge) else resend.default,
         traits=default_trait_if(is_technology_default(resend)),
@@ -321,59 +331,70 @@ def _resent_call_finding(call: Call, resend: Resend, lack: str) -> Finding:
     )
 
 
+def _duplicate_summary(cause: str, call: Call) -> str:
+    target = name_targets(call)
+    return fitting(
+        f"{cause} may duplicate writes to {target}",
+        f"{target} may get duplicate writes",
+        f"{cause} may duplicate writes",
+    )
+
+
 def _fix_of_resend(call: Call, resend: Resend) -> Remedy:
     stop = _stop_resending(call, resend)
     if _is_provider_without_known_key(call) and harm_of_call(call) in (Harm.NOTICE, Harm.CRITICAL_NOTICE):
         return (
-            "If a second notice is worse than a lost one, "
+            "If a duplicate notification is worse than a lost one, "
             + stop
-            + ". Few providers of notices take an idempotency key."
+            + ". Few notification providers support idempotency keys."
         )
     if isinstance(resend, Restart):
         # Without a restart, a person runs the failed job again, and the writes are repeated all the same.
         return _fix_of_second_run(call)
     if saved_id := _saved_id(consumes_causing(call)):
-        return _key_or_else(call, f"the {saved_id} of the message", saved_id, stop)
+        return _key_or_else(call, f"{_EVERY_ATTEMPT}, taken from the message's '{saved_id}'", saved_id, stop)
     is_scheduled = isinstance(call.caller, Job) or call.trigger == "timer"
-    return _key_or_else(call, _SAME_FOR_EVERY_TRY, "request_id", stop, has_sender=not is_scheduled)
+    return _key_or_else(call, _EVERY_ATTEMPT, "request_id", stop, has_sender=not is_scheduled)
 
 
 def _resend_phrase(call: Call, resend: Resend) -> str:
     """Return the phrase that says when the caller sends the call again: by a hedge, a restart or a retry."""
     caller = call.caller.label
-    request = f"{'a write' if call.writes else 'a call'} to {call.called}"
+    requests = f"{'writes' if call.writes else 'calls'} to {name_targets(call)}"
     match resend:
         case Hedge():
-            return f"{caller} sends {request} again when the first is slow"
+            return f"When the first attempt is slow, '{caller}' sends hedged {requests}"
         case Restart():
-            return f"{caller} repeats {request} when a failed run starts again"
+            return f"When a failed run restarts, '{caller}' repeats its {requests}"
         case Retry(failures=()):
-            return f"{caller} retries {request} after any failure"
+            return f"On any failure, '{caller}' retries {requests}"
         case Retry(failures=failures):
-            return f"{caller} retries {request} after failures ({', '.join(failures)})"
+            return f"On {listed(failures, 'or')} errors, '{caller}' retries {requests}"
 
 
 def _stop_resending(call: Call, resend: Resend) -> Remedy:
     """Return the instruction to turn this kind of resend off, in lower case and with no period."""
     match resend:
         case Hedge():
-            return "send each write only once (" + quoted_edit("hedge: none") + ")"
+            return "disable hedging for this write (" + quoted_edit("hedge: none") + ")"
         case Retry(off=off) if off:
-            return f"turn off the retries of the SDK (`{off}`), and state " + quoted_edit("retries: none")
+            return f"disable the SDK's retries (`{off}`) and declare " + quoted_edit("retries: none")
         case Restart(off=off) if off:
-            return "let no failed run start again (" + quoted_edit(f"settings: {{{off}}}") + ")"
+            return "don't restart failed runs (" + quoted_edit(f"settings: {{{off}}}") + ")"
         case Restart() if is_scheduled_function(call.caller):
-            return "let no failed run start again (" + quoted_edit("settings: {MaximumRetryAttempts: 0}") + ")"
+            return "don't restart failed runs (" + quoted_edit("settings: {MaximumRetryAttempts: 0}") + ")"
         case Restart():
-            return "let no failed run start again (" + quoted_edit("restart: none") + ")"
+            return "don't restart failed runs (" + quoted_edit("restart: none") + ")"
         case Retry():
-            return "retry only what never arrived (" + quoted_edit("retries: {on: [connect]}") + ")"
+            return (
+                "retry only when the connection can't be established (" + quoted_edit("retries: {on: [connect]}") + ")"
+            )
 
 
 def _shared_setting(call: Call, resend: Resend) -> Related | None:
     """Return the place of a setting that repeats several writes, such as a job's restart or default retries."""
     if isinstance(resend, Restart):
-        return Related(resend.job, "starts a failed run again", "restart")
+        return Related(resend.job, "restarts failed runs", "restart")
     if isinstance(resend, Retry) and (default := default_of_retries(call)) is not None:
         return Related(default, "retries every call", "retries")
     return None
@@ -381,56 +402,69 @@ def _shared_setting(call: Call, resend: Resend) -> Related | None:
 
 def _fallback_finding(call: Call, fallback: Fallback, shortfall: Shortfall | None) -> Finding:
     """Return the finding for a write that both the target and its fallback may do."""
-    target = call.called
+    target = name_targets(call)
     other = fallback.provider.label
     if fallback.resend is not None:
         sender = fallback.provider.short_label
         same_key = quoted_edit(f"key: {json.dumps(key_of(call))}", fallback.resend, under="idempotency")
-        remedy = f"Put the key into the message, and let {sender} send it to {target} (" + same_key + " on its call)."
+        remedy = (
+            f"Include the idempotency key in the message, and forward it from '{sender}' to {target} ("
+            + same_key
+            + " on that call)."
+        )
     elif fallback.can_share_key:
         remedy = (
-            f"Send {target} and {other} the same idempotency key ("
+            f"Send the same idempotency key to {target} and '{other}' ("
             + quoted_edit("idempotency: {key: request_id}")
             + f"). {ID_FROM_SENDER}."
         )
     else:
-        providers = quoted_edit(f"any_of: [{target}, {other}]") + implied_edit("to", "") + implied_edit("fallback", "")
+        providers = (
+            quoted_edit(f"any_of: [{call.called}, {other}]") + implied_edit("to", "") + implied_edit("fallback", "")
+        )
         remedy = (
-            f"Give {other} only the writes that never reached {target}: replace `to` and `fallback` by "
+            f"Fall back to '{other}' only when the write never reached {target}. Replace `to` and `fallback` with "
             + providers
-            + " with "
+            + " and "
             + quoted_edit("retries: {on: [connect]}")
             + "."
         )
-    reason = "" if shortfall is None else f", and {shortfall.reason}"
+    reason = "" if shortfall is None else f" because {shortfall.reason}"
     return Finding(
         at=call,
         field="fallback",
-        message=f"{call.label} is a write that falls back to {other}{reason}: after a timeout, both may do it",
-        summary=f"{target} and {other} may both do one write",
+        message=(
+            f"Writes from '{call.caller.label}' to {target} fall back to '{other}'. After a timeout, "
+            f"both may apply the same write{reason}"
+        ),
+        summary=fitting(f"fallback to '{other}' may duplicate writes", "a fallback may duplicate writes"),
         remedy=remedy,
         key="fallback",
     )
 
 
-def _provider_switch_finding(call: Call, repeat: Resend | RepeatedWork, lack: str) -> Finding:
+def _provider_switch_finding(call: Call, repeat: Resend | RepeatedWork, shortfall: Shortfall | None) -> Finding:
     """Return the finding for a write that is sent again to another provider, which does not know its key."""
     caller = call.caller.label
     remedy: Remedy
     if isinstance(repeat, RepeatedWork):
-        phrase = f"{caller} repeats a write to {call.called} when it gets a message of {repeat.consume.name} again"
+        phrase = (
+            f"When '{repeat.consume.name}' redelivers a message, '{caller}' repeats its write to {name_targets(call)}"
+        )
         remedy = _KEEP_THE_PROVIDER
         assumes = repeat.default
     else:
         phrase = _resend_phrase(call, repeat)
-        one_provider = "Send all tries of a write to the same provider: state one call for each, with its `share`"
+        one_provider = (
+            "Send every attempt of a write to the same provider. Declare one call per provider, each with its `share`"
+        )
         remedy = either(one_provider, _stop_resending(call, repeat))
         assumes = ""
     return Finding(
         at=call,
         field="idempotency",
-        message=f"{phrase}, and {lack}: two of them may do it",
-        summary=f"two providers may do one write of {caller}",
+        message=_repeated_call_message(call, phrase, shortfall, "may be applied by two providers"),
+        summary=fitting(f"'{caller}' may send one write to two providers", "two providers may apply the same write"),
         remedy=remedy,
         assumes=assumes,
         traits=default_trait_if(isinstance(repeat, RepeatedWork) and repeat.is_default),
@@ -439,19 +473,19 @@ def _provider_switch_finding(call: Call, repeat: Resend | RepeatedWork, lack: st
 
 def _conflict_finding(call: Call, conflict: Conflict) -> Finding:
     """Return the finding for a write that runs again when a later call is retried after a conflict."""
-    target = call.called
-    store = conflict.retried.called
-    rerun = "the transaction runs again, and" if conflict.is_one_transaction else "if one transaction holds both,"
-    after_commit = f"write to {target} after the commit, and list it after {store} in `calls`"
+    target = name_targets(call)
+    store = name_targets(conflict.retried)
+    rerun = "The whole transaction reruns, so" if conflict.is_one_transaction else "If both are in one transaction,"
+    after_commit = f"write to {target} after the commit, and list that call after {store} in `calls`"
     return Finding(
         at=call,
         field="idempotency",
         message=(
-            f"{call.caller.label} writes to {target}, then retries {store} after a conflict: "
-            f"{rerun} {target} may do it twice"
+            f"'{call.caller.label}' writes to {target}, then calls {store} and retries on conflict. "
+            f"{rerun} the write to {target} may be applied twice"
         ),
-        summary=f"a conflict in {store} may repeat a write to {target}",
-        remedy=_key_or_else(call, _SAME_FOR_EVERY_TRY, "request_id", after_commit),
+        summary=_duplicate_summary("conflicts", call),
+        remedy=_key_or_else(call, _EVERY_ATTEMPT, "request_id", after_commit),
         related=(Related(conflict.retried, "is retried after a conflict", "retries"),),
         key="conflict",
     )
@@ -460,55 +494,49 @@ def _conflict_finding(call: Call, conflict: Conflict) -> Finding:
 def _how_to_name_writers(call: Call) -> str:
     if call.may_read:
         return "split the call into a `read` and a `write`, and list the flows that write under `in`"
-    return "list the flows that do, under `in` of the call"
+    return "list the flows that do under `in` on the call"
 
 
-def _resent_request_finding(call: Call, request: ResentRequest, lack: str) -> Finding:
+def _resent_request_finding(call: Call, request: ResentRequest, shortfall: Shortfall | None) -> Finding:
     flow = request.flow
-    target = call.called
-    remedy = _use_a_key(call, "an ID that the original sender repeats with the request", "request_id")
+    target = name_targets(call)
+    remedy = _use_a_key(call, "each time the request is retried", "request_id") + f" {ID_FROM_SENDER}."
     if _may_ignore_keys(call):
-        remedy += f" If not, {_look_up_first(target)}."
-    assumption = f"{flow.label} makes this write (else {_how_to_name_writers(call)})"
+        remedy += f" If keys aren't supported, {_look_up_first(target)}."
+    event = f"When a request in the '{flow.label}' flow is retried, '{call.caller.label}' writes to {target} again"
+    assumption = f"the '{flow.label}' flow makes this write. If not, {_how_to_name_writers(call)}"
     is_flow_assumed = not restriction_of(call) and len(call.system.flows) > 1
     return Finding(
         at=call,
         field="idempotency",
-        message=(
-            f"When a request of {flow.label} is sent again, {call.caller.label} writes to {target} again, "
-            f"and {lack}: {target} may do it twice"
-        ),
-        summary=fitting(f"a repeat of {flow.name} writes to {target} twice", f"{target} may write twice"),
+        message=_repeated_call_message(call, event, shortfall),
+        summary=fitting(f"retrying '{flow.name}' may write to {target} twice", _duplicate_summary("retries", call)),
         remedy=remedy,
         also_assumes=(assumption,) if is_flow_assumed else (),
-        caused_by=Related(flow, "is sent again", "retries"),
+        caused_by=Related(flow, "is retried by its sender", "retries"),
     )
 
 
-def _timer_finding(call: Call, timer: Timer, shortfall: Shortfall | None, lack: str) -> Finding:
+def _timer_finding(call: Call, timer: Timer, shortfall: Shortfall | None) -> Finding:
     """Return the finding for a write that each instance of the caller makes on its own timer."""
     caller = call.caller
     one_runner: Remedy
     if isinstance(caller, Job):
-        one_runner = "Start the job on one machine only (" + quoted_edit("replicas: 1", caller) + ")."
+        one_runner = "Run the job on only one machine (" + quoted_edit("replicas: 1", caller) + ")."
     else:
         one_runner = advise_leader_lock(caller) + "."
     times = show(timer.instances, "times") if shortfall is None else "more than once"
     runners = show(timer.instances, "processes" if timer.in_processes else "instances")
-    when = "at each start" if timer.period is None else f"every {show(timer.period, 's')}"
+    when = "on every run" if timer.period is None else f"every {show(timer.period, 's')}"
+    event = f"Each of the {runners} of '{caller.label}' writes to {name_targets(call)} {when}"
     return Finding(
         at=call,
         field="idempotency",
-        message=(
-            f"Each of the {runners} of {caller.label} writes to {call.called} {when}, "
-            f"and {lack}: {call.called} may do it {times}"
-        ),
+        message=_repeated_call_message(call, event, shortfall, f"may be applied {times}"),
         assumes="each process starts its own timer" if timer.in_processes else "",
-        summary=fitting(
-            f"each instance of {caller.label} writes to {call.called}", f"the timer of {caller.label} runs twice"
-        ),
+        summary=fitting(f"every '{caller.label}' instance runs the same timer", _duplicate_summary("timers", call)),
         remedy=with_alternative(
-            one_runner, "If each instance writes only its own data, state " + quoted_edit("idempotency: natural")
+            one_runner, "Set " + quoted_edit("idempotency: natural") + " if each instance writes only its own data"
         ),
         related=(
             Related(caller, "runs the timer in each instance", "processes" if timer.in_processes else "replicas"),
@@ -516,54 +544,63 @@ def _timer_finding(call: Call, timer: Timer, shortfall: Shortfall | None, lack: 
     )
 
 
-def _deploy_finding(call: Call, timer: Timer, lack: str) -> Finding:
+def _deploy_finding(call: Call, timer: Timer, shortfall: Shortfall | None) -> Finding:
     """Return the finding for a write that the old and the new instance make on their timers during a deploy."""
     service = call.caller
     stop_first = "Stop the old instance first (" + quoted_edit("deploy: {strategy: recreate}", service) + ")"
     assumes = "the timer fires while both instances run"
     if not overlaps(service):
-        assumes = "a deploy starts the new instance before the old one stops, as `deploy` does not say otherwise"
+        assumes = "a deploy starts the new instance before stopping the old one, since `deploy` doesn't say otherwise"
+    event = (
+        f"During a deploy, the old and new instances of '{service.label}' both write to {name_targets(call)} every "
+        f"{show(given(timer.period), 's')}"
+    )
     return Finding(
         at=call,
         field="idempotency",
-        message=(
-            f"During a deploy, the old and the new instance of {service.label} both write to {call.called} "
-            f"every {show(given(timer.period), 's')}, and {lack}: {call.called} may do it twice"
-        ),
+        message=_repeated_call_message(call, event, shortfall),
         assumes=assumes,
-        summary=fitting(f"the timer of {service.label} runs twice in a deploy", "a timer runs twice in a deploy"),
+        summary=fitting(
+            f"the '{service.label}' timer runs twice during a deploy", "a timer runs twice during a deploy"
+        ),
         remedy=either(advise_leader_lock(service), "" if serves_requests(service) else stop_first),
         related=(Related(service, "runs twice during a deploy", "deploy"),),
     )
 
 
-def _second_start_finding(call: Call, lack: str) -> Finding:
+def _second_start_finding(call: Call, shortfall: Shortfall | None) -> Finding:
     job = call.caller.label
+    event = f"If '{job}' is started twice, it writes to {name_targets(call)} again"
     return Finding(
         at=call,
         field="idempotency",
-        message=f"If {job} is started twice, it writes to {call.called} again, and {lack}: {call.called} does it twice",
+        message=_repeated_call_message(call, event, shortfall, "is applied twice"),
         assumes="an operator or the scheduler can start the job a second time",
-        summary=fitting(f"a second start of {job} repeats a write", "a second start repeats a write"),
+        summary=fitting(f"starting '{job}' twice duplicates a write", "starting a job twice duplicates a write"),
         remedy=_fix_of_second_run(call),
     )
 
 
 def _retried_job_finding(call: Call, retry: JobRetry) -> Finding:
     job = retry.job
-    remedy = "Pass an `idempotency_key` that is made from the ID of the record."
+    target = name_targets(call)
+    remedy = "Pass an `idempotency_key` derived from the record ID."
     if window := window_of_provider(call):
-        remedy += f" End the retries within {show(window.amount, 's')}: after that, {call.called} forgets the key."
+        remedy += f" Stop retrying within {show(window.amount, 's')}, because {target} expires the key after that."
     return Finding(
         at=call,
         field="idempotency",
         message=(
-            f"The job {job} {call.spec.description or 'writes'} at {call.called} without a stable idempotency key, "
-            f"and runs again after an error ({retry.reason}): {call.called} may do it twice"
+            f"The '{job}' job {call.spec.description or 'writes data'} in {target} without a stable idempotency key. "
+            f"The job reruns after an error ({retry.reason}), so the money may move twice"
         ),
-        summary=fitting(f"{job} may pay twice", "a retried job may pay twice"),
+        summary=fitting(
+            f"retrying '{job}' may duplicate a payment",
+            f"'{job}' may pay twice",
+            "a retried job may duplicate a payment",
+        ),
         remedy=remedy,
-        related=(Related(call.caller, f"retries {job}", f"operations[{json.dumps(job)}]"),),
+        related=(Related(call.caller, f"retries '{job}'", f"operations[{json.dumps(job)}]"),),
     )
 
 
@@ -574,14 +611,14 @@ def _repeated_message_finding(duplicate: RepeatedMessage) -> Finding:
     return Finding(
         at=consume,
         field="dedupe",
-        message=f"{_redelivery_phrase(duplicate)}, and {_missing_dedupe(duplicate)}: {_consequence(duplicate)}",
-        summary=f"{consumer} may process {consume.name} messages twice",
+        message=_redelivery_message(duplicate),
+        summary=fitting(f"'{consumer}' may process a message twice", "a consumer may process a message twice"),
         remedy=_fix_of_message(duplicate),
         unstated=_unstated_field(duplicate),
         assumes="" if isinstance(cause, Crash) else cause.default,
         traits=default_trait_if(is_technology_default(cause)),
         mistake=isinstance(cause, Redelivery) and bool(cause.refuted),
-        related=tuple(Related(write, "needs a key", "idempotency") for write in duplicate.needs_key),
+        related=tuple(Related(write, "needs an idempotency key", "idempotency") for write in duplicate.needs_key),
         shares=(f"dedupe of {consumer}", *map(_shared_fix, duplicate.writes)),
     )
 
@@ -593,28 +630,29 @@ def _unstated_field(duplicate: RepeatedMessage) -> str:
     return "dedupe" if duplicate.at.spec.dedupe is None else "calls.*.idempotency"
 
 
-def _redelivery_phrase(duplicate: RepeatedMessage) -> str:
-    """Return the phrase which says that the consumer gets messages more than once, and why."""
+def _redelivery_message(duplicate: RepeatedMessage) -> str:
+    """Return why the consumer receives duplicates, why nothing stops them, and what it then does twice."""
     consume = duplicate.at
-    gets_twice = f"{consume.consumer.label} gets some messages of {consume.name} more than once"
-    shortfall = duplicate.delivery_shortfall
-    return gets_twice if shortfall is None else f"{gets_twice} ({shortfall.reason})"
-
-
-def _missing_dedupe(duplicate: RepeatedMessage) -> str:
-    """Return the phrase that says why the consumer's `dedupe` does not stop the duplicate."""
+    consumer = f"'{consume.consumer.label}'"
+    event = f"{consumer} can receive duplicate messages from '{consume.name}'"
+    lack = "doesn't deduplicate them" if consume.spec.dedupe else "doesn't set `dedupe`"
+    outcome = _consequence(duplicate)
+    if duplicate.delivery_shortfall is not None:
+        event += f" because {duplicate.delivery_shortfall.reason}"
     if duplicate.shortfall is not None:
-        return duplicate.shortfall.reason
-    return "nothing detects the duplicates" if duplicate.at.spec.dedupe else "states no `dedupe`"
+        return f"{event}. {consumer} {outcome} because {duplicate.shortfall.reason}"
+    if duplicate.delivery_shortfall is not None:
+        return f"{event}. {consumer} {lack}, so it {outcome}"
+    return f"{event} and {lack}, so it {outcome}"
 
 
 def _consequence(duplicate: RepeatedMessage) -> str:
     """Return the phrase that says which work a repeated message does twice."""
     if duplicate.writes:
-        return f"{_target_names(duplicate.writes)} may do the same write twice"
+        return f"may write to {_target_names(duplicate.writes)} twice"
     if only_reads(duplicate.at):
-        return "its stated calls only read, but other work may be done twice"
-    return "its work may be done twice"
+        return "may repeat undeclared side effects (its declared calls are read-only)"
+    return "may process a message twice"
 
 
 def _fix_of_message(duplicate: RepeatedMessage) -> Remedy:
@@ -626,21 +664,25 @@ def _fix_of_message(duplicate: RepeatedMessage) -> Remedy:
     atomic = [write for write in stored if not _has_no_transactions(write)]
     if stored and not atomic and len(stored) == len(duplicate.writes):
         return (
-            f"Take the ID of what is written from the message, so that {_target_names(stored)} can keep it only once ("
+            f"Derive each record's ID from the message, so {_target_names(stored)} can deduplicate it ("
             + quoted_edit("dedupe: natural")
             + f"). {ID_FROM_SENDER}."
         )
     if duplicate.needs_dedupe:
-        moment = f"in the same transaction as the write to {atomic[0].called}" if atomic else "when its work is done"
+        moment = f"in the same transaction as the write to {name_targets(atomic[0])}" if atomic else "after processing"
         steps.append(
-            f"Save the ID of each message {moment}, and skip known IDs (" + quoted_edit("dedupe: {by: event_id}") + ")."
+            f"Store each message ID {moment}, and skip IDs you have already seen ("
+            + quoted_edit("dedupe: {by: event_id}")
+            + ")."
         )
     if duplicate.needs_key:
         steps.append(_keys_for_message(duplicate))
-    steps.append(f"{ID_FROM_SENDER}.")
+    if not duplicate.needs_key:
+        steps.append(f"{ID_FROM_SENDER}.")
     if not duplicate.needs_key and len(stored) == len(duplicate.writes):
         return with_alternative(
-            joined(" ", steps), "Make the work repeatable, as an upsert is (" + quoted_edit("dedupe: natural") + ")"
+            joined(" ", steps),
+            "Make the handler idempotent, for example with an upsert (" + quoted_edit("dedupe: natural") + ")",
         )
     return joined(" ", steps)
 
@@ -651,18 +693,20 @@ def _keys_for_message(duplicate: RepeatedMessage) -> Remedy:
     steps: list[Remedy] = []
     if keyed := [write for write in duplicate.needs_key if not takes_no_key(write)]:
         steps.append(
-            f"Send the ID of the message to {_target_names(keyed)} as an idempotency key "
+            f"Send the message ID to {_target_names(keyed)} as an idempotency key "
             "(" + quoted_on_each(f"idempotency: {{key: {key}}}", keyed) + " on the call)."
         )
-    if doubtful := list(filter(_may_ignore_keys, keyed)):
-        steps.append(f"If {_target_names(doubtful, 'or')} honours no key, {_look_up_first('it')}.")
     if keyless := list(filter(takes_no_key, duplicate.needs_key)):
         steps.append(
-            f"Record the ID of the message before the write to {_target_names(keyless)}, and send none that is "
-            "recorded (" + quoted_on_each("idempotency: natural", keyless) + " on the call)."
+            f"Mark each message ID as sent before calling {_target_names(keyless)}, and skip marked IDs ("
+            + quoted_on_each("idempotency: natural", keyless)
+            + " on the call). A crash between marking and sending loses that write."
         )
+    steps.append(f"{ID_FROM_SENDER}.")
+    if doubtful := list(filter(_may_ignore_keys, keyed)):
+        steps.append(f"If {_target_names(doubtful, 'or')} doesn't support idempotency keys, {_look_up_first('it')}.")
     return joined(" ", steps)
 
 
 def _target_names(writes: Iterable[Call], conjunction: str = "and") -> str:
-    return listed(list(dict.fromkeys(write.called for write in writes)), conjunction)
+    return listed(list(dict.fromkeys(map(name_targets, writes))), conjunction)

@@ -6,7 +6,7 @@ import math
 
 from archlint.analysis.analyses import Analyses
 from archlint.analysis.requests.slo_scope import USUAL_WINDOW, window_of
-from archlint.checks.summaries import fitted
+from archlint.checks.summaries import fitted, fitting
 from archlint.plugin import (
     INFO,
     WARNING,
@@ -86,24 +86,28 @@ def no_kill_switch(system: System, analyses: Analyses) -> Iterator[Finding]:
         budget, flow = min(_budgets(change, analyses), key=lambda pair: pair[0], default=(math.inf, system))
         if restore * share <= budget:
             continue
-        share_text = "" if share == 1 else f" to {show(share, 'fraction')} of the users"
+        users = "users" if share == 1 else f"{show(share, 'fraction')} of users"
         yield Finding(
             at=change,
             field="flags",
             message=(
-                f"a bad change of {change.name} does harm{share_text} for {show(restore, 's')}, since nothing "
-                f"switches it off (`flags: false`); {flow.name} may be down for {show(budget, 's')} in its window"
+                f"A bad '{change.name}' change affects {users} for {show(restore, 's')} because there is no kill "
+                f"switch (`flags: false`). The error budget for '{flow.name}' is only {show(budget, 's')}"
             ),
-            summary=fitted(f"one bad {change.name} change spends the budget"),
+            summary=fitted(f"'{change.name}' changes have no kill switch"),
             exposure=restore * share / budget if budget else None,
             evidence=(Evidence("restore", restore, "s"), Evidence("downtime allowed", budget, "s")),
             formula="restore <= (1 - availability) x window",
             remedy=(
-                "Put risky parts behind a feature flag that works without a deploy ("
+                "Put risky changes behind a feature flag you can turn off without a deploy ("
                 + quoted_edit("flags: true")
                 + ")."
             ),
-            related=(Related(flow, "promises", "sla" if isinstance(flow, Component) else "slo.availability"),),
+            related=(
+                Related(
+                    flow, "sets the availability target", "sla" if isinstance(flow, Component) else "slo.availability"
+                ),
+            ),
         )
 
 
@@ -189,12 +193,18 @@ def permanent_flags(system: System, analyses: Analyses) -> Iterator[Finding]:
             yield Finding(
                 at=change,
                 field=f"temporary_flags[{flag.name}].remove_by",
-                message=f"{flag.name} was to be removed {show(days, 'days')} ago; the code behind it still runs",
-                summary=fitted(f"{flag.name} is {show(days, 'days')} past its removal"),
+                message=(
+                    f"The '{flag.name}' flag was due for removal {show(days, 'days')} ago, "
+                    "but the code behind it still runs"
+                ),
+                summary=fitting(
+                    f"'{flag.name}' flag removal is {show(days, 'days')} overdue",
+                    f"'{flag.name}' flag is overdue for removal",
+                ),
                 evidence=(Evidence("days late", days),),
                 remedy=either(
                     "Remove the flag and the code behind it",
-                    "Move `remove_by` to the date on which the change is complete",
+                    "Move `remove_by` to the date the change will be complete",
                 ),
                 key=flag.name,
             )

@@ -211,7 +211,7 @@ def duplicate_delivery_unhandled(consume: Consume, analyses: Analyses) -> Iterat
 def _finding_of_relay(relay: Duplicate, behind: WritesBehind) -> Finding:
     """Return the finding of a consumer that only publishes, as a part of the worst finding behind it."""
     worst = max(behind.duplicates, key=_severity_of)
-    finding = replace(_graded_finding(relay), caused_by=Related(worst.at, "writes what it passes on", "dedupe"))
+    finding = replace(_graded_finding(relay), caused_by=Related(worst.at, "writes the forwarded messages", "dedupe"))
     if behind.is_complete and _severity_of(worst) < _severity_of(relay):
         return replace(finding, severity=_severity_of(worst))
     return finding

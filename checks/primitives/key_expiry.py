@@ -18,7 +18,7 @@ from archlint.analysis.timing.retries import time_of_deliveries
 from archlint.checks.alternatives import ID_FROM_SENDER
 from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.citations import cite_limit
-from archlint.checks.summaries import fitted
+from archlint.checks.summaries import fitting
 from archlint.fix import joined, manual_step
 from archlint.plugin import (
     WARNING,
@@ -39,6 +39,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.naming import name_targets
 
 _MARGIN = 0.8
 """The share of a key's lifetime that the advised deliveries may take."""
@@ -154,16 +155,16 @@ def _expired_key_finding(
         remedy = (
             f"Set `{field}` to "
             + edit(field, round_up(2 * repeats.seconds, "s").text)
-            + ", well beyond the last repeat."
+            + ", well beyond the last possible duplicate."
         )
     return Finding(
         at=edge,
         field=field,
         message=_expired_key_message(edge, show(window.seconds, "s"), _duration(repeats)),
-        summary=fitted(_expired_key_summary(edge)),
+        summary=fitting(_expired_key_summary(edge), "deduplication keys expire too early"),
         exposure=None if is_endless or not window.seconds else repeats.seconds / window.seconds,
         evidence=tuple(evidence),
-        formula="time that the key is kept >= time over which it can arrive again",
+        formula="key TTL >= retry or redelivery window",
         clears=clears,
         remedy=remedy,
         assumes=repeats.default or window.default,
@@ -174,27 +175,26 @@ def _expired_key_finding(
 
 def _expired_key_summary(edge: Call | Consume | Publish) -> str:
     if isinstance(edge, Call):
-        return f"{edge.called} may repeat late writes"
+        return f"idempotency keys in {name_targets(edge)} expire too early"
     if isinstance(edge, Publish):
-        return f"{edge.name} may take a late message twice"
-    return f"{edge.consumer.label} may repeat late messages"
+        return f"dedupe window of '{edge.name}' is too short"
+    return f"dedupe window of '{edge.consumer.label}' is too short"
 
 
 def _expired_key_message(edge: Call | Consume | Publish, key_lifetime: str, duration: str) -> str:
     if isinstance(edge, Call):
         return (
-            f"{edge.called} forgets the key of a write after {key_lifetime}, and the write can be repeated {duration}: "
-            "a late repetition is processed as new"
+            f"{name_targets(edge)} expires idempotency keys after {key_lifetime}, "
+            f"but the write can be retried {duration}, so a late retry is treated as a new write"
         )
     if isinstance(edge, Publish):
         return (
-            f"{edge.name} forgets the deduplication ID after {key_lifetime}, and {edge.publisher.label} can publish "
-            f"the message again {duration}: a late copy is delivered as new"
+            f"'{edge.name}' expires deduplication IDs after {key_lifetime}, but '{edge.publisher.label}' can "
+            f"republish a message {duration}, so a late duplicate is delivered as a new message"
         )
     return (
-        f"{edge.consumer.label} forgets the ID of a message of {edge.name} after {key_lifetime}, "
-        f"and the message can be "
-        f"delivered {duration}: a late delivery is processed as new"
+        f"'{edge.consumer.label}' remembers message IDs for {key_lifetime}, "
+        f"but '{edge.name}' can redeliver a message {duration}, so a late duplicate is processed again"
     )
 
 
@@ -204,8 +204,8 @@ def _duration(repeats: RepeatWindow) -> str:
         return "forever"
     time = f"for {'at least ' if repeats.missing else ''}{show(repeats.seconds, 's')}"
     if repeats.queue is not None:
-        return f"{time}, from its fallback to {repeats.queue.name}"
-    return time if repeats.flow is None else f"{time}, by the retries of {repeats.flow.label}"
+        return f"{time} through the fallback to '{repeats.queue.name}'"
+    return time if repeats.flow is None else f"{time} (retries in the '{repeats.flow.label}' flow)"
 
 
 def _end_repeats_sooner(
@@ -215,25 +215,25 @@ def _end_repeats_sooner(
     key_lifetime = show(window.seconds, "s")
     if isinstance(edge, Publish):
         return (
-            f"Put the ID into the message, and let each consumer of {edge.name} skip known IDs (`dedupe` with `by`). "
+            f"Include the ID in the message, and deduplicate in every consumer of '{edge.name}' (`dedupe` with `by`). "
             f"{ID_FROM_SENDER}."
         )
     if repeats.flow is not None:
         return either(
-            manual_step(f"End the retries of {repeats.flow.label} within {key_lifetime}"),
-            "First save the key in a store of your own, for longer than they last",
+            manual_step(f"Stop retries in the '{repeats.flow.label}' flow within {key_lifetime}"),
+            "Store the key in your own datastore first, and keep it for longer than the retries last",
         )
     if repeats.queue is not None:
         consumer = repeats.queue.consumer.label
-        return f"Let {consumer} look up the result of a write that is older than the key, before it sends it again."
+        return f"In '{consumer}', check whether a write already succeeded before resending it with an expired key."
     if repeats.default:
-        return manual_step(f"End the retries of the job within {key_lifetime}, and state them as `max_deliveries`.")
+        return manual_step(f"Stop retrying the job within {key_lifetime}, and declare the limit in `max_deliveries`.")
     consumes = consumes_causing(edge) if isinstance(edge, Call) else [edge]
     for consume in consumes:
         if least_redelivery(consume, analyses.measures) > window.seconds:
             return _end_deliveries_sooner(consume, window.seconds)
     return manual_step(
-        f"End all tries within {key_lifetime}: lower `retries.attempts` of each caller that sends this key."
+        f"Lower `retries.attempts` in every caller that sends this key, so all attempts finish within {key_lifetime}."
     )
 
 
@@ -243,11 +243,14 @@ def _end_deliveries_sooner(consume: Consume, seconds: float) -> Remedy:
     steps: list[Remedy] = []
     if not consume.spec.redrive or deliveries_of(consume) == math.inf:
         count = _deliveries_within(consume, seconds)
-        end = f"End the deliveries of {queue} within {show(seconds, 's')}: lower `max_deliveries`"
-        steps.append(f"{end} to " + edit("max_deliveries", count, consume) + "." if count else manual_step(f"{end}."))
+        goal = f", so redeliveries from '{queue}' stop within {show(seconds, 's')}."
+        lower = "Lower `max_deliveries`"
+        steps.append(
+            f"{lower} to " + edit("max_deliveries", count, consume) + goal if count else manual_step(lower + goal)
+        )
     if consume.spec.redrive:
-        turn_off = f"Turn off `redrive` for {queue}" + implied_edit("redrive", "false", consume)
-        steps.append(turn_off + ", and look up the result before you resend a dead letter.")
+        turn_off = f"Disable `redrive` for '{queue}'" + implied_edit("redrive", "false", consume)
+        steps.append(turn_off + ", and check whether a dead-lettered message already took effect before resending it.")
     return joined(" ", steps)
 
 

@@ -35,6 +35,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.naming import name_targets
 from archlint.system.schedules import usual_gap
 
 
@@ -92,12 +93,11 @@ def gossip_convergence(service: Service, analyses: Analyses) -> Iterator[Finding
         at=service,
         field="deploy.drain",
         message=(
-            f"an instance of {service.label} ends {show(drain_time, 's')} after "
-            f"it has said that it leaves, and the last "
-            f"of {show(count, 'instances')} hears that after about {show(spread_time, 's')}: "
-            f"until then requests to it fail"
+            f"An instance of '{service.label}' stops {show(drain_time, 's')} after announcing its shutdown, "
+            f"but gossip takes about {show(spread_time, 's')} to reach all {show(count, 'instances')}. "
+            "Until then, requests to the stopped instance fail"
         ),
-        summary=fitted(f"peers call instances of {service.label} that left"),
+        summary=fitted(f"peers call stopped '{service.label}' instances"),
         exposure=spread_time / drain_time if drain_time else None,
         evidence=(
             Evidence("instances", count),
@@ -108,11 +108,11 @@ def gossip_convergence(service: Service, analyses: Analyses) -> Iterator[Finding
         formula="(log n / log(f + 1) + ln n / f) x time between rounds <= drain",
         clears=(Clear("deploy.drain", spread_time, show(spread_time, "s"), WARNING),),
         remedy=(
-            "Let an instance serve for "
+            "Keep serving for "
             + edit("deploy.drain", round_up(2 * spread_time, "s").text)
-            + " after it has said that it leaves (`deploy.drain`)."
+            + " after announcing a shutdown (`deploy.drain`)."
         ),
-        related=(Related(service, "tells a few others in each round", "peers.gossip"),),
+        related=(Related(service, "gossips to a few peers per round", "peers.gossip"),),
     )
 
 
@@ -191,16 +191,16 @@ def polling_for_changes(call: Call, analyses: Analyses) -> Iterator[Finding]:
         at=call.caller if is_job else call,
         field="every",
         message=(
-            f"{call.caller.label} polls {call.called} every {show(every, 's')}, and {requirer} of at most "
-            f"{show(accepted, 's')}: a change just after a poll is {show(every - accepted, 's')} too late"
+            f"'{call.caller.label}' polls {name_targets(call)} every {show(every, 's')}, but {requirer} no older than "
+            f"{show(accepted, 's')}. A change made just after a poll arrives {show(every - accepted, 's')} too late"
         ),
-        summary=fitted(f"{call.caller.label} sees changes up to {show(every, 's')} late"),
+        summary=fitted(f"'{call.caller.label}' sees changes up to {show(every, 's')} late"),
         exposure=every / accepted if accepted else None,
         evidence=(Evidence("interval", every, "s"), Evidence("accepted", accepted, "s")),
-        formula="interval <= age that is accepted",
+        formula="poll interval <= allowed staleness",
         clears=(Clear("every", accepted, show(accepted, "s"), WARNING),) if accepted else (),
         remedy=either(
-            f"Let {call.called} publish its changes (change data capture)",
+            f"Publish changes from {name_targets(call)} with change data capture",
             "Poll every " + edit("every", round_down(accepted / 2, "s").text) + " (`every`)",
         ),
         related=(stated_at,),
@@ -222,7 +222,11 @@ def _accepted_ages(call: Call, every: float) -> Iterator[tuple[float, str, Relat
     for name, declared in system.manifest.projections.items():
         if declared.max_lag is not None and str(declared.source) in read and str(declared.to) in names:
             projection = Element(system, name, ("projections", name), declared)
-            yield float(declared.max_lag), f"{name} promises data", Related(projection, "promises this", "max_lag")
+            yield (
+                float(declared.max_lag),
+                f"'{name}' guarantees data",
+                Related(projection, "sets the lag limit", "max_lag"),
+            )
     if not isinstance(call.caller, Job):
         return
     for target in written:
@@ -235,8 +239,8 @@ def _accepted_ages(call: Call, every: float) -> Iterator[tuple[float, str, Relat
 
 def _accepted_by(call: Call) -> tuple[float, str, Related]:
     """Return the `max_staleness` of the call, a phrase for who accepts it, and where it is stated."""
-    where = Related(call, "accepts this age", "max_staleness")
-    return given(call.spec.max_staleness), f"{call.caller.label} accepts data", where
+    where = Related(call, "sets the staleness limit", "max_staleness")
+    return given(call.spec.max_staleness), f"'{call.caller.label}' needs data", where
 
 
 def _is_notified(call: Call) -> bool:

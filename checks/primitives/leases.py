@@ -74,7 +74,8 @@ TAIL_MARGIN = 3
 
 _SLOWER_SHARES = {"p999": "0.1%", "p99": "1%", "p95": "5%", "p90": "10%", "p50": "half"}
 _VISIBILITY = ("visibility_timeout", "broker_transport_options.visibility_timeout")
-_REDELIVERED = "the message is delivered again while the first is still being handled"
+_REDELIVERED = "the message is redelivered while it is still being processed"
+_DEFAULT_LEASE = "the broker's default lease"
 
 
 class _Lease(NamedTuple):
@@ -130,7 +131,7 @@ class _Work(NamedTuple):
     harm=4,
     when=3,
     asks="every",
-    purpose="So that a message is not delivered again meanwhile",
+    purpose="To avoid redelivery during processing",
     rises=(
         Rise(3, INFO, WARNING),
         Rise(7, WARNING, ERROR),
@@ -216,7 +217,7 @@ def _consumer_findings(consume: Consume, analyses: Analyses) -> Iterator[Finding
         yield _redelivery_finding(consume, lease, worst, analyses)
     elif (initial := _lease_without_renewal(consume, lease, analyses)) and (worst := _worst_beyond(initial, work)):
         finding = _redelivery_finding(consume, initial, worst, analyses)
-        assumes = f"'{consume.consumer.label}' doesn't extend the lease (if it does, set `{lease.key}`)"
+        assumes = f"'{consume.consumer.label}' doesn't extend the lease. If it does, set `{lease.key}`"
         yield replace(finding, assumes=assumes, traits=())
     elif not work and _time_limit_of_task(consume, analyses) == "none":
         yield _endless_task_finding(consume, lease)
@@ -257,24 +258,26 @@ def advise_lease_for_late_commit(consume: Consume, analyses: Analyses) -> Remedy
     worst = _worst_beyond(lease, _work_times(consume, lease, analyses))
     if worst is None:
         return ""
-    risk = f" Work that takes more than {show(lease.time, 's')} would run twice then. "
+    risk = f" With this change, anything that takes longer than {show(lease.time, 's')} would run twice. "
     return risk + Fix(as_fix(_remedy(consume, lease, worst, analyses)).alternatives[:1])
+
+
+def _expiry_text(lease: _Lease) -> str:
+    """Return when the lease expires and what happens then, starting in lower case."""
+    default = " by default" if lease.by_default else ""
+    return f"the message lease expires after {show(lease.time, 's')}{default}. When it does, {lease.effect}"
 
 
 def _endless_task_finding(consume: Consume, lease: _Lease) -> Finding:
     worker = consume.consumer
-    default = " by default" if lease.by_default else ""
     return Finding(
         at=worker,
         field="timeout",
         severity=WARNING,
-        summary=fitting(f"tasks of {worker.label} may outlast their lease", "tasks may outlast their lease"),
-        message=(
-            f"{worker.label} may work forever on a message of {consume.name}, but its lease ends after "
-            f"{show(lease.time, 's')}{default}: {lease.effect}"
-        ),
+        summary=fitting(f"'{worker.label}' tasks may outlast their lease", "tasks may outlast their lease"),
+        message=f"'{worker.label}' has no time limit for messages from '{consume.name}', but {_expiry_text(lease)}",
         remedy=_remedy_of_worker("none", lease.time),
-        assumes="the default lease of the broker" if lease.by_default else "",
+        assumes=_DEFAULT_LEASE if lease.by_default else "",
         traits=default_trait_if(lease.by_default),
         key=consume.name,
         mistake=True,
@@ -297,19 +300,20 @@ def _delayed_message_finding(consume: Consume, analyses: Analyses) -> Finding | 
         field="lease",
         severity=ERROR if is_harmful else WARNING,
         message=(
-            f"{consumer} holds a delayed message of {consume.name} for up to {delay_text}, but its lease ends after "
-            f"{lease_text}{' by default' if lease.by_default else ''}: "
-            f"it is delivered again each time, and all copies run"
+            f"'{consumer}' holds a delayed message from '{consume.name}' for up to {delay_text}, "
+            f"but the message lease expires after {lease_text}{' by default' if lease.by_default else ''}. "
+            "Each expiry redelivers the message, and every duplicate runs"
         ),
         summary=fitting(
-            f"{consumer} waits {delay_text}, its lease ends after {lease_text}", f"a delay of {delay_text} ends a lease"
+            f"{delay_text} delay in '{consumer}' outlasts its {lease_text} lease",
+            f"{delay_text} delay outlasts the message lease",
         ),
         mistake=True,
         exposure=delay / lease.time if lease.time else None,
         evidence=(Evidence("longest delay", delay, "s"), Evidence("lease", lease.time, "s")),
         formula="retry_delay <= lease",
-        remedy=either(_set_lease(consume, delay / NEAR), "Keep long delays in a database"),
-        assumes="the default lease of the broker" if lease.by_default else "",
+        remedy=either(_set_lease(consume, delay / NEAR), "Schedule long delays in a database instead"),
+        assumes=_DEFAULT_LEASE if lease.by_default else "",
         traits=default_trait_if(lease.by_default),
         key="delay",
     )
@@ -378,15 +382,15 @@ def _worker_findings(worker: Service) -> Iterator[Finding]:
             at=worker,
             field="timeout",
             severity=WARNING,
-            summary=f"tasks of {worker.name} may outlast their lease",
+            summary=fitting(f"'{worker.name}' tasks may outlast their lease", "tasks may outlast their lease"),
             message=(
-                f"A task of {worker.name} may run {time_limit}; "
-                f"after the visibility timeout of {show(lease, 's')} Celery gives it to a second worker"
+                f"A task in '{worker.name}' may run {time_limit}, "
+                f"but Celery redelivers it to a second worker after the {show(lease, 's')} visibility timeout"
             ),
             exposure=None if isinstance(longest, str) or not lease else longest / lease,
             formula="timeout <= visibility_timeout",
             remedy=_remedy_of_worker(longest, lease),
-            assumes="" if setting else "the default of Celery for visibility_timeout",
+            assumes="" if setting else "Celery's default visibility_timeout",
             traits=default_trait_if(not setting),
             mistake=True,
         )
@@ -396,7 +400,7 @@ def _remedy_of_worker(time_limit: float | str, lease: float) -> Remedy:
     """Return the advice to limit the time of a task if it has no limit, or else to raise the visibility timeout."""
     if isinstance(time_limit, str):
         timeout = edit("timeout", round_down(lease * NEAR, "s").text)
-        return "Set `timeout` (the time limit of a task) to " + timeout + ". Healthy tasks must fit in that time."
+        return "Set `timeout` (the task time limit) to " + timeout + ". Healthy tasks must finish within that time."
     seconds = math.ceil(round_up(time_limit / NEAR, "s").value)
     return (
         "Set `visibility_timeout` to "
@@ -446,7 +450,7 @@ def _work_times(consume: Consume, lease: _Lease, analyses: Analyses) -> Iterator
     share = _SLOWER_SHARES.get(statistic)
     one_message = max((float(time) for time in (mean, slow) if time is not None), default=None)
     if one_message is not None:
-        words = "needs {} for a message" if share is None else f"needs {{}} for {share} of the messages"
+        words = "takes {} to process a message" if share is None else f"takes {{}} on the slowest {share} of messages"
         is_certain = consume.spec.processing is not None or _is_only_source(consume)
         evidence = Evidence("time of one message", one_message, "s")
         yield _Work(one_message, words, is_certain, (evidence,), statistic=statistic if one_message == slow else "mean")
@@ -454,14 +458,14 @@ def _work_times(consume: Consume, lease: _Lease, analyses: Analyses) -> Iterator
         yield from filter(None, map(_slow_answer, calls_of_message(consume)))
         if waited := time_in_calls(consume.consumer):
             evidence = Evidence("time in the calls of one message", waited, "s")
-            words = "waits {} for its calls while it handles a message"
+            words = "spends {} on downstream calls for each message"
             yield _Work(waited, words, False, (evidence,), "sum of latency x per_request / parallel", statistic="mean")
     size = _batch_size(consume, analyses)
     if mean is not None and size is not None and size > 1 and lease.of_batch:
         terms = (Evidence("time of one message", float(mean), "s"), Evidence("messages in a batch", size))
         yield _Work(
             mean * size,
-            f"needs up to {{}} for a batch of {show(size, 'messages')}",
+            f"takes up to {{}} to process a batch of {show(size, 'messages')}",
             False,
             terms,
             "processing.mean x batch",
@@ -474,9 +478,11 @@ def _work_times(consume: Consume, lease: _Lease, analyses: Analyses) -> Iterator
         else None
     )
     if timeout is not None:
-        yield _Work(timeout, "may work for {} on messages", False, (Evidence("timeout of the function", timeout, "s"),))
+        yield _Work(
+            timeout, "may spend {} processing messages", False, (Evidence("timeout of the function", timeout, "s"),)
+        )
     elif one_message is None and isinstance(limit := _time_limit_of_task(consume, analyses), float):
-        yield _Work(limit, "may work for {} on a message", False, (Evidence("time limit of a task", limit, "s"),))
+        yield _Work(limit, "may spend {} processing a message", False, (Evidence("time limit of a task", limit, "s"),))
 
 
 def _time_limit_of_task(consume: Consume, analyses: Analyses) -> float | str | None:
@@ -499,7 +505,7 @@ def _slow_answer(call: Call) -> _Work | None:
         return None
     limit = try_limit(call)
     waited = min(slowest[1], limit.value if isinstance(limit, Known) else math.inf)
-    words = f"may wait {{}} for {target.label} while it handles a message"
+    words = f"may wait {{}} for '{target.label}' while processing a message"
     return _Work(waited, words, certain=False, terms=(Evidence("time of one call", waited, "s"),))
 
 
@@ -562,18 +568,17 @@ def _redelivery_finding(consume: Consume, lease: _Lease, work: _Work, analyses: 
     # LIM003 reports a batch that nearly uses a documented limit.
     ample = at_least(work.time / NEAR, "s") if lease.limit and work.formula else needed
     consumer, limit = consume.consumer.label, show(lease.time, "s")
-    default = " by default" if lease.by_default else ""
+    duration = show(work.time, "s")
     needs_margin = _is_known_by_timeout(consume)
     return Finding(
         at=consume,
         field="lease" if lease.settable else "batch" if lease.of_batch else "processing",
         severity=_severity(consume, work),
-        message=(
-            f"{consumer} {work.words.format(show(work.time, 's'))} of {consume.name}, but its lease ends after {limit}"
-            f"{default}: {lease.effect}"
-        ),
+        message=f"'{consumer}' {work.words.format(duration)} from '{consume.name}', but {_expiry_text(lease)}",
         source=lease.source,
-        summary=f"{consumer} works {show(work.time, 's')}, its lease ends after {limit}",
+        summary=fitting(
+            f"'{consumer}' can take {duration}, but its lease is {limit}", f"'{consumer}' can outlast its {limit} lease"
+        ),
         mistake=True,
         exposure=work.time / lease.time if lease.time else None,
         evidence=(*work.terms, Evidence("lease", lease.time, "s")),
@@ -581,7 +586,7 @@ def _redelivery_finding(consume: Consume, lease: _Lease, work: _Work, analyses: 
         clears=(Clear("lease", ample.value, ample.text, WARNING),) if lease.settable and not needs_margin else (),
         remedy=_remedy(consume, lease, work, analyses),
         explains=(lease.limit,) if lease.limit else (),
-        assumes="the default lease of the broker" if lease.by_default else "",
+        assumes=_DEFAULT_LEASE if lease.by_default else "",
         traits=default_trait_if(lease.by_default),
     )
 
@@ -589,8 +594,8 @@ def _redelivery_finding(consume: Consume, lease: _Lease, work: _Work, analyses: 
 def _advised_lease(work: _Work, longest_lease: float, *, is_function: bool) -> _AdvisedLease | None:
     """Return a lease with a margin, or None if the broker allows no such lease."""
     if is_function:
-        return _AdvisedLease(work.time * MARGIN, f", {MARGIN} times the timeout of the function")
-    reason = f", since the slowest messages take far more than the {work.statistic}"
+        return _AdvisedLease(work.time * MARGIN, f", {MARGIN} times the function timeout")
+    reason = f", because the slowest messages take much longer than the {work.statistic}"
     candidates = [_AdvisedLease(work.time * TAIL_MARGIN, reason)] if work.statistic else []
     candidates.append(_AdvisedLease(work.time / NEAR))
     return next((lease for lease in candidates if round_up(lease.seconds, "s").value < longest_lease * NEAR), None)
@@ -608,14 +613,14 @@ def _remedy(consume: Consume, lease: _Lease, work: _Work, analyses: Analyses) ->
     if lease.settable and advised is not None:
         return either(_longer_lease(consume, lease, advised), smaller_batch)
     if smaller_batch:
-        return smaller_batch + ", so that a batch ends well within the lease."
+        return smaller_batch + ", so each batch finishes well before the lease expires."
     if work.per_message:
         # With a lease for the whole batch, a consumer that hangs would keep its messages for that long.
         work = work._replace(time=work.per_message, statistic="mean")
         advised = _advised_lease(work, _longest_lease(consume, analyses), is_function=False)
     longer = _wait_longer(consume, lease, advised)
     if lease.key is not None and advised is not None and lease.of_batch and (_batch_size(consume, analyses) or 1) > 1:
-        return f"Take one message at a time: set `{batch_field}` to " + edit(batch_field, 1) + ". " + longer
+        return f"Set `{batch_field}` to " + edit(batch_field, 1) + " to fetch one message at a time. " + longer
     return longer
 
 
@@ -624,7 +629,7 @@ def _wait_longer(consume: Consume, lease: _Lease, advised: _AdvisedLease | None)
     if lease.key is None or advised is None:
         fitting_time = round_down(lease.time / TAIL_MARGIN, "s").text
         return (
-            "Split the work into smaller messages, and state their time ("
+            "Split the work into smaller messages, and declare their processing time ("
             + quoted_edit(f"processing: {{p99: {fitting_time}}}")
             + ")."
         )
@@ -635,7 +640,7 @@ def _wait_longer(consume: Consume, lease: _Lease, advised: _AdvisedLease | None)
     # A setting of the topic wins over that of its broker.
     of_topic = named_setting(topic, lease.stated_as.removeprefix("settings."))
     change = set_settings(topic, {of_topic.key: value}) if of_topic else set_settings(topic.broker, {lease.key: value})
-    return f"Let the broker wait longer{advised.reason}: " + change + f"{unit_note}."
+    return "To extend the lease, " + change + f"{unit_note}{advised.reason}."
 
 
 def _advise_renewal(consume: Consume, key: str, work: _Work) -> Remedy:
@@ -651,7 +656,10 @@ def _longer_lease(consume: Consume, lease: _Lease, advised: _AdvisedLease) -> Re
     if lease.limit or runs(consume.consumer, "celery", "lambda"):
         return set_lease
     # A broker that is not known may allow only a short lease, but let a client renew it.
-    return set_lease + f". If the broker allows less, let {consume.consumer.label} renew the lease for that long"
+    return (
+        set_lease
+        + f". If the broker doesn't allow that, keep renewing the lease from '{consume.consumer.label}' for that long"
+    )
 
 
 def _set_lease(consume: Consume, seconds: float) -> Remedy:
@@ -679,15 +687,15 @@ def _no_margin_finding(consume: Consume, lease: _Lease, severity: Severity) -> F
         field="lease",
         severity=severity,
         message=(
-            f"{consumer} may run for {limit}, and {consume.name} waits no longer"
-            f"{' by default' if lease.by_default else ''}: a batch that is throttled, or starts late and is slow, is "
-            "delivered again while it is still being handled"
+            f"'{consumer}' may run for {limit}, and the {'default ' if lease.by_default else ''}lease on "
+            f"'{consume.name}' leaves no margin beyond that. A throttled batch, or a slow one that starts late, is "
+            "redelivered while it is still being processed"
         ),
-        summary=fitting(f"the lease of {consumer} has no margin", f"no margin: {consumer}"),
+        summary=fitting(f"message lease for '{consumer}' has no safety margin", f"'{consumer}' lease has no margin"),
         mistake=True,
         evidence=(Evidence("timeout of the function", lease.time, "s"), Evidence("lease", lease.time, "s")),
-        remedy=_set_lease(consume, MARGIN * lease.time) + f", {MARGIN} times the timeout of the function.",
-        assumes="the default lease of the broker" if lease.by_default else "",
+        remedy=_set_lease(consume, MARGIN * lease.time) + f", {MARGIN} times the function timeout.",
+        assumes=_DEFAULT_LEASE if lease.by_default else "",
         traits=default_trait_if(lease.by_default),
         cause="lease without a margin",
         harm=3,
@@ -710,27 +718,29 @@ def _job_findings(job: Job) -> Iterator[Finding]:
     shortfalls = [shortfall_between_runs(lock, job) for lock in _locks_that_last(job, longest)]
     if None in shortfalls:
         return
-    reasons = "".join(f"; {shortfall.reason}" for shortfall in shortfalls[:1] if shortfall)
+    reasons = "".join(
+        f". Locking doesn't prevent this, because {shortfall.reason}" for shortfall in shortfalls[:1] if shortfall
+    )
     less_often: Remedy = ""
     if job.spec.every is not None:
         less_often = (
-            f"Start {job.label} less often (" + quoted_edit(f"every: {round_up(longest / NEAR, 's').text}") + ")"
+            f"Run '{job.label}' less often (" + quoted_edit(f"every: {round_up(longest / NEAR, 's').text}") + ")"
         )
     yield Finding(
         at=job,
         field="overlap",
         severity=WARNING,
         message=(
-            f"{job.label} starts every {show(every, 's')} and may run for {show(longest, 's')}: the next run starts "
-            f"while the last one still works{reasons}"
+            f"'{job.label}' starts every {show(every, 's')} but may run for {show(longest, 's')}, "
+            f"so the next run starts before the previous one finishes{reasons}"
         ),
-        summary=f"{job.label} starts before its last run ends",
+        summary=f"runs of '{job.label}' can overlap",
         mistake=True,
         exposure=longest / every if every else None,
         evidence=(Evidence("every", every, "s"), Evidence("longest run", longest, "s")),
         formula="duration_max > every",
         remedy=either(
-            "Let the scheduler skip a start while the last run still works (" + quoted_edit("overlap: false") + ")",
+            "Skip a scheduled run if the previous one is still running (" + quoted_edit("overlap: false") + ")",
             less_often,
         ),
         unstated="" if job.spec.overlap or named_setting(job, "concurrencyPolicy") else "overlap",
@@ -763,16 +773,18 @@ def _lock_findings(lock: Lock) -> Iterator[Finding]:
     if not exceeds(hold_time, spec.ttl):
         return
     hold, ttl = show(hold_time, "s"), show(spec.ttl, "s")
-    needed, basis = at_least(hold_time, "s"), "by its longest run" if spec.hold is None else "on average"
+    needed, basis = at_least(hold_time, "s"), "in the longest run" if spec.hold is None else "on average"
     yield Finding(
         at=lock,
         field="ttl",
         severity=ERROR if spec.fencing is False else WARNING,
         message=(
-            f"The lock {lock.name} is held for {hold} {basis}, but is free again after {ttl}: the next holder "
-            "starts while the last one still writes"
+            f"The '{lock.name}' lock is needed for {hold} {basis} but expires after {ttl}, "
+            "so the next holder starts while the previous one is still writing"
         ),
-        summary=f"{lock.name} is free after {ttl}, held for {hold}",
+        summary=fitting(
+            f"'{lock.name}' lock lasts {ttl} but is needed for {hold}", f"'{lock.name}' lock expires while in use"
+        ),
         mistake=True,
         exposure=hold_time / spec.ttl if spec.ttl else None,
         evidence=(Evidence("held for", hold_time, "s"), Evidence("free after", spec.ttl, "s")),
@@ -781,7 +793,7 @@ def _lock_findings(lock: Lock) -> Iterator[Finding]:
         remedy=(
             "Set `ttl` to "
             + edit("ttl", round_up(TAIL_MARGIN * hold_time, "s").text)
-            + ", so that a slow holder keeps the lock. Also let the store refuse the writes of a former holder ("
+            + ", so a slow holder keeps the lock. Also use fencing tokens to reject writes from a previous holder ("
             + quoted_edit("fencing: true")
             + ")."
         ),

@@ -134,31 +134,34 @@ def _scopes_without_standby(store: Datastore | Cache | Broker, scopes: tuple[str
 def _rpo_finding(store: Datastore | Cache | Broker, kind: str, rpo: float, lost: float, *, certain: bool) -> Finding:
     """Return the finding for a store that can lose `lost` seconds of writes, which is more than its RPO."""
     damaged = kind == "corruption"
-    event = (
-        "damaged or deleted data is restored" if damaged else f"the {'disk' if kind == 'instance' else kind} is lost"
-    )
-    copies_text = "all copies of its data in one zone" if kind == "zone" else "one copy of its data"
-    copies = "" if damaged else f"{store.label} has {copies_text}: "
+    if damaged:
+        event = f"Restoring '{store.label}' after data corruption or deletion"
+    elif kind == "zone":
+        event = f"'{store.label}' has all its replicas in one zone, so a zone failure"
+    else:
+        event = f"'{store.label}' isn't replicated, so a {'disk' if kind == 'instance' else kind} failure"
     field = "backup.point_in_time" if damaged else "replication"
     save_log = (
-        "Archive the log of all writes continuously (" + quoted_edit(f"backup.point_in_time: {show(rpo, 's')}") + ")."
+        "Enable continuous log archiving for point-in-time recovery ("
+        + quoted_edit(f"backup.point_in_time: {show(rpo, 's')}")
+        + ")."
     )
-    add_copy = "Run more `nodes`, in other `zones`, and let each write wait for a copy: set `replication.mode` to sync."
+    add_copy = "Add `nodes` in other `zones`, and set `replication.mode` to sync so each write waits for a replica."
     return Finding(
         at=store,
         field=field,
         severity=ERROR if certain else WARNING,
         message=(
-            f"{copies}if {event}, {'' if copies else f'{store.label} loses '}the writes since the last backup"
-            f"{' are gone' if copies else ''}, up to {show(lost, 's')}; its RPO is {show(rpo, 's')}"
+            f"{event} loses up to {show(lost, 's')} of writes (everything since the last backup). "
+            f"Its RPO is {show(rpo, 's')}"
         ),
-        summary=fitted(f"{store.label} can lose {show(lost, 's')} of writes, RPO {show(rpo, 's')}"),
+        summary=fitted(f"'{store.label}' can lose {show(lost, 's')} of writes (RPO {show(rpo, 's')})"),
         exposure=lost / rpo if rpo else None,
         evidence=(Evidence("since the last backup", lost, "s"), Evidence("RPO", rpo, "s")),
-        formula="time between backups of the data or its log <= RPO",
+        formula="backup or log archive interval <= RPO",
         clears=(Clear("backup.point_in_time", rpo, show(rpo, "s"), WARNING),) if rpo else (),
         remedy=save_log if damaged else add_copy,
-        related=(Related(store, f"saves the data every {show(lost, 's')}", "backup"),),
+        related=(Related(store, f"is backed up every {show(lost, 's')}", "backup"),),
         when=1 if kind in ("zone", "region") else None,
     )
 
@@ -231,27 +234,26 @@ def cache_as_system_of_record(cache: Cache, analyses: Analyses) -> Iterator[Find
     if not exceeds(used, room):
         return
     enough, policy = at_least(used, "B"), analyses.measures.setting(cache, "maxmemory-policy")
-    verb = "refuses" if policy is not None and policy.value == "noeviction" else "drops"
+    verb = "rejects" if policy is not None and policy.value == "noeviction" else "evicts"
     yield Finding(
         at=cache,
         field="memory.size",
         message=(
-            f"{cache.label} needs {show(used, 'B')} and has {show(room, 'B')}: it {verb} "
-            f"{show(1 - room / used, 'fraction')} "
-            "of what is in use, and has the only copy (`backed_by: none`)"
+            f"'{cache.label}' needs {show(used, 'B')} but has only {show(room, 'B')}, so it {verb} "
+            f"{show(1 - room / used, 'fraction')} of its working set. That data exists nowhere else (`backed_by: none`)"
         ),
-        summary=f"{cache.label} {verb} data that exists nowhere else",
+        summary=f"'{cache.label}' {verb} data stored nowhere else",
         exposure=used / room if room else None,
         evidence=(Evidence("in use", used, "B"), Evidence("memory", room, "B")),
-        formula="in use <= memory",
+        formula="working set <= memory",
         clears=(Clear("memory.size", enough.value, enough.text, ERROR),),
         remedy=either(
-            "Keep the data in a store behind the cache (`backed_by`)",
-            "Give it " + edit("memory.size", enough.text) + " of memory",
+            "Back the cache with a datastore (`backed_by`)",
+            "Increase its memory to " + edit("memory.size", enough.text),
         ),
         also_assumes=assume_data_matters(cache),
         traits=traits_for(assume_data_matters(cache)),
-        related=(Related(cache, "has nothing behind it", "backed_by"), *related),
+        related=(Related(cache, "has no backing datastore", "backed_by"), *related),
     )
 
 
@@ -269,16 +271,15 @@ def _write_back_findings(cache: Cache, writers: tuple[Related, ...]) -> Iterator
         at=cache,
         field="strategy",
         message=(
-            f"{cache.label} acknowledges writes before {store.label} has them (`strategy: write-back`) and has one "
-            "copy: "
-            f"if it fails, they are lost; the RPO of {store.label} is 0s"
+            f"'{cache.label}' acknowledges writes before they reach '{store.label}' (`strategy: write-back`) and "
+            f"isn't replicated. If it fails, those writes are lost, but '{store.label}' has an RPO of 0s"
         ),
-        summary=fitted(f"a crash of {cache.label} loses acknowledged writes"),
+        summary=fitted(f"'{cache.label}' can lose acknowledged writes"),
         remedy=either(
-            f"Write to {store.label} before the answer (" + quoted_edit("strategy: write-through") + ")",
-            "Keep a second copy",
+            f"Write to '{store.label}' before acknowledging (" + quoted_edit("strategy: write-through") + ")",
+            "Add a cache replica",
         ),
-        related=(Related(store, "may lose nothing", "rpo"), *writers),
+        related=(Related(store, "allows no data loss", "rpo"), *writers),
     )
 
 
@@ -297,16 +298,16 @@ def _early_expiry_findings(cache: Cache) -> Iterator[Finding]:
                 at=cache,
                 field="ttl",
                 message=(
-                    f"{cache.label} drops an entry after {show(ttl, 's')}, and {name} are held there for "
-                    f"{show(reservation.ttl, 's')}: what one user has reserved is sold to another"
+                    f"'{cache.label}' expires entries after {show(ttl, 's')}, but must hold '{name}' reservations for "
+                    f"{show(reservation.ttl, 's')}, so an item reserved by one user can be sold to another"
                 ),
-                summary=fitted(f"{cache.label} forgets {name} too early"),
+                summary=fitted(f"'{name}' reservations expire too early"),
                 exposure=reservation.ttl / ttl if ttl else None,
                 evidence=(Evidence("entry kept", ttl, "s"), Evidence("reservation", reservation.ttl, "s")),
-                formula="ttl of the cache >= ttl of the reservation",
+                formula="cache ttl >= reservation ttl",
                 clears=(Clear("ttl", reservation.ttl, show(reservation.ttl, "s"), ERROR),),
                 remedy=either(
-                    "Raise `ttl` to " + edit("ttl", show(reservation.ttl, "s")), "Keep reservations in a store"
+                    "Raise `ttl` to " + edit("ttl", show(reservation.ttl, "s")), "Keep reservations in a datastore"
                 ),
                 key=name,
             )
@@ -323,13 +324,13 @@ def _eviction_findings(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
         field=policy.field if policy else "backed_by",
         severity=WARNING,
         message=(
-            f"{cache.label} has the only copy of critical data (`backed_by: none`), and drops any entry when its "
+            f"'{cache.label}' has the only copy of critical data (`backed_by: none`), but can evict any entry when its "
             f"memory is full (`{policy.value if policy else 'memcached'}`)"
         ),
-        summary=f"{cache.label} drops data that exists nowhere else",
+        summary=f"'{cache.label}' evicts data stored nowhere else",
         remedy=either(
-            "Keep the data in a store (`backed_by`)",
-            "Use " + quoted_edit("maxmemory-policy: noeviction", under="settings") + ", and alert on memory",
+            "Back the cache with a datastore (`backed_by`)",
+            "Set " + quoted_edit("maxmemory-policy: noeviction", under="settings") + ", and alert on memory usage",
         ),
-        related=(Related(cache, "has nothing behind it", "backed_by"),),
+        related=(Related(cache, "has no backing datastore", "backed_by"),),
     )

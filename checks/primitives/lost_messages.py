@@ -126,7 +126,7 @@ def _needed_by(finding: Finding, cause: Element) -> Finding:
 
 def _advise_at_most_once(topic: Topic) -> Remedy:
     statement = quoted_edit("delivery: at-most-once", topic)
-    return "If they may be lost, state " + statement + f" on {topic.short_label}"
+    return "Set " + statement + f" on '{topic.short_label}' if losing messages is acceptable"
 
 
 def _dropping_publish_finding(publish: Publish, topic: Topic) -> Finding:
@@ -134,16 +134,22 @@ def _dropping_publish_finding(publish: Publish, topic: Topic) -> Finding:
     broker = topic.broker.label
     field = given(dropping_field(publish))
     if field == "acks":
-        message = f"{sender} does not wait for {broker} (`acks: none`): each restart of a node loses messages"
-        repair: Remedy = "Wait until the broker has saved a message (" + quoted_edit("acks: all") + ")"
+        message = (
+            f"'{sender}' doesn't wait for acknowledgements from '{broker}' (`acks: none`), "
+            f"so every broker node restart loses messages sent to '{topic.label}'"
+        )
+        repair: Remedy = "Wait for the broker to acknowledge each message (" + quoted_edit("acks: all") + ")"
     else:
-        message = f"{sender} drops its messages while {broker} is down (`on_failure: drop`): an outage loses messages"
+        message = (
+            f"'{sender}' drops messages for '{topic.label}' while '{broker}' is down (`on_failure: drop`), "
+            "so they are lost in an outage"
+        )
         repair = _keep_while_broker_is_down(publish)
     return Finding(
         at=publish,
         field=field,
-        message=f"{message} of {topic.label}",
-        summary=fitting(f"{sender} can lose messages of {topic.label}", "a publisher can lose messages"),
+        message=message,
+        summary=fitting(f"'{sender}' can lose '{topic.label}' messages", f"'{sender}' can lose messages"),
         remedy=either(repair, _advise_at_most_once(topic)),
     )
 
@@ -153,30 +159,32 @@ def _keep_while_broker_is_down(publish: Publish) -> Remedy:
         return advise_failing()
     # A failure after the write would leave the write without its message.
     settings = quoted_edit("via: outbox") + ", " + quoted_edit("on_failure: buffer")
-    return "Save the message with the write, and send it later (" + settings + ")"
+    return "Write the message to an outbox along with the data, and publish it later (" + settings + ")"
 
 
 def _early_end_finding(consume: Consume, topic: Topic, deadline: Deadline) -> Finding:
     if deadline.limit == "age":
         return _short_retention_finding(consume, topic, given(deadline.after))
     consumer = consume.consumer.label
-    tries = "one try" if deadline.amount == 1 else f"{show(deadline.amount or 0)} tries"
-    survived = f"an outage of {show(deadline.after, 's')} at most" if deadline.after else "no outage"
+    tries = "one attempt" if deadline.amount == 1 else f"{show(deadline.amount or 0)} attempts"
+    outage = f"any outage longer than {show(deadline.after, 's')}" if deadline.after else "any outage"
     is_untimed = deadline.after is None
     return Finding(
         at=consume,
         field="dead_letter",
         message=(
-            f"{consumer} gives up a message of {topic.label} after {tries}, and keeps no dead letters: "
-            f"it survives {survived}, and then loses messages"
+            f"'{consumer}' discards a message from '{topic.label}' after {tries} and has no dead-letter queue, "
+            f"so {outage} loses messages"
         ),
-        summary=fitting(f"{consumer} loses messages after {tries}", f"messages are lost after {tries}"),
-        assumes="the tries follow each other at once (else state `retry_delay`)" if is_untimed else "",
+        summary=fitting(f"'{consumer}' drops messages after {tries}", f"messages are dropped after {tries}"),
+        assumes="there is no delay between attempts. If there is, set `retry_delay`" if is_untimed else "",
         remedy=either(
             manual_step(
-                without_a_queue(topic) or "Keep failed messages in a topic with an alert, and name it as `dead_letter`"
+                without_a_queue(topic) or "Send failed messages to a dead-letter queue with an alert (`dead_letter`)"
             ),
-            "If they may be lost, state " + quoted_edit("tier: best-effort", consume.consumer) + f" on {consumer}",
+            "Set "
+            + quoted_edit("tier: best-effort", consume.consumer)
+            + f" on '{consumer}' if losing messages is acceptable",
         ),
         key="tries",
     )
@@ -190,14 +198,16 @@ def _short_retention_finding(consume: Consume, topic: Topic, seconds: float) -> 
         at=topic,
         field=field,
         message=(
-            f"{topic.label} deletes messages after {time}: it survives an outage of {consumer} of {time} at most, "
-            "and then loses messages"
+            f"'{topic.label}' deletes messages after {time}, "
+            f"so they are lost if '{consumer}' is down for more than {time}"
         ),
-        summary=fitting(f"{topic.label} loses messages after {time}", f"messages are lost after {time}"),
+        summary=fitting(f"'{topic.label}' keeps messages for only {time}", f"messages expire after only {time}"),
         exposure=ORDINARY_OUTAGE / seconds if seconds else None,
         evidence=(Evidence("messages kept", seconds, "s"), Evidence("outage", ORDINARY_OUTAGE, "s")),
-        formula="messages kept >= 1h",
-        remedy=either(f"Keep them over a weekend: set `{field}` to " + edit(field, "4d"), _advise_at_most_once(topic)),
+        formula="retention >= 1h",
+        remedy=either(
+            f"Set `{field}` to " + edit(field, "4d") + ", enough to cover a weekend", _advise_at_most_once(topic)
+        ),
         key=consume.consumer.name,
     )
 
@@ -212,11 +222,13 @@ def _queue_in_memory(broker: Broker, analyses: Analyses) -> Iterator[Finding]:
     finding = Finding(
         at=broker,
         field="durability",
-        message=f"{broker.label} keeps its messages only in memory: each restart of {process} loses those that wait",
-        summary=fitting(f"a restart of {process} loses messages", "a restart loses messages"),
+        message=(
+            f"'{broker.label}' keeps messages only in memory, so every restart of '{process}' loses queued messages"
+        ),
+        summary=fitting(f"restarting '{process}' loses queued messages", "a restart loses queued messages"),
         remedy=either(
-            manual_step("Keep the queue in a table or a broker"),
-            "If they may be lost, state " + quoted_edit("tier: best-effort") + f" on {broker.label}",
+            manual_step("Move the queue to a database table or a broker"),
+            "Set " + quoted_edit("tier: best-effort") + f" on '{broker.label}' if losing messages is acceptable",
         ),
     )
     yield _needed_by(finding, cause)

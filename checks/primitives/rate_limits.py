@@ -15,7 +15,7 @@ from archlint.analysis.load.rate_limits import is_per_instance, limiters, rate_l
 from archlint.analysis.primitives.admitted_load import limits_before
 from archlint.analysis.values import Unknown
 from archlint.checks.alternatives import SHED_LOAD
-from archlint.checks.summaries import fitted
+from archlint.checks.summaries import fitted, fitting
 from archlint.fix import manual_step
 from archlint.plugin import (
     INFO,
@@ -104,34 +104,34 @@ def no_load_shedding(service: Service, analyses: Analyses) -> Iterator[Finding]:
     served = replica_rate * count
     if admitted < math.inf and not exceeds(admitted, served):
         return
-    admitted_text = show(admitted, "/s") if admitted < math.inf else "any load"
+    admitted_text = show(admitted, "/s") if admitted < math.inf else "unlimited traffic"
     stated_limit = [Evidence("admitted", admitted, "/s")] if admitted < math.inf else []
     limit = at_most(replica_rate if is_per_instance(service) else served, "/s")
     field = "rate_limit.rate" if stated(service.spec, "rate_limit.rate") is not None else "rate_limit"
     lower_limit: Remedy = "Lower the `rate_limit` to " + edit(field, round_down(limit.value, "/s").text)
     if not exceeds(MOST * served, peak := analyses.load.at_least(service)):
         lower_limit = manual_step(
-            f"Add instances for its peak of {show(peak, '/s')}, and limit the rate to what they serve"
+            f"Scale out to handle the peak of {show(peak, '/s')}, then set the rate limit to the new capacity"
         )
     gates = (
         ()
         if admitted == own_limit
-        else tuple(Related(limiter, "admits this rate", "rate_limit") for limiter in upstream_limits)
+        else tuple(Related(limiter, "allows this rate", "rate_limit") for limiter in upstream_limits)
     )
     yield Finding(
         at=service,
         field=field,
         message=(
-            f"{service.label} lets in {admitted_text} and can serve {show(served, '/s')}; above that it refuses "
-            "nothing (`load_shedding: none`), and every request gets slower until callers give up"
+            f"'{service.label}' accepts {admitted_text} but can serve only {show(served, '/s')}. It doesn't shed load "
+            "(`load_shedding: none`), so under overload every request slows down until callers time out"
         ),
-        summary=fitted(f"{service.label} lets in more than it can serve"),
+        summary=fitted(f"'{service.label}' doesn't shed excess load"),
         exposure=admitted / served if served and admitted < math.inf else None,
         evidence=(*stated_limit, Evidence("served at most", served, "/s")),
-        formula="rate limit <= instances x rate of one",
+        formula="rate limit <= instances x capacity per instance",
         clears=(Clear(field, limit.value, limit.text, WARNING),) if served else (),
         remedy=either(lower_limit, SHED_LOAD),
-        related=(Related(service, "refuses nothing", "load_shedding"), *gates),
+        related=(Related(service, "doesn't shed load", "load_shedding"), *gates),
     )
 
 
@@ -161,15 +161,15 @@ def _burst_findings(service: Service) -> Iterator[Finding]:
         at=service,
         field="load_shedding",
         message=(
-            f"{service.label} gets bursts of {show(burst, '/s')}, can serve {show(served, '/s')} and refuses nothing: "
-            f"each second of a burst delays all requests by {show(burst / served - 1, 's')}"
+            f"'{service.label}' receives bursts of {show(burst, '/s')} but can serve only {show(served, '/s')}. "
+            f"It doesn't shed load, so each second of a burst delays all requests by {show(burst / served - 1, 's')}"
         ),
-        summary=f"{service.label} lets in more than it can serve",
+        summary=f"'{service.label}' doesn't shed excess load",
         exposure=burst / served,
         evidence=(Evidence("burst", burst, "/s"), Evidence("served at most", served, "/s")),
-        formula="burst <= 2 x instances x rate of one",
+        formula="burst <= 2 x instances x capacity per instance",
         remedy=either(
-            SHED_LOAD, "Let requests wait only briefly (" + quoted_edit("queue: {timeout: 1s, on_full: reject}") + ")"
+            SHED_LOAD, "Set a short queue timeout (" + quoted_edit("queue: {timeout: 1s, on_full: reject}") + ")"
         ),
         related=(Related(element, "has these bursts", field),),
     )
@@ -272,8 +272,13 @@ def rate_limit_below_peak(component: Component, analyses: Analyses) -> Iterator[
         at=component,
         field=field,
         severity=severity,
-        summary=f"{name} refuses {refused} of its peak",
-        message=f"{name} gets {show(arriving, '/s')} at peak and admits {show(limit, '/s')}: it refuses {refused}",
+        summary=fitting(
+            f"'{name}' rate limit rejects {refused} of peak load", f"'{name}' rejects {refused} of peak load"
+        ),
+        message=(
+            f"'{name}' receives {show(arriving, '/s')} at peak but is rate-limited to {show(limit, '/s')}, "
+            f"so it rejects {refused} of requests"
+        ),
         exposure=arriving / limit if limit else None,
         evidence=(Evidence("requests at peak", arriving, "/s"), Evidence("admitted", limit, "/s")),
         formula="requests at peak <= rate limit",
@@ -281,6 +286,6 @@ def rate_limit_below_peak(component: Component, analyses: Analyses) -> Iterator[
         remedy=(
             f"Raise `{field}` to "
             + edit(field, round_up(enough.value, "/s").text)
-            + ", if all behind it can serve that."
+            + " if everything downstream can handle that load."
         ),
     )

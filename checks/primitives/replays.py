@@ -10,7 +10,7 @@ from archlint.analysis.limits.retention import retention_of
 from archlint.analysis.load.instances import greatest
 from archlint.analysis.load.lag import allowed_lag
 from archlint.analysis.primitives.messages import expiry_of, forgets_consumed_messages, keeps_expired
-from archlint.checks.summaries import fitted
+from archlint.checks.summaries import fitted, fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -116,22 +116,22 @@ def log_not_replayable(system: System, analyses: Analyses) -> Iterator[Finding]:
         if topic is None or history is None or _is_saved(system, {name, target, topic.name}, history.value):
             continue
         retention = history.value
-        missed = f"what is older than {show(retention, 's')}" if retention else "what was consumed"
-        retention_text = f"{show(retention, 's')}{history.mark}" if retention else "no consumed message"
+        missed = f"events older than {show(retention, 's')}" if retention else "consumed events"
+        deleted = f"after {show(retention, 's')}{history.mark}" if retention else "once they are consumed"
         yield Finding(
             at=history.at,
             field=history.field,
             severity=WARNING if history.by_default else ERROR,
             message=(
-                f"{name} can be built again from {topic.label} (`{field}: true`), which keeps {retention_text}: a "
-                "rebuild misses everything older"
+                f"'{name}' relies on replaying '{topic.label}' (`{field}: true`), "
+                f"but the topic deletes events {deleted}, so a rebuild misses everything older"
             ),
-            summary=fitted(f"a rebuild of {name} misses {missed}"),
+            summary=fitting(f"rebuilding '{name}' misses {missed}", f"rebuilding '{name}' misses old events"),
             remedy=either(
                 "Keep all events (" + quoted_edit("retention: unlimited") + ")", "Save `snapshots` of the read model"
             ),
             evidence=(Evidence("retention", retention, "s"),),
-            related=(Related(reader, "is built from it", field),),
+            related=(Related(reader, "is rebuilt from this topic", field),),
             key=name,
         )
 
@@ -221,21 +221,20 @@ def infinite_retention(topic: Topic, analyses: Analyses) -> Iterator[Finding]:
         at=retention.at,
         field=retention.field,
         message=(
-            f"{topic.label} keeps all messages and grows by {show(rate * MONTH, 'B')} a month, copies included: it "
-            f"fills the disks of {topic.broker.label} ({show(room, 'B')}) in {days}"
+            f"'{topic.label}' keeps messages forever and grows by {show(rate * MONTH, 'B')} per month including "
+            f"replicas, so the disks on '{topic.broker.label}' ({show(room, 'B')}) fill up in {days}"
         ),
-        summary=fitted(f"{topic.label} fills its disks in {days}"),
+        summary=fitted(f"'{topic.label}' fills its disks in {days}"),
         exposure=HORIZON * MONTH * rate / room if room else None,
         evidence=(
             Evidence("bytes in, copies included", rate, "B/s"),
             Evidence("disks", room, "B"),
             Evidence("full within", room / rate, "s"),
         ),
-        formula="disk x nodes / (mean bytes in x copies) > 6 months",
+        formula="disk x nodes / (mean bytes in x replicas) > 6 months",
         clears=(Clear("disk.size", enough.value, enough.text, WARNING, at=topic.broker),),
         remedy=(
-            "Copy old messages to object storage or save `snapshots`, "
-            "and then set a `retention` that fits on the disks."
+            "Archive old messages to object storage or save `snapshots`, then set a `retention` that fits on the disks."
         ),
         related=(Related(topic.broker, "has these disks", "disk.size"),),
     )
@@ -304,16 +303,19 @@ def messages_expire_before_they_may_be_late(consume: Consume, analyses: Analyses
         field=field,
         severity=WARNING if expiry.by_default or stated(consume.consumer.spec, "tier") == "best-effort" else ERROR,
         message=(
-            f"{consume.consumer.label} may be {show(lag, 's')} behind (`{allowed.field}`), and {topic.label} "
-            f"deletes messages after {show(retention, 's')}{expiry.mark}: within its limit it loses messages"
+            f"'{consume.consumer.label}' is allowed to lag by {show(lag, 's')} (`{allowed.field}`), but "
+            f"'{topic.label}' deletes messages after {show(retention, 's')}{expiry.mark}, "
+            "so messages can be lost even within the allowed lag"
         ),
-        summary=fitted(f"{topic.label} deletes messages that are not late yet"),
+        summary=fitting(
+            f"'{topic.label}' retention is below the allowed lag", f"'{topic.label}' retention is too short"
+        ),
         exposure=lag / retention if retention else None,
         evidence=(Evidence("lag allowed", lag, "s"), Evidence("messages kept", retention, "s")),
         formula="max_lag <= retention",
         clears=(Clear(field, lag, show(lag, "s"), ERROR),),
-        remedy=f"Raise `{field}` to " + edit(field, round_up(lag / NEAR, "s").text) + ", above the longest lag.",
-        related=(Related(allowed.at, "may be this late", allowed.field),),
+        remedy=f"Raise `{field}` to " + edit(field, round_up(lag / NEAR, "s").text) + ", above the maximum lag.",
+        related=(Related(allowed.at, "allows this lag", allowed.field),),
         key=f"{consume.consumer.name}",
     )
 
@@ -321,17 +323,17 @@ def messages_expire_before_they_may_be_late(consume: Consume, analyses: Analyses
 def _peak_lag_finding(consume: Consume, topic: Topic, lag: float, expiry: SettingValue, field: str) -> Finding:
     """Return the finding for a consumer whose measured lag was more than half of the time that messages are kept."""
     name, retention = consume.consumer.label, float(expiry.value)
-    effect = "messages are deleted unread" if lag >= retention else "twice that lag loses messages"
+    effect = "messages expire unread" if lag >= retention else "twice that lag would lose messages"
     enough = at_least(2 * lag, "s")
     return Finding(
         at=topic,
         field=field,
         severity=ERROR if lag >= retention and not expiry.by_default else WARNING,
         message=(
-            f"{name} was {show(lag, 's')} behind (`peak_lag`), and {topic.label} deletes messages after "
-            f"{show(retention, 's')}{expiry.mark}: {effect}"
+            f"'{name}' has lagged by {show(lag, 's')} (`peak_lag`), and '{topic.label}' deletes messages after "
+            f"{show(retention, 's')}{expiry.mark}, so {effect}"
         ),
-        summary=fitted(f"{name} was {show(lag, 's')} behind, {show(retention, 's')} are kept"),
+        summary=fitted(f"'{name}' lagged {show(lag, 's')} with {show(retention, 's')} retention"),
         exposure=lag / retention if retention else None,
         evidence=(Evidence("lag", lag, "s"), Evidence("messages kept", retention, "s")),
         formula="peak_lag <= retention / 2",
@@ -339,8 +341,8 @@ def _peak_lag_finding(consume: Consume, topic: Topic, lag: float, expiry: Settin
         remedy=(
             f"Raise `{field}` to "
             + edit(field, round_up(2 * lag / NEAR, "s").text)
-            + f", well above that lag. Find out why {name} fell behind."
+            + f", well above that lag. Find out why '{name}' fell behind."
         ),
-        related=(Related(consume, "was this late", "peak_lag"),),
+        related=(Related(consume, "reached this lag", "peak_lag"),),
         key=f"{consume.consumer.name} measured",
     )

@@ -20,7 +20,7 @@ from archlint.analysis.settings.configuration import flag, named_setting, time
 from archlint.analysis.technology import behind_pooler, reached_by, runs
 from archlint.checks.primaries import from_primary, to_primary
 from archlint.checks.setting_advice import set_settings
-from archlint.checks.summaries import fitted
+from archlint.checks.summaries import fitted, fitting
 from archlint.plugin import (
     ERROR,
     WARNING,
@@ -122,20 +122,24 @@ def writes_to_replicas(call: Call, analyses: Analyses) -> Iterator[Finding]:
     if target in direct_targets:
         remedy = "Send this write to the primary (" + to_primary(call, target) + ")."
     else:
-        remedy = "Let this write fail, and do not send it to the copy (" + quoted_edit("fallback: none") + ")."
+        remedy = "Fail this write instead of falling back to the replica (" + quoted_edit("fallback: none") + ")."
     yield Finding(
         at=call,
         field="to" if direct_targets == [target] else "any_of" if target in direct_targets else "fallback",
         message=(
-            f"{call.caller.label} writes to {target.label}, a copy of {primary}: the copy refuses the write or loses it"
+            f"'{call.caller.label}' writes to '{target.label}', a replica of '{primary}', "
+            "so the write is rejected or lost"
         ),
-        summary=fitted(f"{call.caller.label} writes to a copy of {primary}"),
+        summary=fitting(
+            f"'{call.caller.label}' writes to a replica of '{primary}'",
+            f"'{call.caller.label}' writes to a read replica",
+        ),
         remedy=remedy,
-        related=(Related(target, "is a copy", "replica_of"),),
+        related=(Related(target, "is a replica", "replica_of"),),
     )
 
 
-_ASK_MORE_COPIES = "Let reads and writes each wait for a majority (`replication.read_quorum`, `write_quorum`)."
+_ASK_MORE_COPIES = "Use majority quorums for both reads and writes (`replication.read_quorum`, `write_quorum`)."
 
 
 def _accepts_old_data(call: Call) -> bool:
@@ -202,10 +206,10 @@ def lag_above_staleness(call: Call, analyses: Analyses) -> Iterator[Finding]:
             at=call,
             field="max_staleness",
             message=(
-                f"{call.caller.label} accepts data of {stale.answers.label} that is up to {show(limit, 's')} old, and "
-                f"its replicas are up to {show(stale.age, 's')} behind"
+                f"'{call.caller.label}' needs data from '{stale.answers.label}' to be at most {show(limit, 's')} old, "
+                f"but the replicas lag by up to {show(stale.age, 's')}"
             ),
-            summary=fitted(f"{stale.answers.label} is {show(stale.age, 's')} behind, {show(limit, 's')} accepted"),
+            summary=fitted(f"'{stale.answers.label}' replicas lag {show(stale.age, 's')} (limit {show(limit, 's')})"),
             exposure=stale.age / limit if limit else None,
             evidence=(Evidence("lag", stale.age, "s"), Evidence("accepted", limit, "s")),
             formula="lag <= max_staleness",
@@ -221,7 +225,7 @@ def lag_above_staleness(call: Call, analyses: Analyses) -> Iterator[Finding]:
     states=("anti_entropy",),
     harm=5,
     when=2,
-    purpose="So that a copy that missed a write catches up",
+    purpose="To repair replicas that missed a write",
 )
 def no_anti_entropy(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
     """Copies that missed a write keep the old value forever.
@@ -263,16 +267,16 @@ def no_anti_entropy(store: Datastore, analyses: Analyses) -> Iterator[Finding]:
             at=store,
             field="anti_entropy",
             message=(
-                f"a copy of {store.label} that missed a write keeps the old value: nothing compares the copies "
-                "(`anti_entropy: none`)"
+                f"'{store.label}' never repairs its replicas (`anti_entropy: none`), "
+                "so a replica that misses a write keeps the stale value"
             ),
-            summary=fitted(f"copies of {store.label} can differ forever"),
+            summary=fitted(f"'{store.label}' replicas can diverge forever"),
             remedy=(
-                "Run a repair of all copies on a timer, more often than tombstones expire ("
+                "Schedule an anti-entropy repair of all replicas, more often than tombstones expire ("
                 + quoted_edit("anti_entropy: 7d")
                 + ")."
             ),
-            related=(Related(store, "lets copies miss writes", field),),
+            related=(Related(store, "lets replicas miss writes", field),),
         )
 
 
@@ -285,11 +289,10 @@ def _resurrection_findings(store: Datastore) -> Iterator[Finding]:
         at=store,
         field="anti_entropy.every",
         message=(
-            f"{store.label} compares its copies every {show(every, 's')} and forgets "
-            f"after {show(tombstone_time, 's')} what was "
-            "deleted: a copy that missed a deletion brings the record back"
+            f"'{store.label}' repairs its replicas every {show(every, 's')}, but tombstones expire after "
+            f"{show(tombstone_time, 's')}, so a replica that missed a delete brings the record back"
         ),
-        summary=fitted(f"deleted records of {store.label} can return"),
+        summary=fitted(f"deleted '{store.label}' records can reappear"),
         exposure=every / tombstone_time if tombstone_time else None,
         evidence=(
             Evidence("time between comparisons", every, "s"),
@@ -300,9 +303,9 @@ def _resurrection_findings(store: Datastore) -> Iterator[Finding]:
         if tombstone_time
         else (),
         remedy=(
-            "Repair all copies every "
+            "Repair all replicas every "
             + edit("anti_entropy.every", round_down(tombstone_time / 2, "s").text)
-            + " (`anti_entropy.every`), so that each repair ends before deletions are forgotten."
+            + " (`anti_entropy.every`), so each repair finishes before tombstones expire."
         ),
         related=(Related(store, "keeps tombstones for this time", "delete.retention"),),
     )
@@ -359,13 +362,13 @@ def conflict_resolution_undeclared(store: Datastore, analyses: Analyses) -> Iter
             at=store,
             field="conflict_resolution",
             message=(
-                f"{store.label} accepts writes in several places, and nothing decides between two changes of one "
-                "record (`conflict_resolution: none`): one of them is lost"
+                f"'{store.label}' accepts writes on several nodes but doesn't resolve conflicts "
+                "(`conflict_resolution: none`), so one of two concurrent updates to a record is lost"
             ),
-            summary=fitted(f"{store.label} can lose one of two changes"),
-            remedy="Merge both changes of a record (" + quoted_edit("conflict_resolution: merge") + ").",
+            summary=fitted(f"'{store.label}' can lose conflicting writes"),
+            remedy="Merge conflicting updates (" + quoted_edit("conflict_resolution: merge") + ").",
             related=(
-                Related(store, "accepts writes in several places", field),
+                Related(store, "accepts writes on several nodes", field),
                 *(Related(writer, "writes here") for writer in writers[:1]),
             ),
         )
@@ -445,12 +448,12 @@ def acknowledged_write_not_durable(store: Datastore, analyses: Analyses) -> Iter
         raise Unknown("durability.fsync_every")
     if every is not None and every <= allowed:
         return
-    lost_text = f"the last {show(every, 's')} of acknowledged writes" if every else "the last acknowledged writes"
+    lost_text = f"the last {show(every, 's')} of acknowledged writes" if every else "recently acknowledged writes"
     yield Finding(
         at=store,
         field=field,
-        message=(f"a crash of {store.label} loses {lost_text} (`{cause}`); its RPO is {show(allowed, 's')}"),
-        summary=fitted(f"a crash of {store.label} loses acknowledged writes"),
+        message=f"If '{store.label}' crashes, it loses {lost_text} (`{cause}`), but its RPO is {show(allowed, 's')}",
+        summary=fitted(f"'{store.label}' can lose acknowledged writes"),
         exposure=every / allowed if every and allowed else None,
         evidence=(
             *((Evidence("time between syncs", every, "s"),) if every is not None else ()),
@@ -458,9 +461,11 @@ def acknowledged_write_not_durable(store: Datastore, analyses: Analyses) -> Iter
         ),
         formula="time between syncs <= rpo",
         remedy=(
-            "Acknowledge a write when it is on disk (" + quoted_edit("durability: {acknowledged_after: fsync}") + ")."
+            "Acknowledge writes only once they are on disk ("
+            + quoted_edit("durability: {acknowledged_after: fsync}")
+            + ")."
         ),
-        related=(Related(store, "allows less", "rpo"),),
+        related=(Related(store, "allows less data loss", "rpo"),),
     )
 
 
@@ -492,20 +497,16 @@ def _early_ack_setting_findings(store: Datastore, allowed: float, analyses: Anal
     gap = missing(store, "DurableWrite", "writes", analyses)
     if gap is None or gap.said is None or runs(store, "redis", "valkey"):  # of these, LIM131 knows more
         raise NotApplicable
-    promise = "must not lose a write (RPO 0)"
+    promise = "must not lose any writes (RPO 0), but with"
     if allowed:
-        promise = f"may lose {show(allowed, 's')} of writes and syncs every {show(_sync_interval(store), 's')}"
+        promise = f"has an RPO of {show(allowed, 's')} but syncs only every {show(_sync_interval(store), 's')}. With"
     yield Finding(
         at=store,
         field=gap.field,
-        message=f"{store.label} {promise}{':' if allowed else ', but'} with {gap.cause}, {gap.otherwise}",
-        summary=fitted(f"a crash of {store.label} loses acknowledged writes"),
+        message=f"'{store.label}' {promise} {gap.cause}, {gap.otherwise}",
+        summary=fitted(f"'{store.label}' can lose acknowledged writes"),
         evidence=(Evidence("rpo", allowed, "s"),),
         formula="time between syncs <= rpo",
-        remedy=(
-            f"Let {store.label} confirm only writes that it keeps: "
-            + set_settings(store, {str(gap.key): gap.fix})
-            + "."
-        ),
-        related=(Related(store, "allows less" if allowed else "allows no loss", "rpo"),),
+        remedy=("Acknowledge writes only once they are durable: " + set_settings(store, {str(gap.key): gap.fix}) + "."),
+        related=(Related(store, "allows less data loss" if allowed else "allows no data loss", "rpo"),),
     )

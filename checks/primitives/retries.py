@@ -32,6 +32,7 @@ from archlint.analysis.timing.retry_policy import (
 )
 from archlint.analysis.timing.slow_targets import rounds
 from archlint.checks.harms import NARROW
+from archlint.checks.summaries import fitting
 from archlint.checks.timeouts import BACKOFF, calls_that_wait_for, timeout_advice
 from archlint.plugin import (
     ERROR,
@@ -61,6 +62,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.naming import name_targets
 
 PAUSE = 1.0
 """Seconds between tries at which a consumer adds no load, because it takes no new message meanwhile."""
@@ -125,18 +127,20 @@ def retry_without_backoff(call: Call, analyses: Analyses) -> Iterator[Finding]:
             calls: [{to: stock, access: read, retries: {attempts: 3, backoff: exponential, base: 50ms, jitter: full}}]
           stock: {}
     """
-    policy, caller, target = given(call.spec.retries), call.caller.label, call.called
+    policy, caller, target = given(call.spec.retries), call.caller.label, name_targets(call)
     if _only_fails_over(call):
         return
     if policy.backoff is None and policy.base is None:
-        problem = f"{caller} retries {target} and states no `backoff`: the retries may follow at once"
+        problem = f"'{caller}' retries calls to {target} and doesn't set `backoff`, so it may retry immediately"
         yield _no_backoff_finding(call, "retries.backoff", problem, unstated="retries.backoff")
     elif policy.backoff == "none":
         yield _no_backoff_finding(
-            call, "retries.backoff", f"{caller} {_tries_phrase(call)} without waiting between tries"
+            call, "retries.backoff", f"'{caller}' {_tries_phrase(call)} with no backoff between attempts"
         )
     elif policy.base == 0:
-        yield _no_backoff_finding(call, "retries.base", f"{caller} {_tries_phrase(call)}, and the first wait is 0")
+        yield _no_backoff_finding(
+            call, "retries.base", f"'{caller}' {_tries_phrase(call)} with an initial backoff of 0"
+        )
 
 
 def _only_fails_over(call: Call) -> bool:
@@ -148,13 +152,13 @@ def _only_fails_over(call: Call) -> bool:
 
 
 def _tries_phrase(call: Call) -> str:
-    """Return a phrase such as "tries db 3 times" or "retries db forever"."""
+    """Return a phrase such as "tries 'db' 3 times" or "retries 'db' forever"."""
     count = attempts(call)
     if isinstance(count, Unknown):
-        return f"retries {call.called}"
+        return f"retries {name_targets(call)}"
     if count.value == math.inf:
-        return f"retries {call.called} forever"
-    return f"tries {call.called} {show(count.value, 'times')}"
+        return f"retries {name_targets(call)} forever"
+    return f"tries {name_targets(call)} {show(count.value, 'times')}"
 
 
 def _no_backoff_finding(call: Call, field: str, message: str, unstated: str = "") -> Finding:
@@ -164,10 +168,13 @@ def _no_backoff_finding(call: Call, field: str, message: str, unstated: str = ""
         field=field,
         message=message,
         severity=INFO if _has_a_small_budget(call) else None,
-        summary=f"{call.caller.label} {verb} {call.called} without waiting",
+        summary=fitting(
+            f"'{call.caller.label}' {verb} {name_targets(call)} without backoff",
+            f"'{call.caller.label}' {verb} without backoff",
+        ),
         unstated=unstated,
         question=bool(unstated),
-        remedy="Wait between tries (" + quoted_edit(BACKOFF) + ").",
+        remedy="Add exponential backoff with jitter (" + quoted_edit(BACKOFF) + ").",
     )
 
 
@@ -181,7 +188,7 @@ def _no_backoff_finding(call: Call, field: str, message: str, unstated: str = ""
     when=2,
     causes=("call.retries", "target.retries"),
     traits=(Trait.PRACTICE,),
-    purpose="So that the replicas do not retry together",
+    purpose="To keep replicas from retrying at the same time",
 )
 def retry_without_jitter(call: Call, analyses: Analyses) -> Iterator[Finding]:
     """Callers that fail together retry at the same moment.
@@ -228,20 +235,25 @@ def retry_without_jitter(call: Call, analyses: Analyses) -> Iterator[Finding]:
         raise NotApplicable
     if policy.jitter not in (None, "none"):
         return
-    caller, target = call.caller.label, call.called
+    caller, target = call.caller.label, name_targets(call)
     if policy.jitter:
-        message = f"{caller} retries {target} without jitter: callers that fail together retry together"
+        message = f"'{caller}' retries calls to {target} without jitter, so calls that fail together all retry at once"
     else:
-        message = f"{caller} retries {target} and states no `jitter`: callers that fail together may retry together"
+        message = (
+            f"'{caller}' retries calls to {target} and doesn't set `jitter`, "
+            "so calls that fail together may all retry at once"
+        )
     yield Finding(
         at=call,
         field="retries.jitter",
         severity=INFO if _few_fail_together(call, analyses) else None,
         message=message,
-        summary=f"retries of {caller} may hit {target} all at once",
+        summary=fitting(
+            f"retries from '{caller}' may hit {target} all at once", f"retries may hit {target} all at once"
+        ),
         unstated="" if policy.jitter else "retries.jitter",
         question=not policy.jitter,
-        remedy="Wait a random time between tries (" + quoted_edit("retries.jitter: full") + ").",
+        remedy="Add jitter to the retry delay (" + quoted_edit("retries.jitter: full") + ").",
     )
 
 
@@ -436,18 +448,18 @@ def _deadline(call: Call, analyses: Analyses) -> Known[float] | Unknown:
 
 def _unlimited_retries_finding(call: Call, analyses: Analyses) -> Finding:
     bounded_load = given(call.spec.retries).budget not in (None, "none") or confines_retries(call)
-    caller, target, rate = call.caller.label, call.called, analyses.load.of_call(call)
+    caller, target, rate = call.caller.label, name_targets(call), analyses.load.of_call(call)
     new_requests = rate.value if isinstance(rate, Known) and not bounded_load else 0.0
-    load_text = (
-        f"; while {target} fails, {show(new_requests, '/s')} new requests join those that retry" if new_requests else ""
-    )
+    load_text = f". While {target} is failing, requests pile up at {show(new_requests, '/s')}" if new_requests else ""
     return Finding(
         at=call,
         field="retries.attempts",
         severity=severity_of_unlimited(call, analyses),
-        message=f"{caller} retries {target} forever: `attempts` is unlimited, "
-        f"and no deadline ends the retries{load_text}",
-        summary=f"{caller} retries {target} forever",
+        message=(
+            f"'{caller}' retries calls to {target} forever, "
+            f"because `attempts` is unlimited and no deadline applies{load_text}"
+        ),
+        summary=fitting(f"'{caller}' retries {target} forever", f"unlimited retries to {target}"),
         remedy=_remedy_for_unlimited(call, analyses),
     )
 
@@ -458,16 +470,16 @@ def _remedy_for_unlimited(call: Call, analyses: Analyses) -> Remedy:
         return (
             "Set `retries.attempts` to "
             + edit("retries.attempts", 3)
-            + ", and let the request fail after the last try."
+            + ", and fail the request after the last attempt."
         )
     if gets_rare(call):
-        return "Set `retries.attempts` to " + edit("retries.attempts", 10) + ", if the request may be lost."
+        return "Set `retries.attempts` to " + edit("retries.attempts", 10) + " if dropping the request is acceptable."
     longest = show(LONG_WAIT, "s")
     return either(
-        "Let the waits between tries grow ("
+        "Use exponential backoff ("
         + quoted_edit(f"retries: {{backoff: exponential, base: 1s, max: {longest}, jitter: full}}")
         + ")",
-        "Set `retries.attempts` to " + edit("retries.attempts", 10) + ", if the request may be lost",
+        "Set `retries.attempts` to " + edit("retries.attempts", 10) + " if dropping the request is acceptable",
     )
 
 
@@ -487,10 +499,10 @@ def _outlasting_retry_findings(call: Call, tries: float, analyses: Analyses) -> 
     if horizon <= limit:
         need(call, all_tries)
         return
-    pause_text = f", {show(pauses, 's')} of waiting" if pauses else ""
-    duration_text = f"up to {show(horizon, 's')} ({show(tries, 'tries')} of {show(one_try, 's')}{pause_text})"
+    pause_text = f" + {show(pauses, 's')} backoff" if pauses else ""
+    duration_text = f"up to {show(horizon, 's')} ({show(tries, 'attempts')} x {show(one_try, 's')}{pause_text})"
     fewer_attempts = _attempts_that_fit(call, tries, one_try, limit)
-    caller, target = call.caller.label, call.called
+    caller, target = call.caller.label, name_targets(call)
     is_narrow = horizon - one_try < limit and horizon <= NARROW * limit
     mostly_fails_fast = AMBIGUOUS.isdisjoint(retried_on(call)) and pauses <= limit  # a refused connection takes no time
     is_mild = is_narrow or mostly_fails_fast or confines_retries(call)
@@ -499,9 +511,14 @@ def _outlasting_retry_findings(call: Call, tries: float, analyses: Analyses) -> 
         field="retries.attempts",
         severity=INFO if is_mild else WARNING,
         message=(
-            f"{caller} retries {target} for {duration_text}, but callers of {caller} give up after {show(limit, 's')}"
+            f"'{caller}' keeps retrying {target} for {duration_text}, "
+            f"but its own callers time out after {show(limit, 's')}"
         ),
-        summary=f"{caller} retries {target} after its callers gave up",
+        summary=fitting(
+            f"'{caller}' retries {target} after callers time out",
+            f"'{caller}' retries after callers time out",
+            "retries continue after callers time out",
+        ),
         exposure=horizon / limit if limit else None,
         evidence=(
             Evidence("attempts", tries),
@@ -510,7 +527,7 @@ def _outlasting_retry_findings(call: Call, tries: float, analyses: Analyses) -> 
             Evidence("all tries", horizon, "s"),
             Evidence("callers give up after", limit, "s"),
         ),
-        formula="all tries = attempts x time limit of a try + longest waits",
+        formula="total time = attempts x timeout per attempt + maximum backoff",
         clears=(fewer_attempts,) if one_try <= limit else (),
         remedy=_remedy_for_outlasting(call, fewer_attempts, one_try, limit, analyses),
     )
@@ -520,8 +537,12 @@ def _remedy_for_outlasting(
     call: Call, fewer_attempts: Clear, one_try: float, limit: float, analyses: Analyses
 ) -> Remedy:
     """Return the advice that fits all tries into `limit` seconds. It keeps a retry if no layer above has one."""
-    propagate = "Stop at the deadline of the caller (" + quoted_edit("deadline: propagated") + ")"
-    reason = f"so that all tries fit into {show(limit, 's')}"
+    propagate = (
+        "Propagate the caller's deadline and stop retrying when it expires ("
+        + quoted_edit("deadline: propagated")
+        + ")"
+    )
+    reason = f"so all attempts fit within {show(limit, 's')}"
     outer_calls = calls_that_wait_for(call)
     keeps_a_retry = fewer_attempts.text != "1" or _is_retried_above(first_with_same_causes(call))
     if one_try <= limit and keeps_a_retry:
@@ -535,7 +556,7 @@ def _remedy_for_outlasting(
     of_callers = analyses.retries.deadline_of(call)
     is_limit_of_callers = isinstance(of_callers, Known) and of_callers.value == limit
     if is_limit_of_callers and (longer := advice.lengthen(outer_calls, (call,))):
-        return either(longer.explained(", so that callers wait for a second try"), propagate)
+        return either(longer.explained(", so callers wait long enough for a second attempt"), propagate)
     return either(propagate)
 
 

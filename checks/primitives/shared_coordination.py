@@ -81,17 +81,17 @@ def global_lock(lock: Lock, analyses: Analyses) -> Iterator[Finding]:
             continue
         ttl = lock.spec.ttl
         duration_text = f" for up to {show(ttl, 's')}" if isinstance(ttl, int | float) else ""
-        all_cells = f"all {show(cells, 'cells')}" if cells else "all cells"
+        all_cells = f"All {show(cells, 'cells')}" if cells else "All cells"
         yield Finding(
             at=lock,
             field="scope",
             message=(
-                f"{all_cells} of {holder.label} take one lock, {lock.name} (`scope: global`): a holder that hangs in "
-                f"one cell stops the others{duration_text}"
+                f"{all_cells} of '{holder.label}' share the '{lock.name}' lock (`scope: global`), "
+                f"so a holder that hangs in one cell blocks the others{duration_text}"
             ),
-            summary=fitted(f"one cell can stop all cells of {holder.label}"),
+            summary=fitted(f"one lock can block all '{holder.label}' cells"),
             remedy=(
-                "Give each cell a lock of its own, such as one for each tenant (" + quoted_edit("scope: tenant") + ")."
+                "Use separate locks in each cell, for example one per tenant (" + quoted_edit("scope: tenant") + ")."
             ),
             related=(Related(holder, "has cells", "cells" if cells else "tenancy.isolation"),),
             key=name,
@@ -164,21 +164,24 @@ def consensus_on_the_data_path(store: Datastore, analyses: Analyses) -> Iterator
     if not exceeds(writes.value, highest_tested.value):
         return
     calls = [edge.item for edge in store.incoming if isinstance(edge.item, Call) and edge.item.writes]
-    wait_text = f"; {locks[0].name} and its holders wait behind them" if locks else ""
+    wait_text = f". Operations on the '{locks[0].name}' lock queue behind these writes" if locks else ""
     assert technology is not None
     yield Finding(
         at=calls[0] if calls else store,
         message=(
-            f"requests write {show(writes.value, '/s')} to {store.label} at peak, and each write waits for a majority: "
-            f"{technology.name} was tested with {show(highest_tested.value, '/s')}{wait_text}"
+            f"Writes to '{store.label}' reach {show(writes.value, '/s')} at peak and each needs a quorum, but "
+            f"{technology.name} has only been benchmarked up to {show(highest_tested.value, '/s')}{wait_text}"
         ),
-        summary=fitted(f"{store.label} gets more than was ever tested"),
+        summary=fitted(f"'{store.label}' exceeds its tested write rate"),
         source=cite_limit(highest_tested, is_verified=highest_tested.is_verified),
         exposure=writes.value / highest_tested.value,
         evidence=(Evidence("writes at peak", writes.value, "/s"), Evidence("tested", highest_tested.value, "/s")),
-        formula="writes at peak <= highest rate that was tested",
-        remedy="Write this data to a database. Keep only leaders, locks and settings here.",
-        related=(Related(store, "agrees on each write"), *(Related(lock, "is kept here", "store") for lock in locks)),
+        formula="writes at peak <= highest tested rate",
+        remedy=f"Move this data to a database. Use '{store.label}' only for leader election, locks and configuration.",
+        related=(
+            Related(store, "needs consensus for each write"),
+            *(Related(lock, "is stored here", "store") for lock in locks),
+        ),
         concerns=(store,),
     )
 
@@ -235,14 +238,14 @@ def cross_partition_transaction(transaction: Transaction, analyses: Analyses) ->
             at=transaction,
             field="protocol",
             message=(
-                f"{transaction.name} changes several records of {store.label} (`{steps[0]}`, `{steps[1]}`), which "
-                "commits each partition alone: a crash between them leaves the first done and the second not"
+                f"The '{transaction.name}' transaction changes several records (`{steps[0]}`, `{steps[1]}`), but "
+                f"'{store.label}' commits each partition separately. A crash between the steps applies only the first"
             ),
-            summary=fitted(f"{transaction.name} can stop half done"),
+            summary=fitted(f"'{transaction.name}' transaction isn't atomic"),
             remedy=either(
-                "Keep what changes together under one key", "Use a saga (" + quoted_edit("protocol: saga") + ")"
+                "Store records that change together under one key", "Use a saga (" + quoted_edit("protocol: saga") + ")"
             ),
-            related=(Related(store, "commits each partition alone", "technology"),),
+            related=(Related(store, "commits each partition separately", "technology"),),
             key=name,
         )
 

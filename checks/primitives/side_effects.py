@@ -12,6 +12,7 @@ from archlint.analysis.requests.kinds import made_together
 from archlint.analysis.technology import behind_pooler
 from archlint.checks.alternatives import ID_FROM_SENDER
 from archlint.checks.assumed_harm import assume_duplicate_matters
+from archlint.checks.summaries import fitting
 from archlint.plugin import (
     ERROR,
     INFO,
@@ -34,6 +35,7 @@ from archlint.plugin import (
     quoted_edit,
 )
 from archlint.records import NamedTuple
+from archlint.system.naming import name_targets
 
 
 class LateRecord(NamedTuple):
@@ -127,24 +129,24 @@ def side_effect_before_durable_write(call: Call, analyses: Analyses) -> Iterator
     shortfall = shortfall_of_idempotency(call)
     if call.spec.idempotency not in (None, NONE) and not shortfall:
         return
-    service, other, store = call.caller.label, call.called, record.called
+    service, other, store = call.caller.label, name_targets(call), name_targets(record)
     harm = harm_of_call(call)
     yield Finding(
         at=call,
         field="idempotency",
         severity=_severity(harm),
         message=(
-            f"{service} changes {other} before it writes to {store}: if that write fails, nothing shows what was done"
-            f"{reason}, and the next try does it again"
+            f"'{service}' triggers a side effect in {other} before writing to {store}. If that write fails, "
+            f"there is no record of the side effect{reason}, so the next attempt repeats it"
         ),
-        summary=f"{service} may repeat what it did at {other}",
+        summary=fitting(f"'{service}' may repeat a side effect in {other}", f"a side effect in {other} may repeat"),
         remedy=(
-            f'Write to {store} first, with an ID and the state "pending": {_reorder(call, record)}. '
-            f"If {other} honours idempotency keys, also send that ID as the key ("
+            f'Write a "pending" record with an ID to {store} first ({_reorder(call, record)}). '
+            f"If {other} supports idempotency keys, also send that ID as the key ("
             + quoted_edit("idempotency: {key: request_id}")
             + f"). {ID_FROM_SENDER}."
         ),
-        related=(Related(record, "records it too late", "to"),),
+        related=(Related(record, "records the side effect too late", "to"),),
         assumes="; ".join(assumed_by(shortfall, late.shortfall)),
         also_assumes=assume_duplicate_matters(other) if harm in (Harm.CRITICAL_NOTICE, Harm.UNKNOWN) else (),
     )

@@ -105,14 +105,16 @@ def stampede_unprotected(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
         return
     if not has_figures and protection is None and (rate is not None or time is not None):
         raise Unknown(*(name for name, value in (("hottest_key", rate), ("regeneration", time)) if value is None))
-    event = f"When the hottest entry of {cache.label} expires,"
+    event = f"When the hottest entry in '{cache.label}' expires,"
     if has_figures:
         count = show(rate * time, "requests")
-        message = f"{event} {count} rebuild it at once ({show(rate, '/s')} x {show(time, 's')})"
-        summary = f"{count} may rebuild one entry of {cache.label}"
+        message = (
+            f"{event} {count} rebuild it at once ({show(rate, '/s')} x {show(time, 's')}), causing a cache stampede"
+        )
+        summary = f"stampede risk on '{cache.label}' ({count})"
     else:
-        message = f"{event} all requests for it can rebuild it at once"
-        summary = f"many requests may rebuild one entry of {cache.label}"
+        message = f"{event} all requests for it can rebuild it at once, causing a cache stampede"
+        summary = f"cache stampede risk on '{cache.label}'"
     yield Finding(
         at=cache,
         field="stampede_protection",
@@ -130,11 +132,11 @@ def stampede_unprotected(cache: Cache, analyses: Analyses) -> Iterator[Finding]:
             if has_figures
             else ()
         ),
-        formula="rebuilds at once = reads of the hottest key x time to rebuild an entry" if has_figures else "",
+        formula="concurrent rebuilds = read rate of the hottest key x rebuild time" if has_figures else "",
         clears=tuple(_clears(rate, time)) if has_figures else (),
         remedy=either(
-            "Set " + quoted_edit("stampede_protection: coalescing") + ", so that one request rebuilds the entry",
-            "Refresh it before it expires (" + quoted_edit("stampede_protection: early-refresh") + ")",
+            "Coalesce requests so only one rebuilds the entry (" + quoted_edit("stampede_protection: coalescing") + ")",
+            "Refresh the entry before it expires (" + quoted_edit("stampede_protection: early-refresh") + ")",
         ),
         related=(Related(cache.backed_by, "serves each rebuild"),) if cache.backed_by is not None else (),
     )

@@ -69,20 +69,20 @@ def tenants_without_isolation(component: Component, analyses: Analyses) -> Itera
     if is_limited_by_tenant(component):
         return
     tenants = stated(component.spec, "tenancy.tenants")
-    victims = f"the other {show(tenants - 1, 'tenants')}" if tenants else "all others"
-    reason = "`isolation: none`" if isolation else "one `rate_limit` counts for all"
+    victims = f"the other {show(tenants - 1, 'tenants')}" if tenants else "all the others"
+    reason = "`isolation: none`" if isolation else "they all share one `rate_limit`"
     yield Finding(
         at=component,
         field="tenancy.isolation",
         message=(
-            f"one tenant of {component.label} can take the share of {victims} ({reason}), "
-            "and an SLO, an SLA or a critical tier depends on it"
+            f"One noisy tenant of '{component.label}' can starve {victims} ({reason}). "
+            "This puts an SLO, an SLA or a critical-tier workload at risk"
         ),
-        summary=fitted(f"one tenant can use up {component.label}"),
+        summary=fitted(f"one tenant can saturate '{component.label}'"),
         remedy=(
-            "Give each tenant a quota ("
+            "Set a per-tenant quota ("
             + quoted_edit("isolation: quota", under="tenancy")
-            + "), and the largest a pool of their own."
+            + "), and move the largest tenants to a dedicated pool."
         ),
         evidence=(Evidence("other tenants", tenants - 1),) if tenants else (),
     )

@@ -22,6 +22,7 @@ from archlint.checks.assumed_defaults import default_trait_if
 from archlint.checks.bulkhead_sizes import limit_waiting
 from archlint.checks.citations import cite_limit
 from archlint.checks.outbox_advice import advise_outbox
+from archlint.checks.summaries import fitting
 from archlint.checks.timeouts import timeout_advice
 from archlint.fix import joined
 from archlint.plugin import (
@@ -46,6 +47,7 @@ from archlint.plugin import (
     show,
     stated,
 )
+from archlint.system.naming import name_targets
 
 if TYPE_CHECKING:
     from archlint.analysis.limits.stated_limits import Bound
@@ -135,23 +137,21 @@ def no_timeout(call: Call | Publish, analyses: Analyses) -> Iterator[Finding]:
     if timeout is None and (client := _client_timeout(call, analyses)) is not None:
         yield _client_timeout_finding(call, client, analyses)
         return
-    caller, target = call.caller.label, call.called
+    caller, target = call.caller.label, name_targets(call)
     wait_text, short_wait_text = _wait_limit_phrases(call.caller, analyses, in_request=call.follows_request)
     if timeout is not None:
-        waiting = "the client waits" if by_client else "its run waits" if by_job else "each request waits"
-        zero = " (0 means that none ends the call)" if timeout == 0 else ""
-        message = f"{caller} calls {target} without a timeout{zero}: if {target} never answers, {waiting} {wait_text}"
+        waiting = "the client waits" if by_client else "the job waits" if by_job else "each request waits"
+        zero = " (0 disables it)" if timeout == 0 else ""
+        message = f"'{caller}' calls {target} with no timeout{zero}. If {target} hangs, {waiting} {wait_text}"
     else:
-        message = (
-            f"{caller} states no timeout for {target}: if {target} never answers, each request may wait {wait_text}"
-        )
+        message = f"'{caller}' doesn't set a timeout for {target}. If {target} hangs, each request may wait {wait_text}"
     spreads = timeout is not None and _hang_spreads(call, analyses) and not may_be_late(call.caller, analyses)
     yield Finding(
         at=call,
         field="timeout",
         severity=INFO if by_client or by_job else ERROR if spreads else WARNING,
         message=message,
-        summary=f"{caller} may wait {short_wait_text} for {target}",
+        summary=_wait_summary(caller, short_wait_text, target),
         unstated="" if timeout is not None else "timeout",
         question=timeout is None,
         remedy=_remedy(call, analyses),
@@ -165,6 +165,11 @@ def _client_timeout(call: Call, analyses: Analyses) -> Bound | None:
     return next(analyses.measures.limits_on(call.target, "answer_time", call.caller), None)
 
 
+def _wait_summary(caller: str, wait: str, target: str) -> str:
+    """Return the summary of a missing timeout. `target` is already quoted."""
+    return fitting(f"'{caller}' may wait {wait} for {target}", f"no timeout set for {target}")
+
+
 def _client_timeout_finding(call: Call, client: Bound, analyses: Analyses) -> Finding:
     """Return the finding for a call that only its SDK ends. It is a question where the caller may have that long."""
     retries = client_retries(call)
@@ -172,13 +177,13 @@ def _client_timeout_finding(call: Call, client: Bound, analyses: Analyses) -> Fi
     total = client.amount * float(tries)
     limit = run_limit(call.caller, analyses.measures)
     allowed = math.inf if limit is None else limit.seconds
-    caller, target = call.caller.label, call.called
-    each_try = f" for each of {show(float(tries))} tries" if tries != 1 else ""
-    message = f"{caller} states no timeout for {target}, whose SDK waits {show(client.amount, 's')}{each_try}"
+    caller, target = call.caller.label, name_targets(call)
+    each_try = f" on each of {show(float(tries))} attempts" if tries != 1 else ""
+    message = f"'{caller}' doesn't set a timeout for {target}, so the SDK waits {show(client.amount, 's')}{each_try}"
     if total > allowed:
-        message += f": {caller} reaches its time limit of {show(allowed, 's')} first"
+        message += f". '{caller}' hits its own {show(allowed, 's')} time limit first"
     else:
-        message += f": if {target} hangs, each request waits {show(total, 's')}"
+        message += f". If {target} hangs, each request waits {show(total, 's')}"
     serves_users = bool(call.caller.entered_by or call.caller.incoming_calls) and call.follows_request
     is_too_long = total > allowed or (serves_users and total > _LONGEST_REQUEST)
     return Finding(
@@ -186,11 +191,11 @@ def _client_timeout_finding(call: Call, client: Bound, analyses: Analyses) -> Fi
         field="timeout",
         severity=INFO if isinstance(call.caller, Job) else WARNING,
         message=message,
-        summary=f"{caller} may wait {show(total, 's')} for {target}",
+        summary=_wait_summary(caller, show(total, "s"), target),
         unstated="timeout",
         question=not is_too_long,
         remedy=_remedy(call, analyses),
-        assumes="" if client.said else f"the default of its SDK for `{client.limit.key}`",
+        assumes="" if client.said else f"the SDK's default `{client.limit.key}`",
         source=cite_limit(client.limit, is_verified=client.is_verified),
         traits=default_trait_if(not client.said),
     )
@@ -206,7 +211,7 @@ def _wait_limit_phrases(caller: Component, analyses: Analyses, *, in_request: bo
     if seconds == math.inf:
         return "forever", "forever"
     time, default = show(seconds, "s"), "default " if limit is not None and not limit.is_stated else ""
-    return f"until {caller.label} reaches its {default}time limit of {time}", time
+    return f"until '{caller.label}' reaches its {default}time limit of {time}", time
 
 
 def _hang_spreads(call: Call, analyses: Analyses) -> bool:
@@ -251,11 +256,11 @@ def _fallback_timeout_findings(call: Call, analyses: Analyses) -> Iterator[Findi
                 field="fallback.timeout" if fallback is call.spec.fallback else "fallback.then",
                 severity=INFO if isinstance(call.caller, Client | Job) else WARNING,
                 message=(
-                    f"when {call.called} fails, {caller} calls {target.label} without a timeout: "
-                    f"if {target.label} never answers, it waits {wait_text}"
+                    f"When {name_targets(call)} fails, '{caller}' falls back to '{target.label}' with no timeout. "
+                    f"If '{target.label}' hangs, the call waits {wait_text}"
                 ),
-                summary=f"{caller} may wait {short_wait_text} for {target.label}",
-                remedy="Set the `timeout` of the fallback below the time that the caller has left.",
+                summary=_wait_summary(caller, short_wait_text, f"'{target.label}'"),
+                remedy="Set a `timeout` on the fallback that fits within the caller's remaining time.",
                 key=target.label,
             )
 
@@ -268,10 +273,13 @@ def _publish_timeout_finding(publish: Publish, analyses: Analyses) -> Finding:
         at=publish,
         field="timeout",
         severity=INFO if isinstance(publish.publisher, Job) else WARNING,
-        message=f"{name} publishes to {publish.name} without a timeout: if the broker blocks, it waits {wait_text}",
-        summary=f"{name} may wait {short_wait_text} for {publish.name}",
+        message=(
+            f"'{name}' publishes to '{publish.name}' with no timeout. If the broker blocks, "
+            f"the publisher waits {wait_text}"
+        ),
+        summary=_wait_summary(name, short_wait_text, f"'{publish.name}'"),
         remedy=either(
-            "Set `timeout` below the timeout of the caller",
+            "Set a `timeout` shorter than the caller's timeout",
             advise_outbox(publish),
         ),
     )

@@ -92,7 +92,7 @@ def redelivering_technology(topic: Topic | None, delivery: str | None) -> str:
 
 
 def _technology_name(component: Component) -> str:
-    technology = known_technology(component.host)
+    technology = known_technology(component)
     return slug_of(component) if technology is None else technology.name
 
 
