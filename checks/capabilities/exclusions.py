@@ -103,7 +103,7 @@ def _distant_leader_finding(
             at=fast_read.at,
             field=fast_read.field,
             message=(
-                f"The leader of '{store.label}' is a {show(trip, 's')} round trip from '{call.caller.label}' "
+                f"The round trip from '{call.caller.label}' to the leader of '{store.label}' is {show(trip, 's')} "
                 f"('{origin}' to '{leader}'). A linearizable read takes at least that long, "
                 "so it can't finish in under 1ms"
             ),

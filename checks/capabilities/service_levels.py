@@ -61,7 +61,7 @@ def sub_millisecond_read(requirement: Requirement, journey: Journey, analyses: A
             yield Breach(
                 at=target,
                 field="zones",
-                message=f"'{target.label}' is a {show(trip, 's')} round trip from '{call.caller.label}', "
+                message=f"The round trip from '{call.caller.label}' to '{target.label}' is {show(trip, 's')}, "
                 "so every read takes that long",
                 summary=f"round trip to '{target.label}' takes {show(trip, 's')}",
                 remedy=f"Place a replica of '{target.label}' in the same region as '{call.caller.label}' (`zones`).",

@@ -62,7 +62,7 @@ def no_longer_read(part: LostPart) -> Iterator[FileFinding]:
     vanished = first_few([f"'{name}'" for name in part.vanished], 3)
     unjudged_note = f". No longer checked: {vanished}" if part.vanished else ""
     problem = "can't be deployed" if part.is_refused else "is no longer read"
-    advice = part.advice or ("fix this error" if part.is_refused else "make it readable by archlint again")
+    advice = part.advice or ("fix this error" if part.is_refused else "change it so that archlint can read it again")
     yield FileFinding(
         at=part.at,
         severity=ERROR if part.is_refused else WARNING,

@@ -219,7 +219,7 @@ def _replaced_store_findings(old: Resource, new: Resource, store: Store, revisio
         return
     if edits := list(replacing_edits(old, new, store, revisions)):
         name, before, after = edits[0]
-        refusal = ". While `prevent_destroy` is set, the plan fails instead" if new.prevents_destroy else ""
+        refusal = ". For now, `prevent_destroy` blocks this and fails the plan" if new.prevents_destroy else ""
         yield FileFinding(
             at=after.origin if after else new.origin,
             key="replaced",

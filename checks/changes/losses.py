@@ -64,7 +64,9 @@ def consequences(resource: Resource, store: Store, policy: str | None, productio
     active_safeguards = [
         spelled(resource, name) for name, default in store.safeguards.items() if is_on(resource, name, default)
     ]
-    refusal = [f"While `{active_safeguards[0]}` is on, the deploy fails instead"] if active_safeguards else []
+    refusal = (
+        [f"For now, `{active_safeguards[0]}` blocks the deletion and fails the deploy"] if active_safeguards else []
+    )
     sentences = (*refusal, *_describe_remaining_copies(resource, store, policy, impact))
     return "".join(f". {sentence}" for sentence in sentences)
 

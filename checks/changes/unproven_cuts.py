@@ -59,7 +59,7 @@ CONDITIONS = _LOWER_LIMITS | {
 _CONDITIONS_OF_DELETIONS = CONDITIONS | {
     "no targets": "no traffic reaches the listener that still forwards to its target group"
 }
-_CONFIRM = "Confirm this before you deploy"
+_CONFIRM = "Check that this is true before you deploy"
 
 
 @check(
@@ -125,7 +125,7 @@ def _field_finding(field: EditedField) -> FileFinding:
         rule="lower-limit" if is_lower_limit else "lost-support",
         traits=(Trait.LOWERED_LIMIT,) if is_lower_limit else (),
         summary=fitting(
-            f"`{field.field}` of {field.owner} changes significantly", f"`{field.field}` changes significantly"
+            f"`{field.field}` on {field.owner} changes significantly", f"`{field.field}` changes significantly"
         ),
         message=f"{field.text}. That is safe only if {CONDITIONS[field.name]}",
         remedy=either(_CONFIRM, f"Revert `{field.field}`"),
@@ -199,7 +199,7 @@ def _cut_finding(cut: Cut) -> FileFinding:
         rule="lower-limit" if lowers_limit else "lost-support",
         traits=(Trait.LOWERED_LIMIT,) if lowers_limit else (),
         summary=f"`{value.keys[-1]}` {edit.text}",
-        message=f"`{key_in_words(value)}` of {name_address(cut.address)} {edit.text}. "
+        message=f"`{key_in_words(value)}` on {name_address(cut.address)} {edit.text}. "
         f"That is safe only if {CONDITIONS[cut.name]}",
         quoted=(key_in_words(value), *edit.quoted),
         remedy=either(_CONFIRM, "Revert the change"),

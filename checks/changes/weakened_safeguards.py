@@ -28,7 +28,7 @@ HARMS = {
     "regions": "no other region has a copy of its data",
     "failover": "nothing takes over after a failure",
     "spread": "all replicas can land on one node or in one zone",
-    "backups": "lost data can no longer be restored this way",
+    "backups": "you can no longer restore lost data from these backups",
     "history": "corruption found days later can't be rolled back",
     "versions": "overwritten or deleted data is lost immediately",
     "persistence": "its data is lost on restart",
@@ -44,7 +44,7 @@ HARMS = {
     "durability": "a crash can lose or corrupt acknowledged writes",
     "alarm": "the alarm no longer notifies anyone",
     "redelivery": "a message that fails once is never retried",
-    "backlog": "messages are lost if the consumer is down for a matter of minutes",
+    "backlog": "messages are lost if the consumer is down for just minutes",
     "shutdown": "every deploy interrupts in-flight work",
     "dead letters": "messages that keep failing no longer go to a dead-letter queue",
     "outbox": "a crash between the database write and the publish loses the message",
@@ -125,6 +125,7 @@ def _summary(key: str, owner: str) -> str:
         f"`{key}` change makes {owner} less resilient",
         f"risky `{key}` change on {owner}",
         f"safeguard weakened on {owner}",
+        "this change weakens a safeguard",
     )
 
 
@@ -147,7 +148,7 @@ def _weakening_finding(weakening: Weakening) -> FileFinding:
     address = weakening.address
     name = key_in_words(value)
     edit = edit_in_words(address, value)
-    message = f"`{name}` of {name_address(address)} {edit.text}, so {HARMS[weakening.safeguard]}"
+    message = f"`{name}` on {name_address(address)} {edit.text}, so {HARMS[weakening.safeguard]}"
     if weakening.is_by_name:
         unread = "module or provider" if address.format == TERRAFORM else "chart"
         message += f". This is inferred from the key name, because the {unread} wasn't read"

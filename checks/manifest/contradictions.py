@@ -148,6 +148,7 @@ def _contradiction_finding(element: Any, contradiction: Contradiction) -> Findin
         summary=fitting(
             f"inconsistent `{contradiction.field}` on {name}",
             f"conflicting values for {name}",
+            f"`{contradiction.field}` conflicts with another field",
             f"inconsistent `{contradiction.field}`",
         ),
         severity=contradiction.severity,

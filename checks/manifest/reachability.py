@@ -102,9 +102,10 @@ def component_unreachable(component: Component, analyses: Analyses) -> Iterator[
             ),
         )
         return
+    kind = "external service" if component.kind == "external" else component.kind
     yield Finding(
         at=component,
-        message=f"Nothing in the manifest uses the {component.kind} '{component.label}'",
+        message=f"Nothing in the manifest uses the {kind} '{component.label}'",
         summary=f"nothing uses '{component.label}'",
         remedy=either(f"Add the call, publish, dependency or flow that uses '{component.short_label}'", "Remove it"),
     )

@@ -113,7 +113,7 @@ def derived_and_stated_load_differ(component: Component, analyses: Analyses) -> 
             severity=WARNING if is_certain else INFO,
             message=message,
             summary=fitting(
-                f"{name} declares {stated_text} but gets {sent_text}", f"load on {name} doesn't match its callers"
+                f"{name} declares {stated_text}, callers send {sent_text}", f"load on {name} doesn't match its callers"
             ),
             exposure=ratio if is_certain else None,
             evidence=(
